@@ -86,6 +86,7 @@ internal sealed record ComposeService
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
     public bool RunsBeforeDeploy { get; init; }
+    public TimeSpan Timeout { get; init; }
     public JobSchedule? Schedule { get; init; }
     public AutoscaleConfig? Autoscale { get; init; }
     public IReadOnlyList<ComposeRoute> Routes { get; init; } = [];

@@ -41,11 +41,13 @@ internal static class ComposeReader
     /// </summary>
     internal static string? ReadName(ComposeInputs inputs)
     {
-        var (problems, budget) = (new ProblemList(), new StackBudget { At = new SourceLocation(inputs.Files[0].Name, 1, 1) });
+        var budget = new StackBudget { At = new SourceLocation(inputs.Files[0].Name, 1, 1) };
         try
         {
             foreach (var file in inputs.Files.Reverse())
             {
+                // A mistake in another file must not hide the name: every stored variable would be reported as missing too.
+                var problems = new ProblemList();
                 if (FileText.Read(file.Name, file.Bytes.Span, problems) is not { } text
                     || ComposeYaml.Parse(file.Name, text, problems) is not { } parsed || parsed.Find("name") is not { } name)
                     continue;

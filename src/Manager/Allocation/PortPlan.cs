@@ -18,7 +18,7 @@ internal static class PortPlan
     /// <param name="services">Services that are not being removed, in any order.</param>
     internal static Decision Plan(ClusterState state, IReadOnlyList<Service> services, DateTimeOffset now)
     {
-        var open = services.Where(s => !IsSettled(state, s)).OrderBy(s => s.Id).ToList();
+        var open = services.Where(s => !IsSettled(state, s) && !AwaitsPrunedService(state, s)).OrderBy(s => s.Id).ToList();
         if (open.Count == 0)
             return Decision.Nothing;
         var taken = OwnPorts.Reserved(state).Select(own => (own.Protocol, own.Number)).ToHashSet();
@@ -32,6 +32,11 @@ internal static class PortPlan
     /// <summary>Whether the service has all its ports, so that it does not wait for one to become free.</summary>
     internal static bool IsSettled(ClusterState state, Service service) =>
         !state.ServiceIndex.Endpoints.AwaitingPorts.ContainsKey(service.Id);
+
+    /// <summary>The service's predecessor keeps their common port until its removal.</summary>
+    private static bool AwaitsPrunedService(ClusterState state, Service service) => !service.IsPruned
+        && (service.Spec.EndpointSpec?.Ports ?? []).Any(port => state.ServiceIndex.References.Publishing(port.PublishedPort)
+            .Select(id => state.Services[id]).Any(other => other.IsPruned && other.Endpoint.Ports.Any(port.ConflictsWith)));
 
     /// <param name="taken">The ports that are not free although no service of the state has them.</param>
     private static List<PortConfig> Settle(ClusterState state, Service service, HashSet<(string Protocol, int Port)> taken)

@@ -38,6 +38,7 @@ public static class ClusterApi
         new StackDeployApi(access, host, pin).Map(deploys);
         new StackEnvApi(access).Map(routes);
         new MaintenanceApi(access).Map(routes);
+        new StackStopApi(access).Map(routes);
         new DeployApi(access).Map(routes);
         new HistoryApi(access).Map(routes);
         new OwnedVolumeApi(access).Map(routes);

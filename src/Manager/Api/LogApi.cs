@@ -31,7 +31,7 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
     private async Task RespondForServiceAsync(ApiRequest request)
     {
         var state = access.StateFor(request);
-        var service = ClusterLookup.Service(state, request.Argument("id"));
+        var service = FindService(request, state, request.Argument("id"));
         var run = request.OptionalNumber("run") is { } number ? RunOf(service, number) : null;
         var scope = new LogScope(service.Id) { Run = run?.JobIteration };
         var query = request.LogQuery(time.GetUtcNow());
@@ -47,6 +47,18 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
         if (run is not null)
             archives = [.. archives.Where(one => one.Problem != LogNoticePlan.Outdated).Select(one => Within(one, run))];
         await RespondAsync(request, new(scope, query, service, service.Spec.TaskTemplate) { Recorded = recorded, Archives = archives });
+    }
+
+    private Service FindService(ApiRequest request, ClusterState state, string reference)
+    {
+        try
+        {
+            return ClusterLookup.Service(state, reference);
+        }
+        catch (ApiException e) when (e.Status == 404 && RemovedServices.Find(access.State, request, reference) is { } removed)
+        {
+            return removed;
+        }
     }
 
     private static NodeArchive Within(NodeArchive archive, JobRun run) => archive with
@@ -89,8 +101,12 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
         var query = request.LogQuery(time.GetUtcNow()) with { Follow = false };
         var archives = await new ArchiveSearch(access.Manager).AskAsync(
             ArchiveSearch.Candidates(state, DateTimeOffset.MinValue), _ => new() { TaskPrefix = id }, request.Stop);
-        if (archives.FirstOrDefault(one => one.Summary.Sample is not null) is not { Summary.Sample: { } task } found
-            || state.Services.GetValueOrDefault(task.Service) is not { PendingDelete: false } service)
+        if (archives.FirstOrDefault(one => one.Summary.Sample is not null) is not { Summary.Sample: { } task } found)
+            return null;
+        var service = state.Services.GetValueOrDefault(task.Service) is { PendingDelete: false } present
+            ? present
+            : RemovedServices.Find(access.State, request, task.Service.Value);
+        if (service is null)
             return null;
         return new(new(service.Id, task.Id), query, service, service.Spec.TaskTemplate)
         {

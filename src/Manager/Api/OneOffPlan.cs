@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Networking;
@@ -26,7 +28,7 @@ internal static class OneOffPlan
     /// <exception cref="ApiException">409: the command cannot run now.</exception>
     internal static OneOffOrder Plan(ClusterState state, Service service, OneOffRequest request, TaskId id, NodeId self)
     {
-        var template = service.Spec.TaskTemplate.WithPinnedImage();
+        var template = WithOverrides(service.Spec.TaskTemplate.WithPinnedImage(), request);
         var container = template.ContainerSpec ?? new();
         if (container.Mounts.FirstOrDefault(mount => mount.Type == "cluster") is { } shared)
             throw Refuse(service, $"only tasks can mount the cluster volume {shared.Source}. Use \"orch exec\"");
@@ -53,7 +55,7 @@ internal static class OneOffPlan
             Configs = FindPayloads(state, container.Configs.Select(reference => reference.ConfigId)),
             Login = state.RegistryLogins.GetValueOrDefault(service.Id)?.For(service, template)?.Credentials,
             OwnedVolumes = [.. owned.Select(volume => volume.Name)],
-            Notices = ResourceDemand.From(template).Any() ? ["The command does not get the devices that the service reserves."] : [],
+            Notices = [.. ListNotices(service)],
         };
     }
 
@@ -64,6 +66,24 @@ internal static class OneOffPlan
         {
             Networks = [.. task.NetworksAttachments.Where(network => network.Network is null).Select(network => network.NetworkId)],
         };
+    }
+
+    /// <summary>The values are no templates.</summary>
+    private static TaskSpec WithOverrides(TaskSpec template, OneOffRequest request)
+    {
+        if (template.ContainerSpec is not { } container)
+            return template;
+        var given = (request.Env ?? []).Reverse().Select(TaskTemplates.Escape);
+        var env = given.UnionBy(container.Env.Reverse(), variable => variable.Split('=', 2)[0], StringComparer.Ordinal).Reverse();
+        return template with { ContainerSpec = container with { Env = [.. env], User = request.User ?? container.User } };
+    }
+
+    private static IEnumerable<string> ListNotices(Service service)
+    {
+        if (ResourceDemand.From(service.Spec.TaskTemplate).Any())
+            yield return "The command does not get the devices that the service reserves.";
+        if (service.Migration?.Hold == MigrationHold.Failed)
+            yield return DeployText.DescribeFailedMigration(service);
     }
 
     private static NetworkAttachment Attach(ClusterState state, Service service, string target) =>

@@ -25,6 +25,8 @@ public sealed class ServiceEntry(ISwarmNode node, TimeProvider time)
         var wanted = await request.StrictBodyAsync<OneOffRequest>();
         if (wanted is { Command.Count: 0, Entrypoint: null or "" })
             throw new ApiException(400, "Command: name the program to run");
+        if (wanted.Env?.Any(variable => variable?.IndexOf('=') is not > 0 || variable.Contains('\0')) == true)
+            throw new ApiException(400, "Env: write each variable as NAME=VALUE, without a NUL character");
         await access.FreshAsync(request.Stop);
         var state = access.State;
         var service = Find(state, request);

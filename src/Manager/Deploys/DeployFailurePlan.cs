@@ -53,11 +53,11 @@ internal static class DeployFailurePlan
         return found;
     }
 
-    /// <summary>A drain stops a task without a failure, and a migration with a single attempt gets no other task.</summary>
+    /// <summary>A shutdown stops a task without a failure, and a migration with a single attempt gets no other task.</summary>
     private static ServiceTask? FindStopped(ClusterState state, Service migration) =>
         state.Tasks.OfService(migration.Id).FirstOrDefault(task =>
             task is { IsGone: true, Status.State: TaskState.Shutdown or TaskState.Orphaned } && !RestartRule.MayMove(task)
-            && task.SpecVersion == migration.SpecVersion);
+            && task.SpecVersion == migration.SpecVersion && task.JobIteration == migration.JobStatus?.JobIteration);
 
     private static DeployFailure Describe(ClusterState state, Service service, ClusterProblem problem, ulong since)
     {
@@ -65,6 +65,8 @@ internal static class DeployFailurePlan
         var task = state.Tasks.OfService(service.Id)
             .Where(t => t.Version.Index > since && (t.Status.Err is { Length: > 0 } || TaskFaults.HasFailed(t, service.Spec)))
             .MaxBy(t => (t.Status.State.IsTerminal(), t.Version.Index));
+        if (problem.Type == ProblemTypes.MigrationStopped)
+            task = state.Tasks.OfService(service.Id).MaxBy(t => t.CreatedAt);
         var isAboutUpdate = problem.Type.Aspect == ProblemTypes.UpdateFailed.Aspect && service.UpdateStatus?.CanaryFailure is null;
         var error = problem.Type == ProblemTypes.ServiceStalled ? null : problem.Argument("error");
         var reason = (isAboutUpdate && task is not null ? TaskFaults.FailureReason(task) : error)

@@ -36,6 +36,8 @@ internal static class DeployPlan
         var services = step.Services.Select(member => state.Services.GetValueOrDefault(member.Id)).OfType<Service>()
             .Where(service => !service.PendingDelete && findings.Verdicts.ContainsKey(service.Id)).ToList();
         var isRecoverable = deploy.Phase == DeployPhase.Recoverable;
+        if (isRecoverable && services.Exists(service => service.IsStopped))
+            return null;
         var failure = DeployFailurePlan.Find(state, deploy, services, findings.Verdicts) ?? FindStall(services, findings);
         if (!isRecoverable && failure is not null)
             return Fail(state, deploy, command with { Failure = failure }, ids);

@@ -42,7 +42,9 @@ internal sealed class OpenDeploys(ProblemFinder finder, TimeProvider time, IdSou
             var own = deploy.Status.Step.Services.Select(member => state.Services.GetValueOrDefault(member.Id)).OfType<Service>().ToList();
             var verdicts = finder.Judge(own.Concat(DeployFailurePlan.AwaitedDependencies(state, own)).Select(s => s.Id).Distinct(), scope);
             var seenAt = time.GetUtcNow();
-            if (deploy.Phase == DeployPhase.AwaitingOperator || verdicts.Values.Any(verdict => verdict.State == VerdictState.Progressing))
+            var isMigrating = own.Exists(s => Migrations.Includes(state, s) && state.Tasks.OfService(s.Id).Any(Migrations.MayBeRunning));
+            if (deploy.Phase == DeployPhase.AwaitingOperator || isMigrating
+                || verdicts.Values.Any(verdict => verdict.State == VerdictState.Progressing))
                 step.BusyAt = seenAt;
             var findings = new StepFindings(scope, verdicts, seenAt - step.Began) { Idle = seenAt - step.BusyAt };
             if (DeployPlan.Plan(state, deploy, findings, now, ids) is { } command)

@@ -37,7 +37,7 @@ internal sealed class DispatchState
     internal ListeningPorts Listening => Map.Listening;
     internal SendQueue Queue { get; } = new();
     internal MessageSplitter Splitter { get; } = new();
-    internal PinnedSpecs Specs { get; } = new();
+    internal AssignedSpecs Specs { get; } = new();
     internal IReadOnlyList<ManagerPeer> Managers { get; private set; } = [];
     internal string? TrustedRoots { get; private set; }
 

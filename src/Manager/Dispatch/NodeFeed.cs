@@ -179,7 +179,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     private TaskAssignment Assignment(ClusterState state, ServiceTask task) => new()
     {
         // A node that already knows that the task has to stop ignores this.
-        Task = dispatch.Specs.Pin(IsStopHeld(task) && !SharedAddresses.IsTaken(state, task)
+        Task = dispatch.Specs.Complete(state, IsStopHeld(task) && !SharedAddresses.IsTaken(state, task)
             ? task with { DesiredState = TaskState.Running }
             : task),
         OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
@@ -62,6 +63,8 @@ internal static class StopReplyPlan
     /// <summary>The wait includes the replacement's start, which may need this node as the only manager, or for its image.</summary>
     private static bool DelaysHandover(ClusterState state, Node node, ServiceTask task)
     {
+        if (Migrations.Needs(state, task))
+            return true;
         if (!node.Evicts(task))
             return task.IsServing && HasStartingPeer(state, task);
         var others = state.Tasks.InSlot(task.ServiceId, SlotId.For(task)).Where(other => other.IsLive && other.Id != task.Id);

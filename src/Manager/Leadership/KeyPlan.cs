@@ -50,6 +50,7 @@ internal static class KeyPlan
         foreach (var dependent in Dependents(before, after).DistinctBy(s => s.Id))
             AddDependent(keys, before, after, dependent);
         VolumeKeyPlan.Add(keys, before, after);
+        MigrationKeyPlan.Add(keys, before, after);
         AddEvictions(keys, after);
         if (!ReferenceEquals(before.LeavingNetworks, after.LeavingNetworks))
             keys.AddRange(WorkKey.Networks, Addresses);
@@ -146,7 +147,7 @@ internal static class KeyPlan
         || !ReferenceEquals(before.FormerPorts, after.FormerPorts)
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
-        || RunPhase(before) != RunPhase(after) || before.Migration != after.Migration
+        || RunPhase(before) != RunPhase(after) || before.Migration != after.Migration || before.IsStopped != after.IsStopped
         || !ReferenceEquals(before.FormerWriters, after.FormerWriters)
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);

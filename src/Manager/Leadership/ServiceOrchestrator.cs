@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.Orchestration;
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
@@ -107,7 +108,7 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
         var schedule = ScheduleOptions.Effective(context.Service.Spec);
         var runs = JobRunPlan.Plan(context, work.Job, schedule);
         queue.AddAt(runs.WakeAt, new ServiceKey(work.Id));
-        if (runs.Commands.Count > 0 || schedule is null || context.Service.ScheduleStatus!.IsPaused)
+        if (runs.Commands.Count > 0 || schedule is null || context.Service is { ScheduleStatus.IsPaused: true } or { IsStopped: true })
             return runs.Commands;
         var times = JobSchedulePlan.Plan(context, schedule);
         queue.AddAtHostTime(times.WakeAt, new ServiceKey(work.Id));
@@ -118,8 +119,10 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
     {
         if (context.Service.PendingDelete)
             return context.State.Tasks.IndexFor(work.Id).Counts.All == 0 ? [new DeleteServices([work.Id]) { At = now }] : [];
-        if (context.Service.Migration?.Hold is not null)
-            return [];
+        var migration = MigrationPlan.Plan(context);
+        queue.AddAt(migration.WakeAt, new ServiceKey(work.Id));
+        if (migration.Commands.Count > 0 || context.Service.Migration?.Hold is not null)
+            return migration.Commands;
         if (context.Service.ScheduleStatus is not null && PlanRuns(context, work) is var runs && (runs.Count > 0 || context.IsBetweenRuns))
             return runs;
         if (context.Service.Spec.Mode.ReplicatedJob is not null)

@@ -80,15 +80,20 @@ internal static class DependencyConditions
             DependencyCondition.Completed => (Migrations.HasCompleted(state, other), "complete"),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
-        return holds || (need.Optional && tasks.Counts.Failed > 0) || WantsNoTask(state, other)
+        return holds || (need.Optional && IsOutOfOrder(service, tasks)) || WantsNoTask(state, other)
             ? null
             : $"waits for {name} to {words} ({Detail(state, service, other)})";
     }
 
+    /// <summary>A migration waits for an optional dependency only while that is starting without an error.</summary>
+    private static bool IsOutOfOrder(Service service, ServiceTasks dependency) => dependency.Counts.Failed > 0
+        || (service.Spec.Orch is { RunsBeforeDeploy: true } && (dependency.SlotsWithErrors.Count > 0 || dependency.Counts.Starting == 0));
+
     /// <summary>
-    /// The service is scaled to zero, or global and no node may run it. Others do not wait for a service that was switched off.
+    /// The service is stopped, scaled to zero, or global and no node may run it. Others do not wait for one that was switched off.
     /// </summary>
-    private static bool WantsNoTask(ClusterState state, Service other) => (other.AutoscaleStatus is null && ReplicaCount.For(other) == 0)
+    private static bool WantsNoTask(ClusterState state, Service other) => other is { IsStopped: true, Spec.Mode.IsJob: false }
+        || (other.AutoscaleStatus is null && ReplicaCount.WhenStarted(other) == 0)
         || (other.Spec.Mode.IsGlobal && !state.Nodes.Values.Any(n => PlacementConstraint.AllHold(other.Spec.TaskTemplate.Placement, n)));
 
     /// <summary>Describes the newest task of the other service's first slot. A slot with an error is preferred.</summary>

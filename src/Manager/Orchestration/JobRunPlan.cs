@@ -32,8 +32,8 @@ internal static class JobRunPlan
 
     /// <summary>A start that is far ahead was written by a broken clock, and must not put the timeout off until then.</summary>
     private static DateTimeOffset? TimeoutAt(ServiceContext context, JobRun run, JobSchedule? schedule) =>
-        schedule is { Timeout.Ticks: > 0 } && run.StartedAt is { } started
-            ? context.State.CountedFrom(started - context.Now > LeaderClock.MaxLead ? default : started) + schedule.Timeout
+        (schedule?.Timeout ?? context.Service.Spec.Orch?.Timeout) is { Ticks: > 0 } timeout && run.StartedAt is { } started
+            ? context.State.CountedFrom(started - context.Now > LeaderClock.MaxLead ? default : started) + timeout
             : null;
 
     /// <summary>A run has succeeded if the last task of each slot has completed.</summary>

@@ -149,9 +149,12 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// <summary>The task's node is down, but may come back with its tasks.</summary>
     internal bool IsOnSilentNode(ServiceTask task) => NodeOf(task)?.Status is { State: NodeState.Down, SilentSince: not null };
 
-    /// <summary>The task's node is drained or evicts it for a shutdown, and still receives commands to stop tasks.</summary>
+    /// <summary>
+    /// The task's node is drained or evicts it for a shutdown, and still receives commands to stop tasks. Both wait for a migration.
+    /// </summary>
     internal bool IsOnDrainedNode(ServiceTask task) => NodeOf(task) is { Status.State: not NodeState.Down } node
-        && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task));
+        && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task))
+        && (node.StopsAllTasks || !Migrations.Needs(state, task));
 
     /// <summary>The time from which the task counts as lost with its node; null: the node is not down.</summary>
     internal DateTimeOffset? LostAt(ServiceTask task) =>

@@ -84,7 +84,9 @@ internal static class SlotPlan
         return isWanted ? Create(slot) : SlotDecision.Nothing;
     }
 
-    private static bool MayRunOn(Service service, Node node) => PlacementConstraint.AllHold(service.Spec.TaskTemplate.Placement, node);
+    private static bool MayRunOn(Service service, Node node) =>
+        service is not { IsStopped: true, Spec.Mode.IsJob: false }
+        && PlacementConstraint.AllHold(service.Spec.TaskTemplate.Placement, node);
 
     /// <summary>The union of two ascending sequences.</summary>
     private static IEnumerable<SlotId> Merge(IEnumerable<SlotId> first, IEnumerable<SlotId> second)

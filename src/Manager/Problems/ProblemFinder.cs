@@ -101,7 +101,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 : Array.Empty<ClusterProblem>(),
             .. volumes.Evaluate(
                 state.Volumes, onChangedNodes.Concat(deadlines.ListOpen(state)), volume => deadlines.ListProblems(state, volume, now)),
-            .. deploys.Evaluate(state.Deploys, [], DeployProblems.List),
+            .. deploys.Evaluate(state.Deploys, [], deploy => DeployProblems.List(state, deploy, now)),
             .. Services.List(state, now, unknown),
             .. routes.Evaluate(state.RouteIndex.ByService, [], service => RouteProblems.List(state, service, now)),
         ];

@@ -47,6 +47,8 @@ internal sealed class SuspectService
             FindUnrepaired(state, service, ofTasks, $"{key}/{ProblemTypes.TasksAspect}", unknown), FindBlockedPorts(state, service, now),
             FindUpdate(state, service), ServiceProblemPlan.FindStoppedSchedule(service), ServiceProblemPlan.FindOverlap(service),
             ofTasks.Count == 0 && HasNoTask(service) ? ServiceProblemPlan.DescribeNoTask(service) : null,
+            ServiceProblemPlan.FindStoppedMigration(service), ServiceProblemPlan.FindOutdatedMigration(service),
+            service.IsPruned ? ProblemTypes.ServiceAwaitsRemoval.On(ProblemSubject.For(service)) : null,
             ServiceDataPlan.FindSplitVolume(state, service), ServiceDataPlan.FindLeftPath(state, service),
             service.AutoscaleStatus?.Problem is { } error
                 ? ProblemTypes.AutoscalingBlocked.On(ProblemSubject.For(service), ("error", error))
@@ -95,7 +97,7 @@ internal sealed class SuspectService
     private static bool HasNoTask(Service service) => service is
     {
         Spec.Mode.IsGlobal: true, ServiceStatus: { DesiredTasks: 0, CompletedTasks: 0, PreviousRunTasks: 0 }, ScheduleStatus: null,
-        Migration: not { Hold: not null },
+        Migration: not { Hold: not null }, IsStopped: false,
     };
 
     private static ClusterProblem? FindUpdate(ClusterState state, Service service)

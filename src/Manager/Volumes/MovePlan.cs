@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
@@ -91,7 +92,7 @@ internal static class MovePlan
         if (moving.FindAll(volume => !volume.Move!.IsStopping) is [_, ..] ahead)
         {
             return ahead.TrueForAll(volume => volume is { Move.FailingSince: null, Progress: { IsCaughtUp: true, Error: null } })
-                && group.Live.All(task => IsPrepared(group, task) && !IsAwaitedJob(state, task, ahead))
+                && group.Live.All(task => IsPrepared(group, task) && !IsAwaitedJob(state, task, ahead) && !IsNeededByMigration(state, task))
                 ? VolumeDecision.Edit(ahead.Select(volume => volume with { Move = volume.Move! with { IsStopping = true } }))
                 : VolumeDecision.Nothing;
         }
@@ -107,6 +108,9 @@ internal static class MovePlan
         && state.Nodes.GetValueOrDefault(task.NodeId) is
             { Status: { State: NodeState.Ready, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Drain } node
         && NodeFit.Allows(node, task.Spec);
+
+    private static bool IsNeededByMigration(ClusterState state, ServiceTask task) =>
+        Migrations.Needs(state, task) && state.Nodes.GetValueOrDefault(task.NodeId) is { StopsAllTasks: false };
 
     /// <summary>
     /// The task's slot can go on at the target without a download. A task that waits for the old one's address cannot do more.

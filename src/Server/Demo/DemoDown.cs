@@ -49,10 +49,10 @@ internal static class DemoDown
         using var deadline = new Deadline(Grace, call.Shell.Time, stop);
         try
         {
-            foreach (var change in await StackCommands.RemoveAsync(call, "hello", deadline.Token))
+            foreach (var change in await StackRemoveCommand.RemoveAsync(call, "hello", deadline.Token))
                 await call.Shell.Out.WriteLineAsync($"Removing {change.Kind} {change.Name}");
             await call.Shell.Out.FlushAsync(deadline.Token);
-            await StackCommands.WaitUntilGoneAsync(call, "hello", deadline.Token);
+            await StackRemoveCommand.WaitUntilGoneAsync(call, "hello", deadline.Token);
             await call.Client.SendAsync(HttpMethod.Post, "/swarm/leave?force=1", deadline.Token);
         }
         catch (EngineException e)

@@ -32,6 +32,9 @@ public sealed record DeployStatus
     /// <summary>The last version before the deploy that had not failed. Null for a new stack.</summary>
     public int? PreviousVersion { get; init; }
 
+    /// <summary>The services that the automatic rollback has left at the new version, because they have written data.</summary>
+    public IReadOnlyList<string>? KeptWriters { get; init; }
+
     /// <summary>In their order, with the steps that have not begun.</summary>
     public IReadOnlyList<DeployStep> Steps { get; init => field = value ?? []; } = [];
 
@@ -65,6 +68,9 @@ public sealed record DeployedService(string Name, [property: JsonPropertyName("I
 {
     /// <summary>Filled in for the response about a failed deploy; never stored.</summary>
     public RunningVersions? Running { get; init; }
+
+    /// <summary>The step only waits for the service.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsUnchanged { get; init; }
 }
 
 /// <summary>The numbers of a service's serving tasks by their versions.</summary>
@@ -86,6 +92,9 @@ public sealed record DeployFailure(string Message)
 
     /// <summary>The message may repeat a value that roles hide.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsConfidential { get; init; }
+
+    /// <summary>Another request has ended the deploy, so nothing is known of its version.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsTakenOver { get; init; }
 }
 
 [JsonNames]
@@ -110,26 +119,4 @@ public enum DeployFailureAction
 
     /// <summary>All services, secrets and configs return to the previous version.</summary>
     [JsonStringEnumMemberName("rollback")] Rollback,
-}
-
-/// <summary>
-/// The cluster's record of a migration: a job that runs before its stack's deploy, or a service whose completion others await.
-/// </summary>
-public sealed record MigrationStatus
-{
-    /// <summary>The migration had succeeded at this log index. Tasks of versions up to that index do not wait for a later run.</summary>
-    public ulong SucceededUpTo { get; init; }
-
-    /// <summary>Set while the migration gets no task, until a deploy or a request runs it again.</summary>
-    public MigrationHold? Hold { get; init; }
-}
-
-[JsonNames]
-public enum MigrationHold
-{
-    /// <summary>The spec has had its run: a rollback has brought the spec back, or only its secrets have changed.</summary>
-    [JsonStringEnumMemberName("completed")] Completed,
-
-    /// <summary>The spec has failed its deploy. The next deploy runs it again.</summary>
-    [JsonStringEnumMemberName("failed")] Failed,
 }

@@ -21,6 +21,12 @@ public sealed record HistoryEntry
     /// <summary>The commit that was deployed; for a rollback, the commit of the restored version. Null for other changes.</summary>
     public GitCommit? Commit { get; init; }
 
+    /// <summary>Null for a service's version, and from a manager of an older release.</summary>
+    public VersionKind? Kind { get; init; }
+
+    /// <summary>Null for a service's version, and for one that an older release has recorded.</summary>
+    public VersionVerdict? Verdict { get; init; }
+
     /// <summary>The differences from the version before it.</summary>
     public IReadOnlyList<PlannedChange> Changes { get; init => field = value ?? []; } = [];
 }
@@ -33,4 +39,24 @@ public enum RevisionCause
     [JsonStringEnumMemberName("update")] Update,
     [JsonStringEnumMemberName("rollback")] Rollback,
     [JsonStringEnumMemberName("automatic_rollback")] AutomaticRollback,
+}
+
+/// <summary>The part of a stack in which a version differs from the one before it.</summary>
+[JsonNames]
+public enum VersionKind
+{
+    /// <summary>Its code, settings, secrets or configs.</summary>
+    [JsonStringEnumMemberName("release")] Release,
+    [JsonStringEnumMemberName("scaling")] Scaling,
+    [JsonStringEnumMemberName("restart")] Restart,
+}
+
+/// <summary>The result of the change that made a version of a stack.</summary>
+[JsonNames]
+public enum VersionVerdict
+{
+    /// <summary>It is under way, or was when the next change came.</summary>
+    [JsonStringEnumMemberName("unfinished")] Unfinished,
+    [JsonStringEnumMemberName("worked")] Worked,
+    [JsonStringEnumMemberName("failed")] Failed,
 }

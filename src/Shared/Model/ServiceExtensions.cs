@@ -31,10 +31,15 @@ public sealed record ServiceExtension
     /// <summary>The job runs to its end before a deploy changes any other service of the stack.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsBeforeDeploy { get; init; }
 
+    /// <summary>A migration fails if one of its tasks runs for longer. Zero: no limit.</summary>
+    [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public TimeSpan Timeout { get; init; }
+
     [JsonIgnore]
     public bool IsEmpty => this is
     {
         DependsOn.Count: 0, Canary: null, Schedule: null, Autoscale: null, StableAddresses: false, Routes.Count: 0, RunsBeforeDeploy: false,
+        Timeout.Ticks: 0,
     };
 }
 

@@ -26,7 +26,7 @@ public sealed record Service
     public JobStatus? JobStatus { get; init; }
     /// <summary>Set for a job that has a schedule, or was run on request. Not in Docker's API.</summary>
     public ScheduleStatus? ScheduleStatus { get; init; }
-    /// <summary>Set for a migration that has had more than one run, or is held. Not in Docker's API.</summary>
+    /// <summary>Set for a migration. Rules before 10 left it out during the first run. Not in Docker's API.</summary>
     public MigrationStatus? Migration { get; init; }
     /// <summary>
     /// For a service that awaits a migration: the spec version that brought its task template, or 0 after a rollback. Null:
@@ -47,6 +47,14 @@ public sealed record Service
 
     /// <summary>The services that have to stop writing its data before its tasks start. Null instead of an empty list.</summary>
     public IReadOnlyList<FormerWriter>? FormerWriters { get; init; }
+
+    /// <summary>Its stack is stopped, so it has no tasks, whatever its spec says. Not in Docker's API.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsStopped { get; init; }
+
+    /// <summary>
+    /// A deploy or a rollback has pruned it. It keeps its tasks, routes and ports until the other services work. Not in Docker's API.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPruned { get; init; }
 
     /// <summary>Set while the service's tasks are being removed; such a service no longer shows in the API.</summary>
     public bool PendingDelete { get; init; }

@@ -57,6 +57,9 @@ public sealed record StackReply
 
     /// <summary>Null from a manager of an older release.</summary>
     public ChangePlan? Plan { get; init; }
+
+    /// <summary>The version to which a rollback goes. Only in a response.</summary>
+    public int? RestoredVersion { get; init; }
 }
 
 /// <summary>Response of <c>POST /orch/stacks/{name}/preview</c>: what a deploy would do, and the stack before and after it.</summary>

@@ -26,6 +26,10 @@ public static class WireNames
 
     public static string ToWireName(this RevisionCause cause) => SnakeCase(cause.ToString());
 
+    public static string ToWireName(this VersionKind kind) => SnakeCase(kind.ToString());
+
+    public static string ToWireName(this VersionVerdict verdict) => SnakeCase(verdict.ToString());
+
     public static string ToWireName(this Alerts.WebhookFormat format) => SnakeCase(format.ToString());
 
     public static string ToWireName(this Users.UserRole role) => SnakeCase(role.ToString());

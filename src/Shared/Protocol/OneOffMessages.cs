@@ -12,6 +12,12 @@ public sealed record OneOffRequest
     /// <summary>Null: the service's or its image's. Empty: none.</summary>
     public string? Entrypoint { get; init; }
 
+    /// <summary>As <c>NAME=VALUE</c>. They add to the service's variables, or replace them.</summary>
+    public IReadOnlyList<string>? Env { get; init; }
+
+    /// <summary>Null: the service's.</summary>
+    public string? User { get; init; }
+
     public bool Tty { get; init; }
     public bool OpenStdin { get; init; }
 

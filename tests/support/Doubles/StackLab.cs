@@ -1,11 +1,14 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using Orchestrator.Manager.Deploys;
+using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -97,6 +100,25 @@ internal sealed class StackLab : TimeProvider
         };
     }
 
+    internal static ServiceSpec WithReplicas(ServiceSpec spec, int replicas) =>
+        spec with { Mode = new() { Replicated = new() { Replicas = (ulong)replicas } } };
+
+    /// <summary>The service writes a volume that follows it.</summary>
+    internal static ServiceSpec WithData(ServiceSpec spec, string volume = "data")
+    {
+        var labels = new Dictionary<string, string> { [VolumeLabels.Data] = "follow" };
+        var mount = new Mount { Type = "volume", Source = $"{Stack}_{volume}", Target = "/data", VolumeOptions = new() { Labels = labels } };
+        var container = spec.TaskTemplate.ContainerSpec! with { Mounts = [mount] };
+        return spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container } };
+    }
+
+    /// <summary>The service has the stack's route, and its updates start first.</summary>
+    internal static ServiceSpec WithRoute(ServiceSpec spec) => spec with
+    {
+        Orch = (spec.Orch ?? new()) with { Routes = [new() { Host = "app.test", Port = 80 }] },
+        UpdateConfig = new() { Parallelism = 1, Order = "start-first" }, RollbackConfig = new() { Parallelism = 1, Order = "start-first" },
+    };
+
     internal static ServiceDependency Needs(string name, DependencyCondition condition = DependencyCondition.Healthy) =>
         new() { Service = $"{Stack}_{name}", Condition = condition };
 
@@ -106,6 +128,11 @@ internal sealed class StackLab : TimeProvider
     internal string Serving(string name) => string.Join(' ', State.Tasks.OfService(Service(name).Id)
         .Where(task => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running }).Select(task => VersionOf(task.Spec))
         .Order());
+
+    /// <summary>The services to which the proxies send the requests of a route.</summary>
+    internal List<Service> Routed() =>
+        [.. State.RouteIndex.ByService.Values.Where(one => ServedRoutes.From(State, one).Routes.Count > 0)
+            .Select(one => State.Services[one.Id])];
 
     /// <summary>The request of this release's client.</summary>
     internal DeployStack Request(StackSpec spec) => new(Stack, spec, [], [.. spec.Services.Select(_ => new ServiceId(Ids.Next()))])
@@ -119,6 +146,29 @@ internal sealed class StackLab : TimeProvider
         ServiceIds = State.StackHistories[Stack].ItemsAt(number).Values.Where(item => item.Service is not null)
             .ToDictionary(item => item.Name, _ => Ids.Next()),
     };
+
+    /// <summary>The request of <c>orch stack rollback</c>.</summary>
+    internal Outcome RollBack(int? to = null)
+    {
+        var command = StackRollbackPlan.Create(State, VersionVerdicts.Read(State, Stack), to, Now).Command;
+        return Apply(command with { ServiceIds = Rollback(command.Number).ServiceIds });
+    }
+
+    internal Outcome Scale(string name, int replicas) => Update(name, spec => WithReplicas(spec, replicas));
+
+    internal Outcome Restart(string name) =>
+        Update(name, spec => spec with { TaskTemplate = spec.TaskTemplate with { ForceUpdate = spec.TaskTemplate.ForceUpdate + 1 } });
+
+    internal Outcome SetAvailability(NodeId id, NodeAvailability availability) =>
+        Apply(new UpdateNode(id, State.Nodes[id].Version.Index, State.Nodes[id].Spec with { Availability = availability }) { At = Now });
+
+    /// <summary>Gives the volume of <see cref="WithData"/> an epoch with other data.</summary>
+    internal void ReplaceData(VolumeOriginKind kind)
+    {
+        var volume = State.Volumes[$"{Stack}_data"];
+        var next = VolumeEdits.BeginEpoch(State, volume, volume.Primary, new() { Kind = kind });
+        Assert.Null(Apply(new EditVolumes([next], Ids.Next()) { At = Now }).Refusal);
+    }
 
     internal Outcome Update(string name, Func<ServiceSpec, ServiceSpec> change) =>
         Apply(new UpdateService(Service(name).Id, Service(name).Version.Index, change(Service(name).Spec)) { At = Now });

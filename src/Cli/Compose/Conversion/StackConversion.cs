@@ -145,6 +145,7 @@ internal static class StackConversion
                 Canary = service.Canary,
                 StableAddresses = service.StableAddresses,
                 RunsBeforeDeploy = service.RunsBeforeDeploy,
+                Timeout = service.Timeout,
                 Schedule = service.Schedule,
                 Autoscale = service.Autoscale,
                 DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency

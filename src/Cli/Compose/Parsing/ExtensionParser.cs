@@ -43,6 +43,7 @@ internal static class ExtensionParser
             Canary = SettingParser.Read(map, CanaryOptions.Table),
             Schedule = SettingParser.Read(map, ScheduleOptions.Table),
             Autoscale = SettingParser.Read(map, AutoscaleOptions.Table),
+            Timeout = map.Duration("timeout") ?? TimeSpan.Zero,
         };
         if (map.OneOf("run", ComposeNames.BeforeDeploy) is not null)
             service = AsMigration(body, service);

@@ -4,7 +4,8 @@ namespace Orchestrator.Cli.Compose.Parsing;
 
 /// <summary>
 /// Gives a job that runs before the deploy and has no <c>depends_on</c> the stack's databases as dependencies. A first deploy starts only
-/// the services that a migration depends on, so the migration would not find its database otherwise.
+/// the services that a migration depends on, so the migration would not find its database otherwise. The guess may be
+/// wrong, so they are optional: one that is down blocks no deploy.
 /// </summary>
 internal static class MigrationDependencies
 {
@@ -15,7 +16,7 @@ internal static class MigrationDependencies
             DependsOn =
             [
                 .. services.Where(other => IsDatabaseOf(job, other)).Select(database =>
-                    new ComposeDependency(database.Name, job.At, DependencyCondition.Healthy, Restart: false, Required: true)),
+                    new ComposeDependency(database.Name, job.At, DependencyCondition.Healthy, Restart: false, Required: false)),
             ],
         }),
     ];

@@ -3,10 +3,10 @@ using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 
-/// <summary>Parses files of <c>NAME=value</c> lines: <c>.env</c> and <c>env_file</c>.</summary>
+/// <summary>Parses files of <c>NAME=value</c> lines: <c>.env</c>, <c>env_file</c>, and those of <c>stack env set</c>.</summary>
 /// <remarks>
 /// Quotes work as in compose: single quotes keep everything, double quotes allow \n \t \" \\ and variables. A value without quotes ends at
-/// " #". <c>NAME: value</c> works too.
+/// " #". <c>NAME: value</c> works too. No message quotes a line, because any part of one may be a password.
 /// </remarks>
 internal static class EnvFile
 {
@@ -83,8 +83,8 @@ internal static class EnvFile
     private static string? Wrong(string name, string line, SourceLocation at)
     {
         if (Confusables.Find(name).FirstOrDefault() is var (_, found) && found is not null)
-            return $"'{name}' is not a valid variable name; {found.At(at with { Column = line.IndexOf(found.Character) + 1 })}";
-        return name.Length == 0 || name.Any(char.IsWhiteSpace) ? $"expected NAME=value, found '{line.Trim()}'" : null;
+            return $"the variable's name is not valid; {found.At(at with { Column = line.IndexOf(found.Character) + 1 })}";
+        return name.Length == 0 || name.Any(char.IsWhiteSpace) ? "expected NAME=value, with no space in the name" : null;
     }
 
     private static int Closing(string line, char quote)

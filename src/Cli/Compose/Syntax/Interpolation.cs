@@ -16,6 +16,9 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// </remarks>
 internal sealed class Interpolation(Func<string, string?> variable, ProblemList problems, StackBudget budget)
 {
+    /// <summary>The beginning of the message about a variable that must have a value.</summary>
+    internal const string Missing = "required variable";
+
     private const int MaxLevels = 20;
 
     /// <summary>Ends the reading early when variables double each other.</summary>
@@ -83,7 +86,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         budget.At = at;
         var filled = Expand(text, ref i, at, level: 0);
         if (filled is null)
-            problems.AddWithoutValue(at, $"invalid interpolation in '{text}'; write $$ for a dollar sign");
+            problems.AddWithoutValue(at, $"invalid interpolation in {(IsEnvFile ? "the value" : $"'{text}'")}; write $$ for a dollar sign");
         return filled;
     }
 
@@ -188,7 +191,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
 
         i++;
         if (op == '?' && !present)
-            problems.AddWithoutValue(at, $"required variable {name} is missing a value{(instead.Length > 0 ? ": " + instead : "")}");
+            problems.AddWithoutValue(at, $"{Missing} {name} is missing a value{(instead.Length > 0 && !IsEnvFile ? ": " + instead : "")}");
         else
             Insert(op == '+' || !present ? (taken ? instead : "") : value!, into);
         return true;

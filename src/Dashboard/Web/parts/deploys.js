@@ -43,7 +43,8 @@ function item(deploy, stack) {
         h('ol.steps', deploy.Steps.map((step, i) => h('li', { key: i, 'aria-current': i === last && !hasEnded(deploy) ? 'step' : null },
             h('b', capitalized(wordOf(step.State))), tag(progressOf(deploy, step, i - last)),
             h('div', dotted(...(step.Services ?? []).map(service => serviceOf(service, deploy, stack))),
-                step.Failure && h('p.away', step.Failure.Message))))));
+                step.Failure && h('p.away', step.Failure.Message))))),
+        deploy.KeptWriters && h('p.away', `${deploy.KeptWriters.join(', ')} stays at the new version, because it has written its volume.`));
 }
 
 const stateOf = deploy => deploy.AwaitsOperator ? { word: 'waits for an operator', tone: 'waits' } : {

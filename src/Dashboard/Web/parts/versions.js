@@ -5,7 +5,7 @@ import { poll } from '../lib/poll.js';
 import { describeSetting } from '../lib/versions.js';
 import { h } from '../lib/view.js';
 import { changeList, settingList } from './difference.js';
-import { dotted, errorNote } from './layout.js';
+import { dotted, errorNote, tag } from './layout.js';
 import { time } from './time.js';
 
 /** Polls the history while the tab "versions" is open. `kind` is 'service' or 'stack'. Returns a function that draws it. */
@@ -18,7 +18,8 @@ export function followVersions(view, kind, name) {
         history.value === null && h('p.empty', 'This manager does not show versions.'),
         history.value && h('ol.versions.card', history.value.toReversed().map((version, i) => h('li', { key: version.Number },
             h('header',
-                h('h2', `Version ${version.Number}`), i === 0 && h('span.tag.runs', 'current'), commitOf(version),
+                h('h2', `Version ${version.Number}`), i === 0 && h('span.tag.runs', 'current'), verdictOf(version),
+                commitOf(version),
                 h('span.soft', dotted([causeOf(version), version.By && ` by ${version.By}`], time(version.At))),
                 i > 0 && mayRollBack && h('button', {
                     'aria-label': `Roll back to version ${version.Number}`,
@@ -29,12 +30,15 @@ export function followVersions(view, kind, name) {
     ];
 }
 
+const verdictOf = ({ Verdict: verdict }) =>
+    ['failed', 'unfinished'].includes(verdict) && tag({ word: verdict, tone: verdict === 'failed' ? 'fails' : 'waits' });
+
 const commitOf = ({ Commit: commit }) => commit && h('code',
     { title: `Git commit ${commit.Id}${commit.IsDirty ? ', with uncommitted changes' : ''}` },
     commit.Id.slice(0, 8) + (commit.IsDirty ? '-dirty' : ''));
 
-function causeOf({ Cause: cause, RestoredNumber: restored }) {
+function causeOf({ Cause: cause, Kind: kind, RestoredNumber: restored }) {
     const target = restored ? ` to version ${restored}` : '';
     return { create: 'Created', rollback: `Rolled back${target}`, automatic_rollback: `Rolled back automatically${target}` }[cause]
-        ?? 'Updated';
+        ?? { scaling: 'Scaled', restart: 'Restarted' }[kind] ?? 'Updated';
 }

@@ -1,12 +1,11 @@
 using System.Globalization;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
-using Orchestrator.Manager.Deploys.State;
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
@@ -21,9 +20,9 @@ internal sealed class HistoryApi(ClusterAccess access)
         router.Map("POST", "/orch/services/{id}/rollback/preview", Permission.Deploy, r =>
             PreviewAsync(r, PlanServiceRollback(r, r.OptionalNumber("to"))));
         router.Map("GET", "/orch/stacks/{name}/history", Permission.ReadStack, r => r.ReplyAsync(History.Describe(ReadStack(r))));
-        router.Map("POST", "/orch/stacks/{name}/rollback", Permission.Deploy, async r =>
-            await r.ReplyAsync(await PlanStackRollback(r).ProposeStackAsync()));
-        router.Map("POST", "/orch/stacks/{name}/rollback/preview", Permission.Deploy, r => PreviewAsync(r, PlanStackRollback(r)));
+        router.Map("POST", "/orch/stacks/{name}/rollback", Permission.Deploy, RollBackStackAsync);
+        router.Map("POST", "/orch/stacks/{name}/rollback/preview", Permission.Deploy, r =>
+            PreviewAsync(r, new(access, r, PlanStackRollback(r).Command)));
     }
 
     private HistoryPlan History => new(access.State);
@@ -43,7 +42,7 @@ internal sealed class HistoryApi(ClusterAccess access)
     private StackHistory ReadStack(ApiRequest request)
     {
         var name = StackApi.Name(request);
-        var (state, history) = (access.State, StackHistory.Read(access.State, name));
+        var (state, history) = (access.State, VersionVerdicts.Read(access.State, name));
         return history.Revisions.Count > 0 || state.Deploys.ContainsKey(name)
             ? history
             : throw new ApiException(404, $"stack {name} not found");
@@ -54,29 +53,29 @@ internal sealed class HistoryApi(ClusterAccess access)
     {
         var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
         return new(access, request, number is { } asked
-            ? new RestoreService(service.Id, ToNumber(asked)) { At = access.Now }
+            ? new RestoreService(service.Id, ToNumber(asked)) { At = access.Now, Constraints = ConstraintsOf(request) }
             : new UpdateService(service.Id, service.Version.Index, service.Spec, Rollback: true) { At = access.Now });
     }
 
-    private PlannedRequest PlanStackRollback(ApiRequest request)
+    private async Task RollBackStackAsync(ApiRequest request)
     {
-        var (history, state) = (ReadStack(request), access.State);
-        var number = request.OptionalNumber("to") is { } asked ? ToNumber(asked)
-            : PreviousVersion(state, history) ?? throw new ApiException(400, $"stack {history.Name} does not have a previous version");
-        var ids = history.ItemsAt(number).Values.Where(m => m.Service is not null && state.ServiceIndex.Named(m.Name) is null)
-            .ToDictionary(m => m.Name, _ => ClusterAccess.NewId(), StringComparer.Ordinal);
-        return new(access, request, new RestoreStack(history.Name, number) { At = access.Now, ServiceIds = ids });
+        var plan = PlanStackRollback(request);
+        var reply = await new PlannedRequest(access, request, plan.Command).ProposeStackAsync();
+        await request.ReplyAsync(reply with { RestoredVersion = plan.Command.Number, Warnings = [.. reply.Warnings, .. plan.Warnings] });
     }
 
-    /// <summary>
-    /// A deploy that has made no version, or was rolled back, leaves the stack at the version before that deploy. A rollback stays there.
-    /// </summary>
-    private static int? PreviousVersion(ClusterState state, StackHistory history)
+    private StackRollbackPlan PlanStackRollback(ApiRequest request)
     {
-        if (StoredDeploy.FindUnproven(state, history.Name)?.Status is { IsRollback: false, Step.State: not DeployState.Updating } failed)
-            return failed.PreviousVersion;
-        return history.Revisions is [.., var previous, _] ? previous.Stamp.Number : null;
+        var (history, state) = (ReadStack(request), access.State);
+        var plan = StackRollbackPlan.Create(state, history, request.OptionalNumber("to") is { } asked ? ToNumber(asked) : null, access.Now);
+        var ids = history.ItemsAt(plan.Command.Number).Values.Where(m => m.Service is not null && state.ServiceIndex.Named(m.Name) is null)
+            .ToDictionary(m => m.Name, _ => ClusterAccess.NewId(), StringComparer.Ordinal);
+        return plan with { Command = plan.Command with { ServiceIds = ids, Constraints = ConstraintsOf(request) } };
     }
+
+    /// <summary>A version may be older than the deployer's constraints.</summary>
+    private IReadOnlyList<string>? ConstraintsOf(ApiRequest request) =>
+        ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values) ? request.Deployer?.Spec.Constraints : null;
 
     private static int ToNumber(ulong number) => number <= int.MaxValue
         ? (int)number

@@ -51,7 +51,7 @@ internal sealed class PlannedRequest
     internal Applied Preview()
     {
         if (DryRun is null)
-            throw ClusterAccess.Refused(refusal!);
+            throw ClusterAccess.Refused(WithPruneAdvice() ?? refusal!);
         if (command is DeployStack deploy && !consent.IsForced)
             Require(RefusalKind.Denied, VariablePolicy.Check(Before, DryRun, deploy));
         var writers = command is DeployStack stack ? new SecondWriterPlan(Before, DryRun.State, stack).Check() : [];
@@ -62,6 +62,8 @@ internal sealed class PlannedRequest
     /// <exception cref="ApiException">The plan refuses the change, or a person has to consent to it.</exception>
     internal void Admit()
     {
+        if (WithPruneAdvice() is { } conflict)
+            throw ClusterAccess.Refused(conflict);
         if (DryRun is null)
             return; // the proposal gets the refusal, because only Apply knows that this manager's state was not stale
         Preview();
@@ -85,6 +87,16 @@ internal sealed class PlannedRequest
     {
         await ProposeAsync();
         return new() { Plan = Plan.WithoutValues(), Warnings = [.. Warnings] };
+    }
+
+    /// <summary>Null unless the deploy is refused only because of services that have left its file, as after a rename.</summary>
+    private Refusal? WithPruneAdvice()
+    {
+        if (refusal is not { Kind: RefusalKind.Conflict } || command is not DeployStack { Spec.Prune: false, Skipped.Count: 0 } deploy
+            || CommandApplier.DryRun(Before, deploy with { Spec = deploy.Spec with { Prune = true } }).Outcome.Refusal is not null)
+            return null;
+        var names = string.Join(", ", DifferencePlan.ListOrphans(Before, deploy).Select(service => service.Spec.Name));
+        return refusal with { Problems = [.. refusal.Problems, new("", $"the file no longer has {names}: deploy with --prune to remove it")] };
     }
 
     private static void Require(RefusalKind kind, List<Problem> problems)

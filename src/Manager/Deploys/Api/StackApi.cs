@@ -102,7 +102,9 @@ internal sealed class StackApi(ClusterAccess access)
         var planned = new PlannedRequest(access, request, remove);
         if (ClusterCapabilities.StackRemoval.IsAvailable(state.NodeIndex.Outdated.Values))
         {
-            await request.ReplyAsync(await planned.ProposeStackAsync());
+            // With "volumes", the client goes on to delete what the notices would call kept.
+            var reply = await planned.ProposeStackAsync();
+            await request.ReplyAsync(request.Flag("volumes") ? reply with { Warnings = [.. reply.Warnings.Except(planned.Plan.Notices)] } : reply);
             return;
         }
 

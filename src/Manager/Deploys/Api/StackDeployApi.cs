@@ -2,6 +2,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Proposals;
@@ -34,16 +35,27 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var deploy = await ReadAsync(request, warnings);
         var planned = new PlannedRequest(access, request, deploy);
         var present = planned.Before.Deploys.GetValueOrDefault(deploy.Name)?.Status;
-        var reply = Unchanging(planned, deploy) is { } same ? planned.Complete(same) : await planned.ProposeStackAsync();
+        var reply = Unchanging(planned, deploy) is { } same
+            ? await RepeatAsync(request, deploy, planned.Complete(same))
+            : await planned.ProposeStackAsync();
         if (access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
             && own.Id == reply.DeployId && overtaken.Id == present?.Id && !present.HasEnded)
             warnings.Add($"this deploy has taken over from {DeployText.Describe(present)}");
         if (!request.Flag("plan") && planned.Plan.Changes.Count > 0)
             warnings.AddRange(VariablePolicy.Warn(planned.Before, deploy));
+        if (!request.Flag("steps") && access.State.StackEnvs.GetValueOrDefault(deploy.Name) is { Env.Count: > 0 })
+            warnings.Add($"WARNING: this client has not read the stored variables of stack {deploy.Name}: deploy with orch 0.12.0 or later");
         warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
         warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
         warnings.AddRange(await access.Manager.AwaitImageCopies(deploy.Spec.Services.Select(service => service.Name), request.Stop));
         await request.ReplyAsync(reply with { Warnings = [.. warnings, .. reply.Warnings] });
+    }
+
+    private async Task<StackReply> RepeatAsync(ApiRequest request, DeployStack deploy, StackReply reply)
+    {
+        if (deploy.Waited is { } waited && ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values))
+            await access.ProposeAsync(new RepeatDeploy(deploy.Name, waited) { At = deploy.At }, request);
+        return reply;
     }
 
     /// <summary>Returns what a deploy of the same body would change, or refuses it with the same message. Nothing is changed.</summary>
@@ -79,7 +91,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
             deploy = new DeployerSpecPlan(state, deployer.Spec, warnings).Adjust(deploy);
         var tags = new TagResolver(state, pin, warnings) { Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec };
         var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
-        deploy = await tags.ResolveAsync(deploy, request.Stop);
+        deploy = GuessedDependencies.Keep(state, await tags.ResolveAsync(deploy, request.Stop));
         return deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) };
     }
 
@@ -112,7 +124,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
             SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
             ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
             ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
-            Registries = Credentials(request, spec),
+            Registries = Credentials(request, spec), Skipped = request.Queries("skipped"),
             UserId = request.User?.User.Id, // dry runs check the user's rights too
         };
         if (ClusterCapabilities.Deploys.IsAvailable(access.State.NodeIndex.Outdated.Values))
@@ -144,7 +156,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
 
     /// <summary>
     /// The reply to a deploy that changes nothing, so that its data need not be written to the log again; null if it changes something.
-    /// Such a deploy joins the update that is under way. After a failure it is written, because its migration may run again.
+    /// Such a deploy joins the update that is under way. It is written after a failure, and if a migration is due.
     /// </summary>
     private static StackReply? Unchanging(PlannedRequest planned, DeployStack deploy)
     {
@@ -152,6 +164,9 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var isSettled = last is null ? deploy.Spec.OnFailure is null
             : (last.Phase == DeployPhase.Succeeded || last.Status.State == DeployState.Updating)
                 && DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
+        if (last?.Phase == DeployPhase.Succeeded && planned.DryRun is { State: var after }
+            && new DeployOrder(planned.Before, after, deploy, ApplyRules.InForce(after)).EarlySteps().Count > 0)
+            return null;
         var running = last?.Status is { HasEnded: false } status ? status : null;
         return isSettled && last?.IsProtected == deploy.Spec.IsProtected
             && planned.DryRun is { Outcome.Stack: { } reply, Changes.IsEmpty: true } applied

@@ -28,13 +28,14 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
             Changes = [.. ListStack(), .. others.Select(Describe), .. services, .. ListRestarted(services)],
             Losses = [.. losses.List().Select(loss => loss.Rendered())],
             Orphans = [.. ListOrphans(After, command).Select(service => service.Spec.Name)],
-            Notices = [.. losses.ListKeptVolumes(), .. ListKeptNetworks()],
+            Notices = [.. losses.ListKeptVolumes(), .. ListKeptNetworks(), .. StackNotices.List(before, After, command)],
         };
     }
 
     /// <summary>The services of a deploy's stack that its file lacks.</summary>
     internal static IEnumerable<Service> ListOrphans(ClusterState after, Command command) => command is DeployStack deploy
-        ? after.ServiceIndex.InStack(deploy.Name).ExceptBy(deploy.Spec.Services.Select(spec => spec.Name), service => service.Spec.Name)
+        ? after.ServiceIndex.InStack(deploy.Name).Where(service => !service.IsPruned)
+            .ExceptBy(deploy.Spec.Services.Select(spec => spec.Name).Concat(deploy.Skipped), service => service.Spec.Name)
         : [];
 
     /// <param name="old">Null for a new service.</param>

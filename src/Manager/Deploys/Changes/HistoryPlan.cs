@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
@@ -23,7 +24,10 @@ internal sealed class HistoryPlan(ClusterState state)
     [
         .. from revision in history.Revisions
            let before = history.ItemsAt(revision.Stamp.Number - 1)
-           select Entry(revision.Stamp, revision.Changes.Select(item => Change(before.GetValueOrDefault(item.Key), item))),
+           select Entry(revision.Stamp, revision.Changes.Select(item => Change(before.GetValueOrDefault(item.Key), item))) with
+           {
+               Kind = ReleaseContent.KindOf(history, revision), Verdict = revision.Stamp.Verdict,
+           },
     ];
 
     private static HistoryEntry Entry(RevisionStamp stamp, IEnumerable<PlannedChange> changes) => new()

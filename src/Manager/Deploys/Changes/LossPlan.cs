@@ -17,6 +17,7 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     internal IEnumerable<ClusterProblem> List() =>
     [
         .. IsRemoval ? [] : volumes.List(), .. RouteLossPlan.List(before, after), .. ListReplicas(),
+        .. command is RestoreStack ? DowngradePlan.List(before, after) : [],
         .. command is DeployStack { Spec.IsProtected: not true, Name: var stack } && IsProtected(before, stack)
             ? [ProblemTypes.StackUnprotected.On(new(ProblemSubject.StackKind, stack, stack, stack))]
             : Array.Empty<ClusterProblem>(),
@@ -33,8 +34,8 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
             ? []
             : after.Services.ChangesSince(before.Services)
         where change is { Before: { ScaledFrom: not null, AutoscaleStatus: null }, After: { PendingDelete: false, AutoscaleStatus: null } }
-        let former = ReplicaCount.For(change.Before!)
-        where former != ReplicaCount.For(change.After!)
+        let former = ReplicaCount.WhenStarted(change.Before!)
+        where former != ReplicaCount.WhenStarted(change.After!)
         select ProblemTypes.ReplicasReset.On(
-            ProblemSubject.For(change.After!), ("former", former), ("replicas", ReplicaCount.For(change.After!)));
+            ProblemSubject.For(change.After!), ("former", former), ("replicas", ReplicaCount.WhenStarted(change.After!)));
 }

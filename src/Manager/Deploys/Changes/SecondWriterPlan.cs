@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -15,7 +16,10 @@ namespace Orchestrator.Manager.Deploys.Changes;
 internal sealed class SecondWriterPlan(ClusterState before, ClusterState after, DeployStack deploy)
 {
     private HashSet<string> EarlyServices => field ??=
-        [.. new DeployOrder(before, after, deploy).EarlySteps().SelectMany(step => step.Services).Select(service => service.Name)];
+    [
+        .. new DeployOrder(before, after, deploy, ApplyRules.InForce(before)).EarlySteps()
+            .SelectMany(step => step.Services).Select(service => service.Name),
+    ];
 
     /// <summary>
     /// <c>--force</c> lifts none of these: a pipeline that always has that flag must not get two databases on one volume.

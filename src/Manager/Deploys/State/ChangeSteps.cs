@@ -26,7 +26,7 @@ internal static class ChangeSteps
             Record(draft, effects);
     }
 
-    /// <summary>A deploy has named these services, so they have the replicas of the file, and the file asks for their writes.</summary>
+    /// <summary>A deploy has named these services, so they run with the replicas of the file, and the file asks for their writes.</summary>
     internal static void RecordNamed(Draft draft, IReadOnlyList<ServiceSpec> specs)
     {
         if (!draft.Has(ClusterCapabilities.ChangePlans) || specs.Count == 0 || StackNames.FromLabels(specs[0].Labels) is not { } stack)
@@ -34,7 +34,9 @@ internal static class ChangeSteps
         var named = specs.Select(spec => draft.ServiceIndex.Named(spec.Name)?.Id).OfType<ServiceId>().ToHashSet();
         foreach (var service in draft.ServiceIndex.InStack(stack).ToList())
         {
-            var next = service.ScaledFrom is not null && named.Contains(service.Id) ? service with { ScaledFrom = null } : service;
+            var next = named.Contains(service.Id) && service is not { ScaledFrom: null, IsStopped: false, IsPruned: false }
+                ? service with { ScaledFrom = null, IsStopped = false, IsPruned = false }
+                : service;
             if (service.FormerWriters is { } writers && writers.Any(IsNamed))
                 next = next with { FormerWriters = writers.All(IsNamed) ? null : [.. writers.Where(writer => !IsNamed(writer))] };
             if (!ReferenceEquals(next, service))

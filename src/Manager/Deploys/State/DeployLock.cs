@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Deploys.State;
@@ -15,14 +16,16 @@ internal static class DeployLock
     internal static void Refuse(Draft draft, StoredDeploy? present, DeployStack command)
     {
         // Clients that wait have no queue. Without this rule, the older of two commits could be deployed last.
-        if (command.At - command.Waited < present?.RequestedAt)
+        // A request that seems to lie ahead was timed by another clock.
+        if (command.At - command.Waited < present?.RequestedAt
+            && !(draft.Has(ClusterCapabilities.Releases) && present!.RequestedAt > command.At))
         {
             draft.Refuse(RefusalKind.Conflict,
                 $"a newer request has overtaken this deploy, so nothing was changed: {DeployText.Describe(present!.Status)}");
         }
         else if (present is { Pending: not null } || (command.IsExclusive && present?.Status is { HasEnded: false, AwaitsOperator: false }))
         {
-            Refuse(draft, present, "try again when it has ended");
+            RefuseHeld(draft, present);
         }
     }
 
@@ -31,7 +34,11 @@ internal static class DeployLock
     {
         if (present?.Status is { State: DeployState.Migrating } status
             && status.Step.Services.Any(service => draft.Tasks.OfService(service.Id).Any(Migrations.MayBeRunning)))
-            Refuse(draft, present, "a migration is not stopped half-way, except by \"orch service run --cancel\" or \"orch service rm\"");
+        {
+            Refuse(draft, present, draft.Has(ClusterCapabilities.MigrationRuns)
+                ? $"a migration is not stopped half-way; {DeployText.CancelAdvice(status)}"
+                : "a migration is not stopped half-way, except by \"orch service run --cancel\" or \"orch service rm\"");
+        }
     }
 
     /// <summary>Scaling goes on during a migration. New code must not start on a schema that is half migrated.</summary>
@@ -44,8 +51,14 @@ internal static class DeployLock
             if (old?.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack
                 && before.Deploys.GetValueOrDefault(stack) is { Pending: not null } present
                 && (present.Status.Step.Services.Any(member => member.Id == id) || !SpecEquivalence.HasSameTasks(old.Spec, service!.Spec)))
-                Refuse(draft, present, "try again when it has ended");
+                RefuseHeld(draft, present);
         }
+    }
+
+    internal static void RefuseHeld(Draft draft, StoredDeploy present)
+    {
+        var cancel = draft.Has(ClusterCapabilities.MigrationRuns) ? DeployText.CancelAdvice(present.Status) : null;
+        Refuse(draft, present, $"try again when it has ended{(cancel is null ? "" : $"; {cancel}")}");
     }
 
     private static void Refuse(Draft draft, StoredDeploy present, string advice) => draft.Refuse(

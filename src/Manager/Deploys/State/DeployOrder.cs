@@ -1,6 +1,8 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -8,20 +10,22 @@ namespace Orchestrator.Manager.Deploys.State;
 /// Decides which steps come before a deploy updates the stack's services: its migrations, and the services that they need.
 /// </summary>
 /// <param name="after">The state if the whole deploy were applied at once.</param>
-internal sealed class DeployOrder(ClusterState before, ClusterState after, DeployStack command)
+/// <param name="rules">Those by which the deploy is applied.</param>
+internal sealed class DeployOrder(ClusterState before, ClusterState after, DeployStack command, int rules)
 {
+    private readonly bool hasMigrationRuns = ApplyRules.Includes(rules, ClusterCapabilities.MigrationRuns);
     private readonly HashSet<string> inFile = command.Spec.Services.Select(spec => spec.Name).ToHashSet(StringComparer.Ordinal);
 
     internal List<DeployStep> EarlySteps()
     {
+        var runsAll = hasMigrationRuns && ChangesAnything();
         var due = command.Spec.Services.Select(spec => after.ServiceIndex.Named(spec.Name)!)
-            .Where(service => Migrations.Includes(after, service) && (!Migrations.HasCompleted(after, service) || IsNoLongerHeld(service)))
-            .ToList();
+            .Where(service => Migrations.Includes(after, service) && (runsAll || IsDue(service))).ToList();
 
         // A new stack has no old version to protect, and its dependencies alone give the order.
         if (!due.Exists(RunsBeforeDeploy) && !(command.HoldsDependents && before.ServiceIndex.InStack(command.Name).Any()))
             return [];
-        var needs = due.ToDictionary(migration => migration.Spec.Name, Needs, StringComparer.Ordinal);
+        var needs = due.ToDictionary(migration => migration.Spec.Name, m => Needs(m, _ => true), StringComparer.Ordinal);
         var (steps, taken) = (new List<DeployStep>(), new HashSet<string>(needs.Keys, StringComparer.Ordinal));
         while (due.Count > 0)
         {
@@ -31,10 +35,13 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
 
             // Apply has refused cycles, so at least one migration needs no other.
             var next = due.FindAll(m => !needs[m.Spec.Name].Overlaps(waiting) && (first.Count == 0 || first.Contains(m.Spec.Name)));
+            var required = next.SelectMany(m => Needs(m, need => !need.Optional || !hasMigrationRuns)).ToHashSet(StringComparer.Ordinal);
+            var updatesFirst = hasMigrationRuns || first.Count == 0;
             var prepared = next.SelectMany(m => needs[m.Spec.Name]).Order(StringComparer.Ordinal)
                 .Select(name => after.ServiceIndex.Named(name)!)
-                .Where(service => (IsMissing(service) || (first.Count == 0 && IsChanged(service))) && taken.Add(service.Spec.Name))
-                .ToList();
+                .Where(service => (updatesFirst && IsChanged(service)) || IsUnproven(service)
+                    || (required.Contains(service.Spec.Name) && IsMissing(service)))
+                .Where(service => taken.Add(service.Spec.Name)).ToList();
             if (prepared.Count > 0)
                 steps.Add(Step(DeployState.Preparing, prepared));
             steps.Add(Step(DeployState.Migrating, next));
@@ -46,18 +53,32 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
 
     private static bool RunsBeforeDeploy(Service service) => service.Spec.Orch is { RunsBeforeDeploy: true };
 
-    private static DeployStep Step(DeployState state, List<Service> services) =>
-        new(state, services.ConvertAll(service => new DeployedService(service.Spec.Name, service.Id)));
+    private DeployStep Step(DeployState state, List<Service> services) => new(state, services.ConvertAll(service =>
+        new DeployedService(service.Spec.Name, service.Id)
+        {
+            IsUnchanged = hasMigrationRuns && state == DeployState.Preparing && !IsChanged(service),
+        }));
+
+    private bool ChangesAnything() => after.Services.ChangesSince(before.Services).Any(change => change.After is not { } service
+            || IsChanged(service) || service.PendingDelete != change.Before!.PendingDelete)
+        || !ReferenceEquals(before.Secrets, after.Secrets) || !ReferenceEquals(before.Configs, after.Configs);
+
+    private bool IsDue(Service migration) =>
+        !Migrations.HasCompleted(after, migration) || IsNoLongerHeld(migration) || migration.Migration?.Due is not null;
+
+    /// <summary>A failed deploy has given the service its spec, so a migration waits for it as in that deploy.</summary>
+    private bool IsUnproven(Service service) => hasMigrationRuns && IsMissing(service)
+        && StoredDeploy.FindUnproven(before, command.Name)?.Changed.Any(member => member.Id == service.Id) == true;
 
     /// <summary>The services of the file on which this service depends, directly or through others.</summary>
-    private HashSet<string> Needs(Service service)
+    private HashSet<string> Needs(Service service, Func<ServiceDependency, bool> counts)
     {
         var (found, open) = (new HashSet<string>(StringComparer.Ordinal), new Stack<Service>([service]));
         while (open.TryPop(out var dependent))
         {
             foreach (var need in dependent.Spec.Orch?.DependsOn ?? [])
             {
-                if (inFile.Contains(need.Service) && found.Add(need.Service))
+                if (counts(need) && inFile.Contains(need.Service) && found.Add(need.Service))
                     open.Push(after.ServiceIndex.Named(need.Service)!);
             }
         }
@@ -69,7 +90,8 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
     private bool IsNoLongerHeld(Service service) =>
         service.Migration?.Hold is null && before.Services.GetValueOrDefault(service.Id)?.Migration?.Hold is not null;
 
-    private bool IsChanged(Service service) => before.Services.GetValueOrDefault(service.Id)?.SpecVersion != service.SpecVersion;
+    private bool IsChanged(Service service) => before.Services.GetValueOrDefault(service.Id) is not { } old
+        || old.SpecVersion != service.SpecVersion || old.IsStopped != service.IsStopped;
 
     /// <summary>A service that is down has no old version to protect, and the deploy may be its repair.</summary>
     private bool IsMissing(Service service) => before.Services.GetValueOrDefault(service.Id) is not { } old

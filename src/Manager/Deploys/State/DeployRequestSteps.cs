@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Deploys.State.Versions;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
@@ -20,24 +22,16 @@ internal static class DeployRequestSteps
         DeployLock.Refuse(draft, last, command);
         if (draft.Refused is not null || PlanEarlySteps(draft, command, out var reply) is not { } steps)
             return null;
-        var history = StackHistory.Read(before, command.Name);
-        var failed = StoredDeploy.FindUnproven(before, command.Name);
-        var unproven = failed is { Before.Count: > 0, Changed.Count: > 0 } ? failed : null;
-
-        // The services of a first deploy that has failed must work too before a later one succeeds, although that leaves them alone.
-        var unverified = draft.Has(ClusterCapabilities.ChangePlans) ? failed : unproven;
         var deploy = Create(draft, last, command, [.. steps, new(DeployState.Updating, [])]) with
         {
             OnFailure = OnFailure(last, command), Monitor = command.Monitor, IsProtected = command.Spec.IsProtected,
             Pending = command with { Verdict = null, RequestId = null, Effects = null },
-            Before = unproven?.Before ?? (history.Revisions.Count == 0 ? [] : StackHistory.ReadItems(before, command.Name)),
-            Changed = unverified?.Changed ?? [], NewestVersion = history.NewestNumber,
         };
-        var previous = unproven?.Status.PreviousVersion ?? history.NewestNumber;
-        deploy = deploy with { Status = deploy.Status with { PreviousVersion = previous > 0 ? previous : null } };
+        var history = StackHistorySteps.Judge(draft, before, command.Name);
+        deploy = WithWayBack(draft, before, history, deploy);
 
         // Without a stored history, the services of the early steps would later count as the stack's first version.
-        if (steps.Count > 0)
+        if (steps.Count > 0 || (draft.Has(ClusterCapabilities.Releases) && history.Revisions.Count > 0))
             draft.Put(StoredKinds.StackHistories, history);
         DeploySteps.Put(draft, DeploySteps.BeginStep(draft, deploy, out var applied));
         return (reply ?? applied) is { } changes ? changes with { DeployId = deploy.Status.Id } : null;
@@ -48,11 +42,14 @@ internal static class DeployRequestSteps
         if (!draft.Has(ClusterCapabilities.Deploys))
             return RestoreSteps.Restore(draft, command);
         var last = draft.State.Deploys.GetValueOrDefault(command.Name);
+        var before = draft.Finish();
         DeployLock.RefuseRollback(draft, last);
         if (last is { Pending: not null })
             EarlyDeploySteps.Abandon(draft, last);
         if (RestoreSteps.Restore(draft, command) is not { } reply)
             return null;
+        if (!command.IsDryRun)
+            PruneSteps.Defer(draft, before, reply.Changes);
         var step = DeploySteps.RollbackStep(draft, last?.Changed ?? [], reply.Changes);
         var deploy = Create(draft, last, command, [step]);
         DeploySteps.Put(draft, deploy with
@@ -63,9 +60,38 @@ internal static class DeployRequestSteps
         return reply with { DeployId = deploy.Status.Id };
     }
 
+    internal static void Repeat(Draft draft, RepeatDeploy command)
+    {
+        if (draft.State.Deploys.GetValueOrDefault(command.Stack) is { } deploy && deploy.RequestedAt < draft.At - command.Waited)
+            DeploySteps.Put(draft, deploy with { RequestedAt = draft.At - command.Waited });
+    }
+
     /// <summary>Only a client that knows the setting removes it.</summary>
     internal static DeployFailureAction OnFailure(StoredDeploy? last, DeployStack command) =>
         command.Spec.OnFailure ?? (command.HoldsDependents ? null : last?.OnFailure) ?? DeployFailureAction.Pause;
+
+    /// <summary>Adds the version to which a failure leads back, and the services that earlier failures have left unproven.</summary>
+    private static StoredDeploy WithWayBack(Draft draft, ClusterState before, StackHistory history, StoredDeploy deploy)
+    {
+        var failed = StoredDeploy.FindUnproven(before, deploy.Name);
+        var unproven = failed is { Before.Count: > 0, Changed.Count: > 0 } ? failed : null;
+
+        // The services of a first deploy that has failed must work too before a later one succeeds, although that leaves them alone.
+        var unverified = draft.Has(ClusterCapabilities.ChangePlans) ? failed : unproven;
+        var worked = draft.Has(ClusterCapabilities.Releases) ? RollbackTarget.FindLastWorked(history) ?? 0 : history.NewestNumber;
+        var items = worked switch
+        {
+            0 => [],
+            _ when worked == history.NewestNumber => StackHistory.ReadItems(before, deploy.Name),
+            _ => [.. history.ItemsAt(worked).Values],
+        };
+        var previous = unproven?.Status.PreviousVersion ?? worked;
+        return deploy with
+        {
+            Before = unproven?.Before ?? items, Changed = unverified?.Changed ?? [], NewestVersion = history.NewestNumber,
+            Status = deploy.Status with { PreviousVersion = previous > 0 ? previous : null },
+        };
+    }
 
     /// <summary>Tries the whole deploy on a copy of the state, so that a problem of any step refuses the request at once.</summary>
     /// <param name="reply">The changes of all steps; null if no step comes before the update.</param>
@@ -85,7 +111,7 @@ internal static class DeployRequestSteps
         if (copy.Refused is not null)
             return null;
         MigrationSteps.Record(copy, before, command);
-        var steps = new DeployOrder(before, copy.Finish(), command).EarlySteps();
+        var steps = new DeployOrder(before, copy.Finish(), command, command.Rules).EarlySteps();
         reply = steps.Count > 0 ? all : null;
         return steps;
     }
@@ -95,10 +121,7 @@ internal static class DeployRequestSteps
     {
         var (name, noun) = command is RestoreStack restore ? (restore.Name, "rollback") : (((DeployStack)command).Name, "deploy");
         if (last is { Status.HasEnded: false })
-        {
-            var failure = new DeployFailure($"a later {noun}{(command.By is { } by ? $" by {by}" : "")} has taken over");
-            last = DeploySteps.End(draft, last.WithStep(last.Status.Step with { Failure = failure }), DeployState.Failed);
-        }
+            last = DeploySteps.TakeOver(draft, last, $"a later {noun}{(command.By is { } by ? $" by {by}" : "")} has taken over");
 
         return new(name, new() { Id = draft.Version.Index, By = command.By, StartedAt = draft.At, Steps = steps })
         {

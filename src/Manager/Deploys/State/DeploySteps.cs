@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
@@ -6,6 +7,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -26,11 +28,9 @@ internal static class DeploySteps
         var next = command.Action switch
         {
             DeployAction.Continue when deploy.Pending is not null => BeginStep(draft, deploy, out _),
-            DeployAction.Continue => End(
-                draft, deploy.WithStep(status.Step with { Failure = null }) with { Before = [], Changed = [] },
-                status.Step.State == DeployState.RollingBack ? DeployState.RolledBack : DeployState.Done),
+            DeployAction.Continue => Succeed(draft, deploy),
             DeployAction.Fail => End(draft, Fail(draft, deploy, command.Failure), DeployState.Failed),
-            DeployAction.RollBack => RollBack(draft, Fail(draft, deploy, command.Failure), command),
+            DeployAction.RollBack => AutomaticRollbackSteps.Begin(draft, Fail(draft, deploy, command.Failure), command),
             DeployAction.AwaitOperator or DeployAction.Resume =>
                 deploy with { Status = status with { AwaitsOperator = command.Action == DeployAction.AwaitOperator } },
             _ => throw new UnreachableException(),
@@ -53,6 +53,8 @@ internal static class DeploySteps
     {
         foreach (var change in draft.State.StackHistories.ChangesSince(before.StackHistories).Where(change => change.After is null))
             draft.Remove(StoredKinds.Deploys, change.Key);
+        if (command is UpdateService && draft.Has(ClusterCapabilities.Releases))
+            FollowScaling(draft, before);
         foreach (var (name, old, deploy) in draft.State.Deploys.ChangesSince(before.Deploys))
         {
             if (deploy is not { Status: { HasEnded: false, Step.IsEarly: false } status }
@@ -70,7 +72,7 @@ internal static class DeploySteps
     [
         .. known.Concat(changes.Where(c => c is { Kind: StackItem.ServiceKind, Action: StackAction.Created or StackAction.Updated })
                 .Select(c => new DeployedService(c.Name, new(c.Id))))
-            .Where(service => draft.Services.GetValueOrDefault(service.Id) is { PendingDelete: false })
+            .Where(service => draft.Services.GetValueOrDefault(service.Id) is { PendingDelete: false, IsPruned: false })
             .DistinctBy(service => service.Name, StringComparer.Ordinal).OrderBy(service => service.Name, StringComparer.Ordinal),
     ];
 
@@ -78,6 +80,7 @@ internal static class DeploySteps
     {
         var index = deploy.Status.StepIndex + 1;
         var step = deploy.Status.Steps[index] with { StartedAt = draft.At };
+        var before = draft.Finish();
         reply = step.IsEarly ? null : StackSteps.Deploy(draft, deploy.Pending!);
         if (step.IsEarly)
         {
@@ -87,7 +90,9 @@ internal static class DeploySteps
         {
             var own = (reply?.Changes ?? []).Where(c => c.Kind == StackItem.ServiceKind
                 && draft.Services.GetValueOrDefault(new(c.Id)) is { } service && StackSteps.InStack(service.Spec.Labels, deploy.Name));
-            step = step with { Services = Merge(draft, deploy.Changed, own) };
+            var retried = RetrySteps.Retry(draft, before, deploy.Pending!.Spec.Services.Select(spec => spec.Name), deploy.Changed);
+            step = step with { Services = Merge(draft, deploy.Changed.Concat(retried), own) };
+            PruneSteps.Defer(draft, before, reply?.Changes ?? []);
             deploy = deploy with { Pending = null, FormerMigrations = [], Changed = step.Services };
         }
 
@@ -100,24 +105,40 @@ internal static class DeploySteps
         };
     }
 
+    /// <summary>Ends a deploy for another request.</summary>
+    internal static StoredDeploy TakeOver(Draft draft, StoredDeploy deploy, string reason)
+    {
+        var failure = new DeployFailure(reason) { IsTakenOver = draft.Has(ClusterCapabilities.Releases) };
+        return End(draft, deploy.WithStep(deploy.Status.Step with { Failure = failure }), DeployState.Failed);
+    }
+
+    /// <summary>More replicas or a restart are ways to make a deploy's version work, so they leave the deploy open.</summary>
+    private static void FollowScaling(Draft draft, ClusterState before)
+    {
+        foreach (var (name, _, history) in draft.State.StackHistories.ChangesSince(before.StackHistories))
+        {
+            if (history?.Revisions is not [.., var newest]
+                || StoredDeploy.FindUnproven(before, name) is not { Phase: not (DeployPhase.Reverted or DeployPhase.Holding) } deploy
+                || deploy.Status.Version >= newest.Stamp.Number || newest.Stamp.Cause != RevisionCause.Update)
+                continue;
+            var isRelease = ReleaseContent.KindOf(history, newest) == VersionKind.Release;
+            draft.Put(StoredKinds.Deploys, deploy with { NewestVersion = newest.Stamp.Number - (isRelease ? 1 : 0) });
+        }
+    }
+
+    private static StoredDeploy Succeed(Draft draft, StoredDeploy deploy)
+    {
+        var step = deploy.Status.Step;
+        PruneSteps.Finish(draft, deploy.Name);
+        return End(
+            draft, deploy.WithStep(step with { Failure = null }) with { Before = [], Changed = [] },
+            step.State == DeployState.RollingBack ? DeployState.RolledBack : DeployState.Done);
+    }
+
     private static StoredDeploy Fail(Draft draft, StoredDeploy deploy, DeployFailure? failure)
     {
         EarlyDeploySteps.Abandon(draft, deploy);
         return deploy.WithStep(deploy.Status.Step with { Failure = failure }) with { Pending = null, FormerMigrations = [] };
-    }
-
-    private static StoredDeploy RollBack(Draft draft, StoredDeploy deploy, AdvanceDeploy command)
-    {
-        var update = new UpdateStatus { State = UpdateState.RollbackStarted, Message = "rolled back with its stack" };
-        var changes = RestoreSteps.Restore(draft, new StackTarget(deploy.Name, deploy.Before, command.ServiceIds, update));
-        var step = RollbackStep(draft, deploy.Changed, changes);
-        return deploy with
-        {
-            Status = deploy.Status with
-            {
-                State = step.State, AwaitsOperator = false, Steps = [.. deploy.Status.Steps.Take(command.Step + 1), step],
-            },
-        };
     }
 
     /// <summary>Services that have rolled themselves back are awaited too. Migrations are not, because they do not run.</summary>
@@ -127,6 +148,6 @@ internal static class DeploySteps
         return new(DeployState.RollingBack, services) { StartedAt = draft.At };
     }
 
-    internal static StoredDeploy End(Draft draft, StoredDeploy deploy, DeployState state) =>
+    private static StoredDeploy End(Draft draft, StoredDeploy deploy, DeployState state) =>
         deploy with { Status = deploy.Status with { State = state, EndedAt = draft.At, AwaitsOperator = false } };
 }

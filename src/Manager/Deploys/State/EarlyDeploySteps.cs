@@ -1,7 +1,9 @@
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -26,9 +28,24 @@ internal static class EarlyDeploySteps
         });
         if (draft.Refused is not null)
             return deploy;
-        var updated = reply!.Changes.Where(change => change.Action == StackAction.Updated);
+        var hasRuns = draft.Has(ClusterCapabilities.MigrationRuns);
         if (step.State == DeployState.Preparing)
-            return deploy with { Changed = DeploySteps.Merge(draft, deploy.Changed, updated) };
+        {
+            var retried = RetrySteps.Retry(draft, before, names.Order(StringComparer.Ordinal), deploy.Changed);
+            var changed = reply!.Changes.Where(change => hasRuns || change.Action == StackAction.Updated);
+            return deploy with { Changed = DeploySteps.Merge(draft, deploy.Changed.Concat(retried), changed) };
+        }
+
+        if (!hasRuns)
+            return RunChanged(draft, before, deploy, step);
+        foreach (var member in step.Services)
+            MigrationRunSteps.Begin(draft, before, draft.ServiceIndex.Named(member.Name)!);
+        return deploy;
+    }
+
+    /// <summary>By rules before 10, only a new spec begins a run.</summary>
+    private static StoredDeploy RunChanged(Draft draft, ClusterState before, StoredDeploy deploy, DeployStep step)
+    {
         var former = step.Services.Select(service => before.ServiceIndex.Named(service.Name)).OfType<Service>().ToList();
         foreach (var old in former)
             RunAgain(draft, old);
@@ -37,8 +54,8 @@ internal static class EarlyDeploySteps
     }
 
     /// <summary>
-    /// Ends an early step without its success. A migration that has not completed gets no further task, and gets back the spec with
-    /// which it had last succeeded.
+    /// Ends an early step without its success. A migration that has not completed gets no further task. It keeps its spec, which
+    /// a console and a retry need, unless it is among the <see cref="StoredDeploy.FormerMigrations"/>.
     /// </summary>
     internal static void Abandon(Draft draft, StoredDeploy deploy)
     {

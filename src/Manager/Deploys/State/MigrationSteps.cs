@@ -18,6 +18,8 @@ internal static class MigrationSteps
     {
         if (!draft.Has(ClusterCapabilities.Deploys) || ReferenceEquals(draft.Services, before.Services))
             return;
+        var hasRuns = draft.Has(ClusterCapabilities.MigrationRuns);
+        var isOfFile = command is DeployStack or AdvanceDeploy || ChangeSteps.IsFromFile(before, command);
         foreach (var (_, old, service) in draft.Services.ChangesSince(before.Services))
         {
             if (service is not { PendingDelete: false }
@@ -26,38 +28,45 @@ internal static class MigrationSteps
                 continue;
             var hasOtherTasks = old is null || !SpecEquivalence.HasSameTasks(old.Spec, service.Spec);
             var isRollback = hasOtherTasks && IsRollback(command);
+            var isNewVersion = hasOtherTasks && (old is null || isOfFile || !IsBehindFailedRun(draft, before, old));
 
             // A version that comes back by a rollback counts as older than every run, so its tasks wait for none.
             var next = service with
             {
-                TemplateVersion = !AwaitsMigration(service) ? null : isRollback ? 0 : hasOtherTasks ? null : Migrations.VersionOf(old!),
+                TemplateVersion = !AwaitsMigration(service) ? null : isRollback ? 0 : isNewVersion ? null : Migrations.VersionOf(old!),
             };
             if (!Migrations.Includes(draft.State, service))
             {
                 next = next with { Migration = null };
             }
-            else if (isRollback || HasOnlyOtherSecrets(draft, before, old, service))
+            else if (isRollback || (!(hasRuns && isOfFile) && HasOnlyOtherSecrets(draft, before, old, service)))
             {
                 var isAlone = isRollback && command is UpdateService or RestoreService;
                 if (isAlone)
                     RefuseReleasing(draft, before, old!);
                 var hold = isAlone && WasUndone(before, old!, service.Spec) ? MigrationHold.Failed : MigrationHold.Completed;
                 next = Hold(WithNewRun(draft, before, old, next), hold);
+                next = next with { Migration = next.Migration! with { Due = old?.Migration?.Due } };
             }
-            else if (RunsAgain(old, service, hasOtherTasks, command))
+            else if (RunsAgain(old, service, hasOtherTasks, command) || (hasRuns && old is null))
             {
                 next = WithNewRun(draft, before, old, next);
             }
 
             if (next != service)
                 draft.Put(StoredKinds.Services, next);
+
+            // The stock client deploys service by service, so only the migration's own request can begin its run.
+            if (hasRuns && isOfFile && command is UpdateService && next.Migration is { } status
+                && (hasOtherTasks || status.Hold == MigrationHold.Failed))
+                MigrationRunSteps.Begin(draft, before, next);
         }
     }
 
     /// <summary>A job that is held waits for a request, as a job does between the times of its schedule.</summary>
     internal static Service Hold(Service migration, MigrationHold hold) => migration with
     {
-        Migration = (migration.Migration ?? new()) with { Hold = hold },
+        Migration = (migration.Migration ?? new()) with { Hold = hold, StopReason = null },
         ScheduleStatus = migration.Spec.Mode.IsJob ? new() : null,
         UpdateStatus = null,
     };
@@ -79,7 +88,7 @@ internal static class MigrationSteps
     /// <summary>
     /// If the migration's last run had succeeded, that run stays valid for the versions that exist so far.
     /// </summary>
-    private static Service WithNewRun(Draft draft, ClusterState before, Service? old, Service next) => next with
+    internal static Service WithNewRun(Draft draft, ClusterState before, Service? old, Service next) => next with
     {
         Migration = new()
         {
@@ -95,6 +104,12 @@ internal static class MigrationSteps
         ServiceHistory.Read(before, migration).Revisions.Reverse()
             .TakeWhile(revision => !SpecEquivalence.HasSameTasks(revision.Spec, restored))
             .LastOrDefault()?.Stamp is { Cause: RevisionCause.Rollback, By: null };
+
+    /// <summary>The service's version is from before a run that has failed. Its hotfix or restart must not wait for that run.</summary>
+    private static bool IsBehindFailedRun(Draft draft, ClusterState before, Service service) => draft.Has(ClusterCapabilities.MigrationRuns)
+        && (service.Spec.Orch?.DependsOn ?? []).Select(need => before.ServiceIndex.Named(need.Service)).OfType<Service>().Any(migration =>
+            migration is { Migration.Hold: MigrationHold.Failed } or { Migration.Hold: null, ScheduleStatus.LastResult.HasFailed: true }
+            && !Migrations.IsOfVersion(migration, Migrations.VersionOf(service)));
 
     private static bool AwaitsMigration(Service service) =>
         service.Spec.Orch?.DependsOn.Any(need => need.Condition == DependencyCondition.Completed) == true;

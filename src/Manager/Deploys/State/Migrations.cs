@@ -43,4 +43,13 @@ internal static class Migrations
 
     /// <summary>The task may have started its program, and has not ended.</summary>
     internal static bool MayBeRunning(ServiceTask task) => task.IsLive && task.MayRun;
+
+    /// <summary>As <see cref="Includes"/>, by the service's own record, so that no change of another service alters it.</summary>
+    internal static bool IsRecorded(Service service) => service is { Spec.Orch.RunsBeforeDeploy: true } or { Migration: not null };
+
+    /// <summary>The task is that of a migration that runs, or serves one. It stays on its node until the migration has ended.</summary>
+    internal static bool Needs(ClusterState state, ServiceTask task) => MayBeRunning(task)
+        && state.Services.GetValueOrDefault(task.ServiceId) is { PendingDelete: false } service
+        && (IsRecorded(service) || state.ServiceIndex.DependentsOf(service.Spec.Name)
+            .Any(dependent => IsRecorded(dependent) && state.Tasks.OfService(dependent.Id).Any(MayBeRunning)));
 }

@@ -1,9 +1,11 @@
+using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -32,7 +34,7 @@ internal static class StackHistorySteps
                 draft.Remove(StoredKinds.StackHistories, stack);
             else if (draft.State.Deploys.GetValueOrDefault(stack)?.Pending is null
                 && command is not AdvanceDeploy { Action: DeployAction.Fail })
-                draft.Put(StoredKinds.StackHistories, Next(before, stack, items, [.. written[stack]], command));
+                draft.Put(StoredKinds.StackHistories, Next(draft, before, command, new(stack, items, [.. written[stack]])));
         }
     }
 
@@ -40,10 +42,15 @@ internal static class StackHistorySteps
     internal static RequestSeries? FindSeries(StackHistory? history, Command command) =>
         history?.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause ? open : null;
 
-    /// <param name="written">The keys of the items that the command wrote.</param>
-    private static StackHistory Next(ClusterState before, string stack, List<StackItem> items, List<string> written, Command command)
+    /// <summary>The history with the verdicts that the next version must not lose.</summary>
+    internal static StackHistory Judge(Draft draft, ClusterState before, string stack) => draft.Has(ClusterCapabilities.Releases)
+        ? VersionVerdicts.Judge(before, StackHistory.Read(before, stack), draft.State.Deploys.GetValueOrDefault(stack))
+        : StackHistory.Read(before, stack);
+
+    private static StackHistory Next(Draft draft, ClusterState before, Command command, ChangedStack changed)
     {
-        var history = StackHistory.Read(before, stack);
+        var (stack, items, written) = changed;
+        var history = Judge(draft, before, stack);
         var restored = command switch
         {
             RestoreStack restore => restore.Number,
@@ -68,10 +75,18 @@ internal static class StackHistorySteps
             (stamp, history) = (history.Revisions[^1].Stamp, history with { Revisions = [.. history.Revisions.SkipLast(1)] });
         var changes = Difference(history.ItemsAt(history.NewestNumber), items);
         var hasRevision = changes.Count > 0 || series is { HasRevision: true };
-        return (hasRevision ? history.Append(new(stamp, changes)) : history) with
+        return (hasRevision ? Append(draft, history, new(stamp, changes)) : history) with
         {
             Series = isComplete ? null : new(command.By, command.At, [.. series?.Keys ?? [], .. written], hasRevision),
         };
+    }
+
+    private static StackHistory Append(Draft draft, StackHistory history, StackRevision revision)
+    {
+        if (!draft.Has(ClusterCapabilities.Releases))
+            return (history with { Revisions = [.. history.Revisions, revision] }).Trim(_ => []);
+        revision = revision with { Stamp = revision.Stamp with { Verdict = VersionVerdict.Unfinished } };
+        return (history with { Revisions = [.. history.Revisions, revision] }).Trim(RollbackTarget.ListKept);
     }
 
     private static List<StackItem> Difference(SortedDictionary<string, StackItem> earlier, List<StackItem> now)
@@ -90,7 +105,7 @@ internal static class StackHistorySteps
         var written = new List<(string, string)>();
         foreach (var (_, old, service) in now.Services.ChangesSince(before.Services))
         {
-            if (old?.SpecVersion != service?.SpecVersion || old?.PendingDelete != service?.PendingDelete)
+            if ((old?.SpecVersion, old?.PendingDelete, old?.IsPruned) != (service?.SpecVersion, service?.PendingDelete, service?.IsPruned))
                 Add(old, service);
         }
 
@@ -113,4 +128,7 @@ internal static class StackHistorySteps
 
         static string? StackOf(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
     }
+
+    /// <param name="Written">The keys of the items that the command wrote.</param>
+    private sealed record ChangedStack(string Name, List<StackItem> Items, List<string> Written);
 }

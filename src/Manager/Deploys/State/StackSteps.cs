@@ -144,7 +144,7 @@ internal static class StackSteps
             LoginSteps.Update(draft, existing, stored);
         LoginSteps.Set(draft, existing.Id, command.Registries.GetValueOrDefault(wanted.Name));
         if (isSame)
-            return new("service", wanted.Name, existing.Id.Value, StackAction.Unchanged);
+            return new("service", wanted.Name, existing.Id.Value, existing.IsStopped ? StackAction.Updated : StackAction.Unchanged);
         ServiceSteps.RefuseChangedIdentity(draft, existing, stored, where);
         ServiceSteps.Replace(draft, existing, stored, status: null);
         return new("service", wanted.Name, existing.Id.Value, StackAction.Updated);

@@ -12,7 +12,7 @@ internal sealed record StoredDeploy(string Name, DeployStatus Status)
     /// <summary>The number of earlier deploys that are kept, so that a client learns the result although others have followed.</summary>
     internal const int MaxEarlier = 9;
 
-    /// <summary>The time of the client's first attempt, before it waited for other deploys.</summary>
+    /// <summary>The time at which the newest request has begun at its client, before its builds and waits.</summary>
     public DateTimeOffset RequestedAt { get; init; }
 
     public DeployFailureAction OnFailure { get; init; }
@@ -29,13 +29,13 @@ internal sealed record StoredDeploy(string Name, DeployStatus Status)
     /// <summary>The services that this deploy and the failed deploys before it have changed. Migrations are not among them.</summary>
     public IReadOnlyList<DeployedService> Changed { get; init => field = value ?? []; } = [];
 
-    /// <summary>The specs that the migrations of the present step get back if they fail.</summary>
+    /// <summary>By rules before 10: the specs that the migrations of the present step get back if they fail.</summary>
     public IReadOnlyList<StackItem> FormerMigrations { get; init => field = value ?? []; } = [];
 
     /// <summary>Newest first.</summary>
     public IReadOnlyList<DeployStatus> Earlier { get; init => field = value ?? []; } = [];
 
-    /// <summary>The stack's newest version after the deploy's last step.</summary>
+    /// <summary>The stack's newest version after the deploy's last step, or a scaling or a restart of that version.</summary>
     public int NewestVersion { get; init; }
 
     /// <summary>See <see cref="StackSpec.IsProtected"/>.</summary>

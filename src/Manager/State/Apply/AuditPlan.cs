@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -17,7 +18,13 @@ internal static class AuditPlan
         if (command.By is not { Length: > 0 } by || !ApplyRules.Includes(command.Rules, ClusterCapabilities.AuditTrail))
             return state;
         var isCurrent = ApplyRules.Includes(command.Rules, ClusterCapabilities.CallAudit);
-        var verb = command switch { RunJob => "run", CancelRun => "cancel", _ => null };
+        var verb = command switch
+        {
+            RunJob => "run",
+            CancelRun => "cancel",
+            SetStackStopped set => set.IsStopped ? "stop" : "start",
+            _ => null,
+        };
         var actions = changes.Select(Describe).OfType<ClientAction>().Select(one => one with { Action = verb ?? one.Action }).ToList();
         if (isCurrent && actions.Count > MaxOfType)
             actions = [.. actions.GroupBy(one => $"{one.Type} {one.Action}", StringComparer.Ordinal).SelectMany(same => Merge([.. same]))];
@@ -52,6 +59,7 @@ internal static class AuditPlan
         // A removed service stays until its tasks have ended.
         Service { PendingDelete: true } s when change is { Before: Service { PendingDelete: true } } => null,
         Service { PendingDelete: true } s => new("service", "remove", s.Id.Value, s.Spec.Name),
+        Service { IsPruned: true } s when change.Before is Service { IsPruned: false } => new("service", "remove", s.Id.Value, s.Spec.Name),
         Service s => new("service", Action(change), s.Id.Value, s.Spec.Name),
         Node n => new("node", Action(change), n.Id.Value, n.Description?.Hostname ?? ""),
         Network n => new("network", Action(change), n.Id.Value, n.Name),

@@ -82,6 +82,7 @@ internal static class CommandApplier
         if (!refused)
         {
             ChangeSteps.Record(draft, state, command);
+            OutdatedMigrationSteps.Record(draft, state);
             HistorySteps.Record(draft, state, command);
             OwnershipSteps.Record(draft, state, command);
         }
@@ -138,7 +139,7 @@ internal static class CommandApplier
             case SetSlotAddresses set: ServiceSteps.SetAddresses(draft, set); break;
             case DeleteServices delete: ServiceSteps.Delete(draft, delete); break;
             case RunJob run: ScheduleSteps.Request(draft, run); break;
-            case CancelRun cancel: ScheduleSteps.Cancel(draft, cancel); break;
+            case CancelRun cancel: MigrationRunSteps.Cancel(draft, cancel); break;
             case AdvanceSchedule advance: ScheduleSteps.Advance(draft, advance); break;
             case StartRun start: ScheduleSteps.Start(draft, start); break;
             case EndRun end: ScheduleSteps.End(draft, end); break;
@@ -208,6 +209,10 @@ internal static class CommandApplier
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;
             case AdvanceDeploy advance: DeploySteps.Advance(draft, advance); break;
+            case RepeatDeploy repeat: DeployRequestSteps.Repeat(draft, repeat); break;
+            case StopMigration stop: MigrationRunSteps.Stop(draft, stop); break;
+            case RepeatMigration repeat: MigrationRunSteps.Repeat(draft, repeat); break;
+            case SetStackStopped set: return StackStopSteps.Set(draft, set);
             case DeployStack deploy: return DeployRequestSteps.Begin(draft, deploy);
             case RemoveStack remove: return StackSteps.Remove(draft, remove);
             case RestoreStack restore: return DeployRequestSteps.BeginRollback(draft, restore);

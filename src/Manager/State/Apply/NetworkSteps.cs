@@ -62,7 +62,7 @@ internal static class NetworkSteps
             s => !s.PendingDelete && s.Spec.TaskTemplate.Networks.Any(n => n.Target == command.Id.Value)))
             draft.Refuse(RefusalKind.Conflict, $"network {network.Name} is in use by service {service.Spec.Name}");
         foreach (var attachment in draft.Attachments.Values.Where(a => a.Container.NetworkId == command.Id && a.Given.Problem is null))
-            draft.Refuse(RefusalKind.Conflict, $"network {network.Name} is in use by {attachment.Describe(draft.Nodes)}");
+            draft.Refuse(RefusalKind.Conflict, $"network {network.Name} is in use by {Describe(draft, attachment)}");
         if (draft.Refused is not null)
             return;
 
@@ -70,6 +70,12 @@ internal static class NetworkSteps
         draft.Remove(StoredKinds.Networks, command.Id);
         draft.Put(StoredKinds.LeavingNetworks, network);
     }
+
+    /// <summary>No list of a stack's tasks has the container of a one-off command.</summary>
+    private static string Describe(Draft draft, Attachment attachment) =>
+        draft.Has(ClusterCapabilities.Releases) && attachment.Container.Name.Split(".run.") is [var service, _]
+            ? $"{attachment.Describe(draft.Nodes)}, a command of \"orch service run {service}\": end that command first"
+            : attachment.Describe(draft.Nodes);
 
     internal static void Allocate(Draft draft, AllocateNetwork command)
     {

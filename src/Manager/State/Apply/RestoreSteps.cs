@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
@@ -9,7 +10,10 @@ namespace Orchestrator.Manager.State.Apply;
 /// <param name="ServiceIds">The ids for the services that have to be created again, by their names.</param>
 /// <param name="Status">The status with which the rollback of each service begins.</param>
 internal sealed record StackTarget(
-    string Name, IReadOnlyList<StackItem> Items, IReadOnlyDictionary<string, string> ServiceIds, UpdateStatus Status);
+    string Name, IReadOnlyList<StackItem> Items, IReadOnlyDictionary<string, string> ServiceIds, UpdateStatus Status)
+{
+    internal RollbackSpecs Specs { get; init; } = new();
+}
 
 /// <summary>Rolls a service or a stack back to a version of its history. The old specs are checked as new ones are.</summary>
 internal static class RestoreSteps
@@ -29,6 +33,7 @@ internal static class RestoreSteps
             return;
         }
 
+        revision = revision with { Spec = new RollbackSpecs { Constraints = command.Constraints }.Fit(service, revision.Spec) };
         Put(draft, service, revision, UpdateSteps.ManualRollback(draft), "");
         ServiceSteps.RefuseTakenPorts(draft, service.Id, revision.Spec, "");
         DependencySteps.Refuse(draft, revision.Spec, "");
@@ -44,8 +49,15 @@ internal static class RestoreSteps
         if (draft.Refused is not null)
             return null;
 
+        var worked = command.KeepsScale ? RollbackTarget.FindLastWorked(VersionVerdicts.Read(draft.Finish(), command.Name)) : null;
         var target = new StackTarget(
-            command.Name, [.. history.ItemsAt(command.Number).Values], command.ServiceIds, UpdateSteps.ManualRollback(draft));
+            command.Name, [.. history.ItemsAt(command.Number).Values], command.ServiceIds, UpdateSteps.ManualRollback(draft))
+        {
+            Specs = new()
+            {
+                Scales = command.KeepsScale ? history.ItemsAt(worked ?? history.NewestNumber) : null, Constraints = command.Constraints,
+            },
+        };
         return new() { Changes = Restore(draft, target) };
     }
 
@@ -95,7 +107,9 @@ internal static class RestoreSteps
         var revision = draft.State.ServiceHistories.GetValueOrDefault(new(item.Id))?.Find(item.Service!.Stamp.Number)
             ?? item.Service!;
         var (name, where) = (item.Name, Where(item));
-        if (draft.ServiceIndex.Named(name) is not { } existing)
+        var existing = draft.ServiceIndex.Named(name);
+        revision = revision with { Spec = target.Specs.Fit(existing, revision.Spec) };
+        if (existing is null)
         {
             var id = target.ServiceIds.GetValueOrDefault(name) ?? item.Id;
             if (!target.ServiceIds.ContainsKey(name))
@@ -108,6 +122,8 @@ internal static class RestoreSteps
 
         if (!StackSteps.InStack(existing.Spec.Labels, target.Name))
             draft.Refuse(RefusalKind.Conflict, $"service {name} exists and is not part of stack {target.Name}", where);
+        if (existing.IsPruned)
+            draft.Record(existing = existing with { IsPruned = false });
         if (SpecEquivalence.IsSame(existing.Spec, revision.Spec))
             return new(item.Kind, name, existing.Id.Value, StackAction.Unchanged);
         Put(draft, existing, revision, target.Status, where);
@@ -125,8 +141,12 @@ internal static class RestoreSteps
 
     private static void RefuseNumber(Draft draft, string subject, int number, List<int> kept)
     {
-        var range = kept.Count == 1 ? FormattableString.Invariant($"only version {kept[0]}") : FormattableString.Invariant(
-            $"the versions {kept[0]} to {kept[^1]}");
+        var range = kept switch
+        {
+            [var only] => FormattableString.Invariant($"only version {only}"),
+            _ when kept[^1] - kept[0] == kept.Count - 1 => FormattableString.Invariant($"the versions {kept[0]} to {kept[^1]}"),
+            _ => $"the versions {string.Join(", ", kept)}",
+        };
         draft.Refuse(RefusalKind.Invalid, FormattableString.Invariant($"{subject} has no version {number}: its history has {range}"));
     }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Routes;
@@ -264,6 +265,7 @@ internal static class ServiceSteps
         var numbers = ports.Select(p => p.PublishedPort).ToHashSet();
         var held = numbers.SelectMany(number => draft.ServiceIndex.References.Publishing(number)).Distinct().Order()
             .Where(other => other != id).Select(other => draft.Services[other])
+            .Where(other => !PruneSteps.MayShareAddress(other, draft.Services.GetValueOrDefault(id)))
             .SelectMany(s => ServiceEndpoints.HeldPorts(s).Where(p => numbers.Contains(p.PublishedPort)),
                 (other, taken) => (Other: other, Taken: taken))
             .ToLookup(h => h.Taken.PublishedPort);

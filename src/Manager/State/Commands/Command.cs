@@ -33,6 +33,10 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(ReplacePayload), "payload-replace")]
 [JsonDerivedType(typeof(DeployStack), "stack-deploy")]
 [JsonDerivedType(typeof(AdvanceDeploy), "deploy-advance")]
+[JsonDerivedType(typeof(RepeatDeploy), "deploy-repeat")]
+[JsonDerivedType(typeof(StopMigration), "migration-stop")]
+[JsonDerivedType(typeof(RepeatMigration), "migration-repeat")]
+[JsonDerivedType(typeof(SetStackStopped), "stack-stopped-set")]
 [JsonDerivedType(typeof(RemoveStack), "stack-remove")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
 [JsonDerivedType(typeof(ChangeStackEnv), "stack-env-change")]
@@ -266,11 +270,14 @@ internal sealed record DeployStack(
     /// <summary>The command is refused while another deploy updates the stack. Otherwise it takes over from that deploy.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsExclusive { get; init; }
 
-    /// <summary>The time for which the client has waited for other deploys of the stack; null if it has not.</summary>
+    /// <summary>The time since the client has begun the deploy, with its builds. A released client counts only its waits.</summary>
     public TimeSpan? Waited { get; init; }
 
     /// <summary>Replaces the monitor period of every service for the deploy's state.</summary>
     public TimeSpan? Monitor { get; init; }
+
+    /// <summary>The services of the file that the request leaves out. Only the plan reads them, so they are not stored.</summary>
+    internal IReadOnlyList<string> Skipped { get; init => field = value ?? []; } = [];
 
     private static readonly IReadOnlyDictionary<string, RegistryAuth> NoRegistries =
         System.Collections.Frozen.FrozenDictionary<string, RegistryAuth>.Empty;

@@ -1,14 +1,25 @@
 using System.Collections.Frozen;
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Commands;
 
 /// <summary>Gives a service the spec and the login of a version in its history.</summary>
-internal sealed record RestoreService(ServiceId Id, int Number) : Command;
+internal sealed record RestoreService(ServiceId Id, int Number) : Command
+{
+    /// <inheritdoc cref="RestoreStack.Constraints"/>
+    public IReadOnlyList<string>? Constraints { get; init; }
+}
 
 /// <summary>Brings back the services, secrets and configs of a version in a stack's history, all of them or none.</summary>
 internal sealed record RestoreStack(string Name, int Number) : Command
 {
+    /// <summary>The services keep their numbers of replicas.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool KeepsScale { get; init; }
+
+    /// <summary>A deployer's placement constraints, which every spec that changes gets.</summary>
+    public IReadOnlyList<string>? Constraints { get; init; }
+
     /// <summary>The ids for the services that have to be created again, by their names.</summary>
     public IReadOnlyDictionary<string, string> ServiceIds
     {

@@ -9,6 +9,9 @@ internal sealed record RevisionStamp(int Number, DateTimeOffset At, RevisionCaus
     public string? By { get; init; }
     public int? RestoredNumber { get; init; }
     public GitCommit? Commit { get; init; }
+
+    /// <summary>As of the stack's last change. Read it through <c>VersionVerdicts</c>.</summary>
+    public VersionVerdict? Verdict { get; init; }
 }
 
 /// <summary>One version of a service: everything that a rollback to it needs.</summary>

@@ -72,7 +72,7 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
         .. state.Secrets.Values.Concat<StoredPayload>(state.Configs.Values)
             .Where(p => p.Content.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) == name)
             .Select(p => new StackItem(p.Noun, p.Content.Name, p.Id)),
-        .. state.ServiceIndex.InStack(name).Select(service => StackItem.From(state, service)),
+        .. state.ServiceIndex.InStack(name).Where(service => !service.IsPruned).Select(service => StackItem.From(state, service)),
     ];
 
     internal bool Has(int number) => Revisions.Any(r => r.Stamp.Number == number);
@@ -99,12 +99,30 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
         ? []
         : ItemsAt(Revisions[0].Stamp.Number).Values.Concat(Revisions.Skip(1).SelectMany(r => r.Changes).Where(m => !m.IsRemoved));
 
-    internal StackHistory Append(StackRevision revision)
+    /// <summary>Drops the oldest versions beyond the limits.</summary>
+    /// <param name="listKept">Finds the numbers of the versions that stay, however old they are.</param>
+    internal StackHistory Trim(Func<StackHistory, IReadOnlyCollection<int>> listKept)
     {
-        var next = this with { Revisions = [.. Revisions, revision] };
-        while (next.Revisions.Count > ServiceHistory.MaxRevisions
-            || (next.Revisions.Count > 2 && next.Revisions.SelectMany(r => r.Changes).Sum(m => m.Service?.Bytes ?? 0L) > MaxBytes))
-            next = next with { Base = [.. next.ItemsAt(next.Revisions[0].Stamp.Number).Values], Revisions = [.. next.Revisions.Skip(1)] };
+        var (next, kept) = (this, IsOverLimit ? listKept(this) : []);
+        while (next.IsOverLimit && next.Revisions.SkipLast(1).FirstOrDefault(r => !kept.Contains(r.Stamp.Number)) is { } oldest)
+            next = next.Without(oldest);
         return next;
+    }
+
+    private bool IsOverLimit => Revisions.Count > ServiceHistory.MaxRevisions
+        || (Revisions.Count > 2 && Revisions.SelectMany(r => r.Changes).Sum(m => m.Service?.Bytes ?? 0L) > MaxBytes);
+
+    /// <summary>The next version takes over the differences, or the base does if the version is the oldest.</summary>
+    private StackHistory Without(StackRevision dropped)
+    {
+        var (number, rest) = (dropped.Stamp.Number, Revisions.Where(r => !ReferenceEquals(r, dropped)).ToList());
+        var at = rest.FindIndex(r => r.Stamp.Number > number);
+        if (at == 0)
+            return this with { Base = [.. ItemsAt(number).Values], Revisions = rest };
+        var earlier = ItemsAt(number - 1);
+        var changes = rest[at].Changes.UnionBy(dropped.Changes, item => item.Key, StringComparer.Ordinal)
+            .Where(item => !item.IsRemoved || earlier.ContainsKey(item.Key));
+        rest[at] = rest[at] with { Changes = [.. changes.OrderBy(item => item.Key, StringComparer.Ordinal)] };
+        return this with { Revisions = rest };
     }
 }

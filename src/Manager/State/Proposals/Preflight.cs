@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
@@ -53,6 +54,7 @@ internal static class Preflight
             PermitOneOff => ClusterCapabilities.OneOffCommands.Check(state.NodeIndex.Outdated.Values),
             ChangeStackEnv env =>
                 [.. ClusterCapabilities.StackVariables.Check(state.NodeIndex.Outdated.Values), .. env.Change.Check(env.Stack)],
+            SetStackStopped => ClusterCapabilities.StoppedStacks.Check(state.NodeIndex.Outdated.Values),
             SetMaintenance => ClusterCapabilities.Maintenance.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
             CreateUser { Spec.Constraints: not null } or UpdateUser { Spec.Constraints: not null } =>

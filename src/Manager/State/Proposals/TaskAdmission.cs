@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using System.Globalization;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
@@ -34,7 +35,7 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
     internal Refusal? Reserve(Command command, out long tasks)
     {
         tasks = 0;
-        if (command is not (CreateService or UpdateService or DeployStack or RestoreService or RestoreStack))
+        if (command is not (CreateService or UpdateService or DeployStack or RestoreService or RestoreStack or SetStackStopped))
             return null;
         lock (guard)
         {
@@ -75,7 +76,7 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
         UpdateService update when state.Services.GetValueOrDefault(update.Id) is { PendingDelete: false } service =>
             Tasks(state, update.Rollback ? service.PreviousSpec ?? service.Spec : update.Spec) - Tasks(state, service.Spec),
         DeployStack deploy => deploy.Spec.Services.Sum(spec => Tasks(state, spec)) - Replaced(state, deploy).Sum(s => Tasks(state, s.Spec)),
-        RestoreService or RestoreStack => Asked(Apply.CommandApplier.DryRun(state, command).State) - Asked(state),
+        RestoreService or RestoreStack or SetStackStopped => Asked(Apply.CommandApplier.DryRun(state, command).State) - Asked(state),
         _ => 0,
     };
 

@@ -36,10 +36,11 @@ internal static class RouteChecks
         foreach (var service in changed.OfType<RoutedService>())
         {
             var name = service.Id == RoutedService.RegistryId ? null : service.Name;
-            foreach (var route in service.All.Where(route => !before.RouteIndex.Claiming(route).Any(old => old.Id == service.Id)))
+            foreach (var route in service.All.Where(route => !HadClaim(before, service, route)))
             {
                 var address = RouteClaim.From(route).ToString();
-                if (after.RouteIndex.Claiming(route).FirstOrDefault(other => other.Id != service.Id) is { } holder
+                var holder = after.RouteIndex.Claiming(route).FirstOrDefault(one => one.Id != service.Id && !IsSuccession(service, one));
+                if (holder is not null
                     && !reported.Contains((address, holder.Id, service.Id)) && reported.Add((address, service.Id, holder.Id)))
                     yield return new(RefusalKind.Conflict, $"route {address} of {service.Owner} is already in use by {holder.Owner}",
                         name, RoutesMember) { Route = route.Host + route.Path };
@@ -54,6 +55,12 @@ internal static class RouteChecks
             }
         }
     }
+
+    /// <summary>A pruned service that returns to its file claims its routes anew, because its successor may have them too.</summary>
+    private static bool HadClaim(ClusterState before, RoutedService service, HttpRoute route) =>
+        before.RouteIndex.Claiming(route).Any(old => old.Id == service.Id && (service.IsPruned || !old.IsPruned));
+
+    private static bool IsSuccession(RoutedService a, RoutedService b) => a.IsPruned != b.IsPruned && a.Stack == b.Stack;
 
     private static IEnumerable<string> MissingSecrets(ClusterState state, HttpRoute route) =>
         RouteText.Secrets(route).Where(use => state.SecretNamed(use.Value) is null).Select(use => use.Key);

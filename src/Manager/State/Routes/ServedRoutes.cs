@@ -11,9 +11,9 @@ internal static class ServedRoutes
     /// <summary>A route is withheld if its secret has no users, or if its forward authentication has no service.</summary>
     internal static ServiceRoutes From(ClusterState state, RoutedService service)
     {
-        var (routes, extended, withheld) = (new List<HttpRoute>(), new List<HttpRoute>(), service.Withheld.ToList());
-        var isInMaintenance = IsInMaintenance(state, service);
-        foreach (var route in service.Routes)
+        var (routes, extended, withheld) = (new List<HttpRoute>(), new List<HttpRoute>(), service.Withheld.Where(IsOwn).ToList());
+        var isInMaintenance = service.IsStopped || IsInMaintenance(state, service);
+        foreach (var route in service.Routes.Where(IsOwn))
         {
             var served = route with
             {
@@ -31,6 +31,8 @@ internal static class ServedRoutes
         }
 
         return service.ToTable() with { Routes = routes, Extended = extended, Withheld = withheld, IsInMaintenance = isInMaintenance };
+
+        bool IsOwn(HttpRoute route) => !state.RouteIndex.IsHeldFrom(service, route);
     }
 
     internal static bool IsInMaintenance(ClusterState state, RoutedService service) =>

@@ -54,6 +54,9 @@ internal sealed record RouteIndex
     /// <summary>The services that have a route with the same host and path as this one.</summary>
     internal IEnumerable<RoutedService> Claiming(HttpRoute route) => Under(ByClaim, Claim(route));
 
+    /// <summary>Whether the route's requests still go to a pruned service, whose successor this one is.</summary>
+    internal bool IsHeldFrom(RoutedService service, HttpRoute route) => !service.IsPruned && Claiming(route).Any(other => other.IsPruned);
+
     /// <summary>The services whose routes name this secret.</summary>
     internal IEnumerable<RoutedService> UsingSecret(string name) => Under(BySecret, name);
 
@@ -77,7 +80,8 @@ internal sealed record RouteIndex
     /// <param name="services">All services, with the change.</param>
     internal RouteIndex With(EntryChange<ServiceId, Service> change, BTreeMap<ServiceId, Service> services)
     {
-        if (ReferenceEquals(change.Before?.Spec, change.After?.Spec) && change.Before?.PendingDelete == change.After?.PendingDelete)
+        if (ReferenceEquals(change.Before?.Spec, change.After?.Spec) && change.Before?.PendingDelete == change.After?.PendingDelete
+            && (change.Before?.IsPruned, change.Before?.IsStopped) == (change.After?.IsPruned, change.After?.IsStopped))
             return this;
         IReadOnlyList<string> changed = [];
         var middlewares = Config.TraefikLabels ? Middlewares.WithDefinitions(change.Key, change.Before, change.After, out changed) : null;

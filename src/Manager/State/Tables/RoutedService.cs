@@ -29,6 +29,12 @@ internal sealed record RoutedService(
 
     internal string? Stack { get; init; }
 
+    /// <inheritdoc cref="Service.IsPruned"/>
+    internal bool IsPruned { get; init; }
+
+    /// <inheritdoc cref="Service.IsStopped"/>
+    internal bool IsStopped { get; init; }
+
     /// <summary>The forward authentication of some route asks this service. Its entry exists even if it has no routes.</summary>
     internal bool Authenticates { get; init; }
 
@@ -49,7 +55,7 @@ internal sealed record RoutedService(
             {
                 Autoscale = AutoscaleOptions.Effective(service.Spec),
                 Stack = AuthServerNames.StackOf(service),
-                Authenticates = authenticates,
+                Authenticates = authenticates, IsPruned = service.IsPruned, IsStopped = service.IsStopped,
             }
             : null;
 
@@ -64,7 +70,8 @@ internal sealed record RoutedService(
     internal ServiceId? FindAuthServer(ForwardAuthConfig config) => AuthServers?.GetValueOrDefault(config.Service)?.Id;
 
     internal bool HasSameContent(RoutedService other) =>
-        Stack == other.Stack && Problems.SequenceEqual(other.Problems, StringComparer.Ordinal)
+        (Stack, IsPruned, IsStopped) == (other.Stack, other.IsPruned, other.IsStopped)
+        && Problems.SequenceEqual(other.Problems, StringComparer.Ordinal)
         && AuthServerIds.SequenceEqual(other.AuthServerIds) && Json().AsSpan().SequenceEqual(other.Json());
 
     internal ServiceRoutes ToTable() => new()

@@ -73,7 +73,8 @@ internal sealed record ServiceIndex
         return new()
         {
             Global = global,
-            Autoscaled = Autoscaled.SetOrRemove(id, after is { PendingDelete: false, AutoscaleStatus: not null } ? after : null),
+            Autoscaled = Autoscaled.SetOrRemove(
+                id, after is { PendingDelete: false, IsStopped: false, AutoscaleStatus: not null } ? after : null),
             ByName = byName,
             ByDependency = byDependency,
             ByStack = byStack,

@@ -6,21 +6,19 @@ namespace Orchestrator.Manager.State.Users;
 
 /// <summary>
 /// Keeps a deployer on the nodes that an admin has chosen. The API adds the user's constraints to each of its specs, so the scheduler
-/// knows no users, and the policy refuses a spec that lacks them, as after a rollback.
+/// knows no users, and the policy refuses a spec that lacks them.
 /// </summary>
 internal static class UserConstraints
 {
-    internal static List<string> ListMissing(UserSpec user, TaskSpec task) =>
-    [
-        .. (user.Constraints ?? []).Where(needed =>
-            !(task.Placement?.Constraints ?? [])
-                .Any(text => PlacementConstraint.Parse(text, out _) == PlacementConstraint.Parse(needed, out _))),
-    ];
+    internal static List<string> ListMissing(UserSpec user, TaskSpec task) => ListMissing(user.Constraints, task);
 
     /// <param name="user">Null for a client that is no deployer.</param>
-    internal static ServiceSpec AddTo(ServiceSpec spec, UserSpec? user)
+    internal static ServiceSpec AddTo(ServiceSpec spec, UserSpec? user) => AddTo(spec, user?.Constraints);
+
+    /// <remarks>Apply depends on the result, so a change here needs a capability.</remarks>
+    internal static ServiceSpec AddTo(ServiceSpec spec, IReadOnlyList<string>? constraints)
     {
-        if (user is null || ListMissing(user, spec.TaskTemplate) is not [_, ..] missing)
+        if (ListMissing(constraints, spec.TaskTemplate) is not [_, ..] missing)
             return spec;
         var placement = spec.TaskTemplate.Placement ?? new();
         return spec with { TaskTemplate =
@@ -37,4 +35,11 @@ internal static class UserConstraints
             ? $"a build runs on the manager that takes it, and {node?.Description?.Hostname} does not meet the constraint {unmet} of user "
                 + $"{user.Name}: connect to a manager that does, or build the image elsewhere and push it to a registry"
             : null;
+
+    private static List<string> ListMissing(IReadOnlyList<string>? constraints, TaskSpec task) =>
+    [
+        .. (constraints ?? []).Where(needed =>
+            !(task.Placement?.Constraints ?? [])
+                .Any(text => PlacementConstraint.Parse(text, out _) == PlacementConstraint.Parse(needed, out _))),
+    ];
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
@@ -23,7 +24,7 @@ internal static class UserPolicy
         if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume
             && RightsFence.IsInForce(command.Rules))
             return [.. BackupRights.Refuse(before, user, (VolumeCommand)command).Select(refusal => new Problem("", refusal))];
-        if (user.Role == UserRole.Deployer && ((command as ChangeStackEnv)?.Stack ?? (command as SetMaintenance)?.Stack) is { } named)
+        if (user.Role == UserRole.Deployer && FindStackOfSetting(command) is { } named)
             return user.HasStack(named) ? [] : [new("", $"user {user.Name} may not use stack {named}")];
         if (user.Role == UserRole.Deployer && command is PermitOneOff { Permit.ServiceId: var id })
             return new DeployerScope(before, user) is var own && own.OwnsService(id) ? [] : [own.Foreign($"service {id}")];
@@ -47,6 +48,16 @@ internal static class UserPolicy
                 : [],
         ];
     }
+
+    /// <summary>The stack of a command that changes no spec, and that each of its deployers may give.</summary>
+    private static string? FindStackOfSetting(Command command) => command switch
+    {
+        ChangeStackEnv change => change.Stack,
+        SetMaintenance set => set.Stack,
+        SetStackStopped set => set.Stack,
+        RepeatDeploy repeat => repeat.Stack,
+        _ => null,
+    };
 
     private static bool IsForDeployers(Command command) => command is CreateService or UpdateService or ControlUpdate or RemoveService
         or RestoreService or DeployStack or RestoreStack or CreateNetwork or RemoveNetwork or CreateSecret or UpdateSecret or RemoveSecret

@@ -39,6 +39,28 @@ public static partial class ClusterCapabilities
         ],
     });
 
+    /// <summary>A stack's versions keep their verdicts, and a rollback respects the present scale and the data.</summary>
+    public static ClusterCapability Releases { get; } = Add(new("the verdict of a version", Release13, Managers)
+    {
+        StoredProperties =
+        [
+            "Stamp.Verdict", "KeptWriters", "IsUnchanged", "IsTakenOver", "Service.IsPruned", "RestoredVersion", "(kind=deploy-repeat)",
+            "(kind=stack-restore).KeepsScale", "(kind=stack-restore).Constraints", "(kind=service-restore).Constraints",
+        ],
+    });
+
+    /// <summary>A migration runs at every deploy that changes anything, and after its database has gone back in time.</summary>
+    public static ClusterCapability MigrationRuns { get; } = Add(new("the timeout of a migration", Release13, Managers)
+    {
+        IsUsedBy = spec => spec.Orch?.Timeout > TimeSpan.Zero,
+        StoredProperties = ["Orch.Timeout", "Migration.StopReason", "Migration.Due", "(kind=migration-stop)", "(kind=migration-repeat)"],
+    });
+
+    public static ClusterCapability StoppedStacks { get; } = Add(new("a stopped stack", Release13, Managers)
+    {
+        StoredProperties = ["Service.IsStopped", "(kind=stack-stopped-set)"],
+    });
+
     /// <summary>An older node would neither mount the files of a version, nor fill a volume with them.</summary>
     public static ClusterCapability StackPaths { get; } = Add(new("a path that travels with its stack", Release13, AllNodes)
     {

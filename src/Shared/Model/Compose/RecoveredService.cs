@@ -62,6 +62,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add(CanaryOptions.Table, service, file).Add("readiness", Health(own.Readiness))
                 .Add(ScheduleOptions.Table, service, file).Add(AutoscaleOptions.Table, service, file)
                 .Add("run", service.Orch?.RunsBeforeDeploy == true ? ComposeNames.BeforeDeploy : null)
+                .Add("timeout", service.Orch?.Timeout > TimeSpan.Zero ? service.Orch.Timeout : null)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
 

@@ -11,6 +11,13 @@ public static class DeployText
         ? string.Join(", ", step.Services.Select(service => service.Name))
         : FormattableString.Invariant($"{step.Services[0].Name}, {step.Services[1].Name} and {step.Services.Count - 2} more");
 
+    public static string DescribeFailedMigration(Service migration) => $"{migration.Spec.Name} has the version whose deploy has failed.";
+
+    /// <summary>The way to end the deploy's migration; null if the deploy is at another step.</summary>
+    public static string? CancelAdvice(DeployStatus deploy) => deploy is { State: DeployState.Migrating, Step.Services: [_, ..] running }
+        ? $"to end the migration, run {string.Join(" or ", running.Select(job => $"\"orch service run --cancel {job.Name}\""))}"
+        : null;
+
     /// <summary>
     /// Names a deploy and its state: <c>the deploy by alice of 2026-01-01 12:00:00 UTC (migrating: shop_migrate)</c>.
     /// </summary>

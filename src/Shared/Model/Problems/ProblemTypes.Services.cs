@@ -109,7 +109,7 @@ public static partial class ProblemTypes
     public static ProblemType DeployFailed { get; } = Add(new(
         Warning, "the deploy of stack {name} has failed", "[rollback?it was rolled back][rollback!the stack was not updated]: {error}")
     {
-        Advice = "fix the cause, and deploy again", Remedies = "acknowledge", IsPast = true,
+        Advice = "fix the cause, and deploy again", Command = "[task?orch service logs {task}]", Remedies = "acknowledge", IsPast = true,
     });
 
     public static ProblemType UpdateRolledBack { get; } = Add(new(

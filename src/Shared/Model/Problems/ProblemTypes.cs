@@ -130,6 +130,36 @@ public static partial class ProblemTypes
 
     public static ProblemType StackUnprotected { get; } = Loss("has unprotected stack {name}", "stack {name} is not protected");
 
+    public static ProblemType DatabaseDowngraded { get; } = Loss(
+        "has rolled back the image of service {name}",
+        "service {name} runs its earlier image {image} on {data}, whose files the present image may have upgraded",
+        "if it does not start, go back to the newer image, or restore a backup of that time");
+
+    public static ProblemType MigrationLasts { get; } = Add(new(
+        Warning, "migration {name} does not end", "it has run since {since}, and holds back every other change of its stack")
+    {
+        Advice = "its log may show a wait for a lock. To end it, run \"orch service run --cancel {name}\"[unlimited?; x-orch.timeout gives it a limit]",
+        Command = "orch service logs {name}", Remedies = "log", Aspect = "migration",
+    });
+
+    public static ProblemType MigrationStopped { get; } = Add(new(Warning, "migration {name} was stopped", "{error}")
+    {
+        Advice = "fix the cause, and deploy again", Command = "orch service logs {name}", Remedies = "log", Aspect = "migration",
+    });
+
+    public static ProblemType MigrationOutdated { get; } = Add(new(
+        Warning, "the schema may be older than the code", "volume {volume} has gone back to before the last run of migration {name}")
+    {
+        Advice = "if the stack runs the version that you want, run the migration. The next deploy runs it too",
+        Command = "[job?orch service run {name}][job!orch service restart {name}]", Remedies = "[job?run][job!restart]", Aspect = "schema",
+    });
+
+    public static ProblemType ServiceAwaitsRemoval { get; } = Add(new(
+        Notice, "service {name} is no longer in its stack", "it keeps its tasks, routes and ports until a deploy of the stack has succeeded")
+    {
+        Command = "orch service rm {name}", Aspect = "removal", Delay = TimeSpan.FromMinutes(1),
+    });
+
     public static ProblemType ServiceWithoutNode { get; } = Add(new(
         Warning, "service {name} has no task", "no active node satisfies its constraints[constraints? ({constraints})] and its platform")
     {

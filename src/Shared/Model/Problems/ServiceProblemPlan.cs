@@ -88,6 +88,15 @@ public static class ServiceProblemPlan
     public static ClusterProblem? FindStoppedSchedule(Service service) =>
         service.ScheduleStatus?.Problem is { } error ? JobScheduleStopped.On(ProblemSubject.For(service), ("error", error)) : null;
 
+    public static ClusterProblem? FindStoppedMigration(Service service) =>
+        service.Migration?.StopReason is { } error ? MigrationStopped.On(ProblemSubject.For(service), ("error", error)) : null;
+
+    /// <summary>A run that the leader begins by itself needs no person.</summary>
+    public static ClusterProblem? FindOutdatedMigration(Service service) =>
+        service.Migration is { Due: { } due } status && (!due.IsAutomatic || status.Hold is not null)
+            ? MigrationOutdated.On(ProblemSubject.For(service), ("volume", due.Volume), ("job", service.Spec.Mode.IsJob))
+            : null;
+
     public static ClusterProblem? FindFailedRun(Service service) => service.ScheduleStatus?.LastResult is { HasFailed: true } run
         ? JobRunFailed.On(ProblemSubject.For(service), ("error", ScheduleText.Describe(run))) with
         {

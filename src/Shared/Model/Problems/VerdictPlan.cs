@@ -44,7 +44,9 @@ public static class VerdictPlan
     {
         var (progress, slots, portsBlocked) = findings;
 
-        if (service.Migration?.Hold is not null)
+        if (ServiceProblemPlan.FindStoppedMigration(service) is { } stoppedRun)
+            return Verdict(VerdictState.Failed, stoppedRun);
+        if (service is { Migration.Hold: not null } or { IsStopped: true })
             return Verdict(VerdictState.Running);
 
         // A change starts no run of such a job, so it has succeeded when the leader has taken up the schedule.

@@ -2,17 +2,29 @@ using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Shared.Model.Validation;
 
-/// <summary>Checks a job that runs before its stack's deploy.</summary>
+/// <summary>Checks the settings of a migration.</summary>
 internal static class MigrationValidation
 {
-    private const string Where = "Orch.RunsBeforeDeploy";
+    private const string Where = "Orch.RunsBeforeDeploy", TimeoutMember = "Orch.Timeout";
 
     internal static void Check(ProblemCollector found, ServiceSpec spec)
     {
+        CheckTimeout(found, spec);
         if (spec.Orch is not { RunsBeforeDeploy: true })
             return;
         found.When(!spec.Mode.IsJob, Where, "only a job can run before a deploy: its mode must be replicated-job or global-job");
         found.When(ScheduleOptions.Effective(spec) is not null, Where, "a job runs either before a deploy or by a schedule");
         found.When(!spec.Labels.ContainsKey(StackSpec.NamespaceLabel), Where, "only a job of a stack can run before a deploy");
+    }
+
+    private static void CheckTimeout(ProblemCollector found, ServiceSpec spec)
+    {
+        if (spec.Orch is not { Timeout: { Ticks: not 0 } timeout })
+            return;
+        var mayEnd = spec.Mode.IsJob
+            || spec.TaskTemplate.RestartPolicy is { Condition: RestartCondition.None or RestartCondition.OnFailure };
+        found.When(timeout < TimeSpan.Zero, TimeoutMember, "must not be negative");
+        found.When(!mayEnd, TimeoutMember, "only a migration can have a timeout, and this service is started again whenever it ends");
+        found.When(ScheduleOptions.Effective(spec) is not null, TimeoutMember, "a job with a schedule has its timeout in the schedule");
     }
 }

@@ -41,6 +41,16 @@ public sealed class OneOffPlanTests
     }
 
     [Fact]
+    public void A_command_s_variables_and_user_replace_the_service_s()
+    {
+        var id = Start(With(Scene.Spec("web", 0), c => c with { Env = ["A=1", "B=2"], User = "app" }));
+        var request = new OneOffRequest { Command = ["sh"], Env = ["B=3", "C=4"], User = "0:0" };
+        var order = OneOffPlan.Plan(scene.State, scene.State.Services[id], request, new(scene.Ids.Next()), Self);
+        var container = order.Assignment.Task.Spec.ContainerSpec!;
+        Assert.Equal(("A=1 B=3 C=4", "0:0"), (string.Join(' ', container.Env), container.User));
+    }
+
+    [Fact]
     public void A_permit_opens_the_network_and_the_image_for_one_container_of_one_node_until_it_expires()
     {
         var network = scene.Network("inner");

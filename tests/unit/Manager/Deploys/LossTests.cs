@@ -103,7 +103,7 @@ public sealed class LossTests
             await scene.DeployAsync(null, FileScene.Read(Base, Copies)),
             await scene.SendAsync(null, "PUT", "/orch/stacks/shop", FileScene.Read(Base)),
             await scene.UpdateAsync(null, "shop_db", spec => Scene.WithImage(spec with { TaskTemplate = new() { ContainerSpec = new() } }, "db:1")),
-            await scene.Users.SendAsync(null, "POST", "/orch/stacks/shop/rollback"),
+            await scene.Users.SendAsync(null, "POST", "/orch/stacks/shop/rollback?to=1"),
             await scene.Users.SendAsync(null, "POST", "/orch/services/shop_db/rollback?to=1"),
             await scene.Users.SendAsync(null, "DELETE", "/services/shop_web"),
             await scene.Users.SendAsync(null, "DELETE", "/orch/stacks/shop"),
@@ -119,13 +119,27 @@ public sealed class LossTests
     }
 
     [Fact]
+    public async Task A_rename_that_only_its_predecessor_blocks_is_told_to_prune_and_that_works()
+    {
+        await scene.RunAsync(FileScene.Read(Base));
+        var renamed = FileScene.Read(Base.Replace("web: {", "app: {", StringComparison.Ordinal));
+        Assert.Contains("the file no longer has shop_web: deploy with --prune", (await scene.DeployAsync(null, renamed)).Text, StringComparison.Ordinal);
+        await scene.RunAsync(renamed with { Prune = true });
+    }
+
+    [Fact]
     public async Task A_removal_names_the_volumes_that_stay_and_leaves_no_event()
     {
         await scene.RunAsync(FileScene.Read(Base));
 
         var reply = ModelJson.Read<StackReply>((await scene.Users.AdminAsync("DELETE", "/orch/stacks/shop?ask=1")).Bytes);
 
-        Assert.Equal(["no service mounts volume shop_data: its data stays on its node"], reply.Warnings);
+        Assert.Equal(
+            [
+                "no service mounts volume shop_data: its data stays on its node",
+                "the stack's volumes and their copies stay. To delete them: orch stack rm --volumes shop",
+            ],
+            reply.Warnings);
         Assert.Empty(scene.Events);
     }
 

@@ -27,11 +27,11 @@ public sealed class MigrationTests
     }
 
     [Fact]
-    public void A_database_that_serves_changes_only_after_the_migration()
+    public void A_database_that_the_same_deploy_changes_is_updated_before_the_migration()
     {
         Deploy(Migration(1, "work 3 0", Needs("db")), WebServer("db", 1));
         Deploy(Migration(2, "work 3 0", Needs("db")), WebServer("db", 2));
-        Assert.Equal(["db:1", "migrate:1", "migrate:2", "db:2"], lab.Started);
+        Assert.Equal(["db:1", "migrate:1", "db:2", "migrate:2"], lab.Started);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class MigrationTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void A_failed_migration_runs_again_with_the_same_file_and_not_with_the_old_file(string kind)
+    public void A_failed_migration_runs_again_with_the_same_file_and_the_old_file_runs_the_old_one(string kind)
     {
         Deploy(App(kind, 1));
         Deploy(App(kind, 2, Fails));
@@ -88,7 +88,7 @@ public sealed class MigrationTests
         Assert.Equal(["migrate:2"], lab.Started.Distinct());
         lab.Started.Clear();
         Assert.Equal(DeployState.Done, Deploy(App(kind, 1)));
-        Assert.Empty(lab.Started);
+        Assert.Equal(["migrate:1"], lab.Started);
         Assert.Empty(lab.Finder.Report().Problems);
     }
 
@@ -127,14 +127,14 @@ public sealed class MigrationTests
     }
 
     [Fact]
-    public void A_request_runs_a_migration_that_was_rolled_back_once()
+    public void A_request_runs_the_version_of_the_migration_that_has_failed_once()
     {
         Deploy(App("before-deploy", 1));
         Deploy(App("before-deploy", 2, Fails));
         lab.Started.Clear();
         Assert.Null(lab.Apply(new RunJob(lab.Service("migrate").Id) { At = lab.Now }).Refusal);
         lab.Pass(20);
-        Assert.Equal(["migrate:1"], lab.Started);
+        Assert.Equal(["migrate:2"], lab.Started);
     }
 
     [Fact]
@@ -172,11 +172,11 @@ public sealed class MigrationTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void A_changed_secret_alone_repeats_no_migration(string kind)
+    public void A_changed_secret_or_config_alone_runs_the_migration(string kind)
     {
         Deploy(WithSecret(1, App(kind, 1)));
         Assert.Equal(DeployState.Done, Deploy(WithSecret(2, App(kind, 1))));
-        Assert.Equal(["migrate:1", "web:1", "web:1"], lab.Started);
+        Assert.Equal(["migrate:1", "web:1", "migrate:1", "web:1"], lab.Started);
     }
 
     [Fact]
@@ -213,16 +213,6 @@ public sealed class MigrationTests
         lab.Started.Clear();
         Assert.Equal(DeployState.Done, Deploy(Chain(2)));
         Assert.Equal(["migrate:2", "api:2", "seed:2", "front:2"], lab.Started);
-    }
-
-    [Fact]
-    public void A_migration_whose_node_is_drained_fails_its_deploy()
-    {
-        lab.Apply(lab.Request(new() { Services = [Migration(1, "work 60 0"), WebServer("web", 1)] }));
-        lab.Pass(3);
-        var node = lab.State.Nodes.Values.Single();
-        lab.Apply(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Availability = NodeAvailability.Drain }) { At = lab.Now });
-        Assert.Equal((DeployState.Failed, "app_migrate: its task was stopped before its end"), (lab.Finish(), lab.Status.Failure!.Message));
     }
 
     [Fact]

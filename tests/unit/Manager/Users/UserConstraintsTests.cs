@@ -23,13 +23,14 @@ public sealed class UserConstraintsTests
     }
 
     [Fact]
-    public async Task A_deployer_neither_rolls_back_to_a_version_without_them_nor_enters_one()
+    public async Task A_deployer_s_rollback_adds_them_to_a_version_without_them_which_it_does_not_enter()
     {
         var scene = await CreateConfinedAsync();
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service()));
         Assert.False(ServicePolicy.MayEnter(new(scene.State, scene.User("ci").Spec), scene.State.ServiceIndex.Named("shop_web")!));
         await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service(image: "web:2")));
-        await scene.RefusedAsync("POST", "/orch/stacks/shop/rollback", null, $"need the constraint {Pool}");
+        await scene.SucceedAsync("ci", "POST", "/orch/stacks/shop/rollback");
+        Assert.Equal([Pool], Constraints(scene));
     }
 
     [Fact]

@@ -1,0 +1,62 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>Gives a service another attempt with the spec that it has. Its failure may have had an outside cause.</summary>
+internal static class RetrySteps
+{
+    /// <summary>Called when a deploy has stored the specs of these services.</summary>
+    /// <param name="unproven">The services that the failed deploys before it have changed.</param>
+    /// <returns>The services that the deploy now has to wait for.</returns>
+    internal static List<DeployedService> Retry(
+        Draft draft, ClusterState before, IEnumerable<string> names, IReadOnlyList<DeployedService> unproven)
+    {
+        var retried = new List<DeployedService>();
+        foreach (var service in draft.Has(ClusterCapabilities.Releases) ? names.Select(draft.ServiceIndex.Named).OfType<Service>() : [])
+        {
+            if (service.Migration?.Hold == MigrationHold.Failed)
+                MigrationRunSteps.Begin(draft, before, service);
+            else if (service is { UpdateStatus.State: UpdateState.Paused, UpdatesPaused: false })
+                ServiceSteps.Replace(draft, service, service.Spec, status: null); // as "service update" resumes it
+            else if (unproven.Any(member => member.Id == service.Id) && ListGivenUp(draft, service) is [_, ..] ended)
+                StartAgain(draft, service, ended);
+            else
+                continue;
+            retried.Add(new(service.Spec.Name, service.Id));
+        }
+
+        return retried;
+    }
+
+    /// <summary>A job begins a new run. The slots of a service get new tasks when these are gone, whose logs the nodes keep.</summary>
+    internal static void StartAgain(Draft draft, Service service, IReadOnlyList<ServiceTask> ended)
+    {
+        if (service.Spec.Mode.IsJob)
+        {
+            draft.Record(service with
+            {
+                JobStatus = new() { JobIteration = draft.Version, LastExecution = draft.At }, ScheduleStatus = null,
+            });
+            return;
+        }
+
+        draft.Record(service);
+        foreach (var task in ended.Where(task => !task.IsGone))
+            draft.Put(task, task with { DesiredState = TaskState.Remove });
+        TaskSteps.Delete(draft, new([.. ended.Select(task => task.Id)]) { At = draft.At });
+    }
+
+    /// <summary>The tasks of the slots that have failed for good.</summary>
+    private static List<ServiceTask> ListGivenUp(Draft draft, Service service) => service.ScheduleStatus is not null ? [] :
+    [
+        .. from id in draft.Tasks.IndexFor(service.Id).SlotsWithErrors.Keys
+           let slot = draft.Tasks.InSlot(service.Id, id).RemoveAll(task => task.JobIteration != service.JobStatus?.JobIteration)
+           where slot is [.., { Status.State: TaskState.Failed or TaskState.Rejected }] && !slot.Any(task => task.IsLive)
+           from task in slot
+           select task,
+    ];
+}

@@ -1,0 +1,90 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Deploys.State.Versions;
+
+/// <summary>
+/// Finds the services that an automatic rollback leaves at the new version. A program may upgrade its files when it starts, and its
+/// former version then cannot read them.
+/// </summary>
+/// <remarks>Apply depends on the results, so a change here needs a capability.</remarks>
+internal sealed class KeptServicePlan(ClusterState state, StoredDeploy deploy)
+{
+    private readonly Dictionary<string, StackItem> former =
+        deploy.Before.Where(item => item.Service is not null).ToDictionary(item => item.Name, StringComparer.Ordinal);
+
+    /// <summary>The services whose new version has started on data of the former version, and has not failed.</summary>
+    internal List<Service> Writers => field ??=
+        [.. state.ServiceIndex.InStack(deploy.Name).Where(service => ListFormerWriters(service).Any() && HasStarted(service))];
+
+    /// <summary>The reason why the stack cannot go back at all; null if it can.</summary>
+    internal string? FindBlocker() => (
+        from writer in Writers
+        from item in ListFormerWriters(writer)
+        where item.Name != writer.Spec.Name
+        from data in Written(item).Intersect(WrittenData.BySpec(writer), StringComparer.Ordinal)
+        where !WrittenData.BySpec(state.ServiceIndex.Named(item.Name)).Contains(data, StringComparer.Ordinal)
+        select $"{writer.Spec.Name} has written {WrittenData.Describe(data)}, which {item.Name} may no longer read").FirstOrDefault();
+
+    /// <summary>The version to go back to. A migration that has failed stays too, so that a console and a retry reach it.</summary>
+    internal List<StackItem> ListItems()
+    {
+        var kept = Writers.Concat(state.ServiceIndex.InStack(deploy.Name).Where(s => s.Migration?.Hold == MigrationHold.Failed)).ToList();
+        for (var i = 0; i < kept.Count; i++)
+            kept.AddRange(ListNewDependencies(kept[i]).ExceptBy([.. kept.Select(known => known.Id)], other => other.Id));
+        var items = kept.Select(service => StackItem.From(state, service)).ToList();
+        return [.. deploy.Before.ExceptBy(items.Select(item => item.Key), item => item.Key, StringComparer.Ordinal), .. items];
+    }
+
+    private static IEnumerable<string> Written(StackItem item) => WrittenData.For(new(item.Id), item.Service!.Spec.TaskTemplate);
+
+    /// <summary>A service that has only got another name runs the same program.</summary>
+    private static bool HasSameProgram(ServiceSpec old, ServiceSpec spec) => old.Name == spec.Name
+        ? SpecEquivalence.HasSameTasks(ReleaseContent.WithRestarts(old, spec), spec)
+        : SpecEquivalence.HasSameTasks(ProgramOf(old), ProgramOf(spec));
+
+    private static ServiceSpec ProgramOf(ServiceSpec spec)
+    {
+        var container = spec.TaskTemplate.WithPinnedImage().ContainerSpec ?? new();
+        var program = new ContainerSpec
+        {
+            Image = container.Image, Command = container.Command, Args = container.Args, Env = container.Env,
+        };
+        return new() { TaskTemplate = new() { ContainerSpec = program } };
+    }
+
+    /// <summary>The service's own former version, or else those of other services, that ran another program on its data.</summary>
+    private IEnumerable<StackItem> ListFormerWriters(Service service)
+    {
+        var data = WrittenData.BySpec(service).ToHashSet(StringComparer.Ordinal);
+        IEnumerable<StackItem> writers = former.GetValueOrDefault(service.Spec.Name) is { } own && data.IsSubsetOf(Written(own))
+            ? [own]
+            : former.Values.Where(item => item.Name == service.Spec.Name || HasCeased(item, data));
+        return writers.Where(item => data.Overlaps(Written(item)) && !HasSameProgram(item.Service!.Spec, service.Spec));
+    }
+
+    private bool HasCeased(StackItem item, HashSet<string> data) =>
+        data.Overlaps(Written(item).Except(WrittenData.BySpec(state.ServiceIndex.Named(item.Name)), StringComparer.Ordinal));
+
+    /// <summary>A task that is still starting may be in the middle of its upgrade.</summary>
+    private bool HasStarted(Service service)
+    {
+        if (service.Spec.Mode.IsJob || service.IsPruned || service.UpdateStatus is { IsPaused: true } || Migrations.Includes(state, service)
+            || service.Spec.Name == deploy.Status.Step.Failure?.Service)
+            return false;
+        var tasks = state.Tasks.OfService(service.Id).Where(task => ReferenceEquals(task.Spec, service.Spec.TaskTemplate)).ToList();
+        return tasks.Exists(task => task.IsServing)
+            || (tasks.Exists(task => task.IsLive && task.MayRun) && !tasks.Exists(task => task.Status.Err is { Length: > 0 }));
+    }
+
+    private IEnumerable<Service> ListNewDependencies(Service service) =>
+        from need in service.Spec.Orch?.DependsOn ?? []
+        where !need.Optional && !former.ContainsKey(need.Service)
+        let other = state.ServiceIndex.Named(need.Service)
+        where other is not null && StackSteps.InStack(other.Spec.Labels, deploy.Name)
+        select other;
+}

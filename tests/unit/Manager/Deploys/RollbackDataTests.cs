@@ -1,0 +1,119 @@
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Shared.Model;
+using Orchestrator.Tests.Doubles;
+using static Orchestrator.Tests.Doubles.StackLab;
+
+namespace Orchestrator.Tests.Unit.Manager.Deploys;
+
+/// <summary>"All or nothing" beside services that have data, and services that get another name.</summary>
+public sealed class RollbackDataTests
+{
+    private readonly StackLab lab = new();
+
+    [Fact]
+    public void An_automatic_rollback_leaves_a_database_that_works_on_its_new_image_and_says_so()
+    {
+        Deploy(Database(8), WebServer("web", 1, "serve", Needs("db")));
+        Assert.Equal(DeployState.RolledBack, Deploy(Database(9), WebServer("web", 2, "crash", Needs("db"))));
+        Assert.Equal(("9", "1"), (lab.Serving("db"), lab.Serving("web")));
+        Assert.Equal(
+            "The deploy of app has failed, and its services are back at version 1, except app_db.", DeployOutcomePlan.Describe(Stack, lab.Status)[0]);
+
+        Assert.Null(lab.RollBack().Refusal);
+        Assert.Equal((DeployState.RolledBack, "9"), (lab.Finish(), lab.Serving("db")));
+    }
+
+    [Fact]
+    public void A_database_that_fails_itself_or_has_another_volume_goes_back()
+    {
+        Deploy(Database(8), WebServer("web", 1));
+        Assert.Equal((DeployState.RolledBack, "8"), (Deploy(WithData(WebServer("db", 9, "crash")), WebServer("web", 2)), lab.Serving("db")));
+        Assert.Equal(DeployState.RolledBack, Deploy(WithData(WebServer("db", 9), "data9"), WebServer("web", 2, "crash", Needs("db"))));
+        Assert.Equal(("8", null), (lab.Serving("db"), lab.Status.KeptWriters));
+    }
+
+    [Fact]
+    public void A_stack_is_not_rolled_back_onto_the_data_that_a_renamed_database_has_written()
+    {
+        Deploy(Database(8), WebServer("web", 1));
+        Assert.Equal(DeployState.Failed, Deploy(WithData(WebServer("postgres", 9)), WebServer("web", 2, "crash", Needs("postgres"))));
+        Assert.EndsWith(
+            "it is not rolled back: app_postgres has written volume app_data, which app_db may no longer read", lab.Status.Failure!.Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_rollback_by_hand_to_an_earlier_image_of_a_database_is_a_loss()
+    {
+        Deploy(Database(8), WebServer("web", 1));
+        Deploy(Database(9), WebServer("web", 2));
+        var rollback = lab.Rollback(1);
+        var plan = new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, rollback), rollback).Build();
+        Assert.Equal(
+            "service app_db runs its earlier image db:8 on volume app_data, whose files the present image may have upgraded",
+            Assert.Single(plan.Losses).Message);
+    }
+
+    [Fact]
+    public void A_renamed_service_keeps_its_route_until_its_successor_works_and_so_does_a_rollback()
+    {
+        Deploy(WithRoute(WebServer("web", 1)));
+        lab.Observe = (_, _, state) => Assert.True(state.Tasks.IndexFor(Assert.Single(lab.Routed()).Id).Counts.Serving > 0);
+        Assert.Equal(DeployState.Done, Deploy(WithRoute(WebServer("app", 2))));
+        Assert.Equal(("app_app", null), (lab.Routed()[0].Spec.Name, lab.Service("web")));
+        Assert.Equal(2, lab.State.StackHistories[Stack].NewestNumber);
+
+        Assert.Null(lab.RollBack().Refusal);
+        Assert.Equal((DeployState.RolledBack, "app_web", null), (lab.Finish(), lab.Routed()[0].Spec.Name, lab.Service("app")));
+    }
+
+    [Fact]
+    public void A_renamed_service_that_fails_leaves_the_former_one_untouched()
+    {
+        Deploy(WithRoute(WebServer("web", 1)));
+        Assert.Equal(DeployState.RolledBack, Deploy(WithRoute(WebServer("app", 2, "crash"))));
+        Assert.Equal(("app_web", false), (Assert.Single(lab.Routed()).Spec.Name, lab.Service("web").IsPruned));
+        Assert.Single(lab.Started, "web:1");
+    }
+
+    [Fact]
+    public void A_former_service_cannot_return_beside_its_successor()
+    {
+        Deploy(WithRoute(WebServer("web", 1)));
+        lab.Apply(lab.Request(new() { Services = [WithRoute(WebServer("app", 2, "crash"))], Prune = true }));
+        Assert.Equal(DeployState.Failed, lab.Finish());
+        var refusal = lab.Apply(lab.Request(new() { Services = [WithRoute(WebServer("web", 1))] })).Refusal;
+        Assert.Contains("is already in use by service 'app_app'", refusal!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_published_port_passes_to_the_successor_when_the_former_service_goes()
+    {
+        var ports = new EndpointSpec { Ports = [new() { TargetPort = 80, PublishedPort = 8080, Protocol = "tcp", PublishMode = "ingress" }] };
+        Deploy(WebServer("web", 1) with { EndpointSpec = ports });
+        lab.Observe = (_, _, state) => Assert.True(state.Services.Values.Count(s => !s.PendingDelete && s.Endpoint.Ports.Count > 0) <= 1);
+        lab.Apply(lab.Request(new() { Services = [WebServer("app", 2) with { EndpointSpec = ports }], Prune = true }));
+        lab.Pass(2);
+        Assert.Equal(("1", "2"), (lab.Serving("web"), lab.Serving("app")));
+        Assert.Null(lab.Scale("app", 2).Refusal);
+        Assert.Equal((DeployState.Done, 8080), (lab.Finish(), Assert.Single(lab.Service("app").Endpoint.Ports).PublishedPort));
+    }
+
+    [Fact]
+    public void A_service_that_asks_to_stop_first_is_removed_at_once()
+    {
+        Deploy(WebServer("beat", 1) with { UpdateConfig = new() { Order = "stop-first" } });
+        lab.Apply(lab.Request(new() { Services = [WebServer("clock", 2)], Prune = true }));
+        Assert.Null(lab.Service("beat"));
+    }
+
+    private static ServiceSpec Database(int version) => WithData(WebServer("db", version));
+
+    private DeployState Deploy(params ServiceSpec[] services)
+    {
+        Assert.Null(lab.Apply(lab.Request(new() { Services = services, OnFailure = DeployFailureAction.Rollback, Prune = true })).Refusal);
+        return lab.Finish();
+    }
+}
