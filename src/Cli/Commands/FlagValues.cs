@@ -15,19 +15,21 @@ internal static class FlagValues
         IReadOnlyList<string> old, IEnumerable<string> given, IReadOnlyDictionary<string, string> environment)
     {
         var all = new List<string>(old);
+        var replacedAt = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (var text in given)
         {
             var equals = text.IndexOf('=');
             var name = equals < 0 ? text : text[..equals];
             if (name.Length == 0)
-                throw new CommandException($"invalid environment variable '{text}': write NAME=value");
-            all.RemoveAll(v => v.StartsWith(name + "=", StringComparison.Ordinal));
+                throw new CommandException("invalid environment variable: it has no name; write NAME=value");
+            replacedAt[name] = all.Count;
             if (equals >= 0)
                 all.Add(text);
             else if (environment.TryGetValue(name, out var value))
                 all.Add($"{name}={value}");
         }
-        return all;
+
+        return [.. all.Where((variable, at) => variable.Split('=', 2) is not [var name, _] || at >= replacedAt.GetValueOrDefault(name))];
     }
 
     internal static IReadOnlyDictionary<string, string> Pairs(IReadOnlyDictionary<string, string> old, string[]? given)

@@ -25,6 +25,7 @@ internal static class HistoryCommand
             var entries = await call.Client.GetAsync<IReadOnlyList<HistoryEntry>>(
                 $"/orch/{noun}s/{EngineClient.Name(call.Get(name))}/history", stop);
             string[] commit = entries.Any(e => e.Commit is not null) ? ["Commit"] : [];
+            string[] verdict = entries.Any(e => e.Kind is not null) ? ["Kind", "Verdict"] : [];
             var listing = new Listing<HistoryEntry>(
                 [
                     new("Version", "VERSION", e => e.Number.ToString(CultureInfo.InvariantCulture)),
@@ -32,13 +33,18 @@ internal static class HistoryCommand
                     new("CreatedAt", "CREATED AT", e => CellFormat.Time(e.At)),
                     new("By", "BY", e => e.By ?? ""),
                     new("Action", "ACTION", Action),
+                    new("Kind", "KIND", e => e.Kind?.ToWireName() ?? ""),
+                    new("Verdict", "VERDICT", e => e.Verdict?.ToWireName() ?? "")
+                    {
+                        Severity = e => e.Verdict == VersionVerdict.Failed ? Severity.Bad : Severity.Plain,
+                    },
                     new("Commit", "COMMIT", e => e.Commit?.Format(call.Get(noTrunc) ? int.MaxValue : ShortCommitLength) ?? ""),
                     new("Changes", "CHANGES", Changes)
                     {
                         InTable = e => call.Get(noTrunc) ? Changes(e) : Truncate(Changes(e)), OnTerminal = e => ShortenDigests(Changes(e)),
                     },
                 ],
-                ["Version", "CreatedSince", "By", "Action", .. commit, "Changes"])
+                ["Version", "CreatedSince", "By", "Action", .. verdict, .. commit, "Changes"])
             {
                 Terminal = new() { Optional = ["By"], Sentences = ["Changes"] },
             };
@@ -50,8 +56,8 @@ internal static class HistoryCommand
     }
 
     /// <summary>The flag <c>--to</c> of the rollback commands.</summary>
-    internal static Option<string?> ToFlag(string noun) =>
-        Flags.Text("--to", $"Version to go back to, from \"orch {noun} history\" (default: the previous version)", "uint");
+    internal static Option<string?> ToFlag(string noun, string byDefault) =>
+        Flags.Text("--to", $"Version to go back to, from \"orch {noun} history\" (default: {byDefault})", "uint");
 
     private static string Action(HistoryEntry entry) => entry.Cause.ToWireName().Replace('_', ' ')
         + (entry.RestoredNumber is { } number ? FormattableString.Invariant($" to {number}") : "");

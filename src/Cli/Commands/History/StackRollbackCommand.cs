@@ -12,7 +12,7 @@ internal static class StackRollbackCommand
 {
     internal static Command Create(Shell shell)
     {
-        var to = HistoryCommand.ToFlag("stack");
+        var to = HistoryCommand.ToFlag("stack", "the last earlier release that worked");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
         var force = LossPrompt.ForceFlag();
@@ -27,6 +27,8 @@ internal static class StackRollbackCommand
             if (!call.Get(detach))
                 await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
             var reply = await new LossPrompt(call, call.Get(force)).SendAsync<StackReply>(HttpMethod.Post, path, stop);
+            if (reply.RestoredVersion is { } version && !call.Get(quiet))
+                await shell.Out.WriteLineAsync($"Rolling {stack} back to version {version}");
             await PlanText.WriteAsync(call, reply, call.Get(quiet) ? TerminalWriter.Discard : shell.Out, stop);
             return call.Get(detach) ? 0 : await wait.WaitAsync(reply, stop);
         });

@@ -15,6 +15,10 @@ internal static class LogLines
     internal static Task WriteNoticeAsync(Invocation call, ReadOnlyMemory<byte> text) =>
         call.WarnAsync([$"WARNING: {Encoding.UTF8.GetString(text.Span).TrimEnd()}"]);
 
+    /// <summary>A task's last line without its end would run into the next task's line.</summary>
+    internal static ReadOnlyMemory<byte> WithLineEnd(ReadOnlyMemory<byte> line) =>
+        line.Span.EndsWith((byte)'\n') ? line : (byte[])[.. line.Span, (byte)'\n'];
+
     /// <summary>Passes on every line with its kind: 2 is stderr, the others are stdout.</summary>
     /// <param name="spec">The log of a container with a terminal has no frames.</param>
     internal static async Task ReadAsync(

@@ -26,16 +26,22 @@ internal static class ServiceLogs
         });
     }
 
-    /// <summary>The nodes may have the log of a task that the cluster no longer lists.</summary>
-    private static async Task<int> WriteArchivedAsync(Invocation call, ServiceLogFlags flags, string task, CancellationToken stop)
+    /// <summary>The nodes may have the log of a task that the cluster no longer lists, or of a service that has left its stack.</summary>
+    private static async Task<int> WriteArchivedAsync(Invocation call, ServiceLogFlags flags, string name, CancellationToken stop) =>
+        await TryWriteAsync(call, flags, ($"/tasks/{EngineClient.Name(name)}/logs", false), stop)
+        ?? await TryWriteAsync(call, flags, ($"/services/{EngineClient.Name(name)}/logs", false), stop)
+        ?? throw new EngineException(404, $"no such task or service: {name}", []);
+
+    private static async Task<int?> TryWriteAsync(
+        Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
     {
         try
         {
-            return await WriteAsync(call, flags, ($"/tasks/{EngineClient.Name(task)}/logs", false), stop);
+            return await WriteAsync(call, flags, source, stop);
         }
         catch (EngineException e) when (e.Status == 404)
         {
-            throw new EngineException(404, $"no such task or service: {task}", []);
+            return null;
         }
     }
 
@@ -84,7 +90,7 @@ internal static class ServiceLogs
             }
 
             var to = kind == 2 ? call.Shell.RawError : call.Shell.RawOut;
-            await to.WriteAsync(names is null ? text : await names.PrefixAsync(text, timestamps, stop), stop);
+            await to.WriteAsync(names is null ? text : LogLines.WithLineEnd(await names.PrefixAsync(text, timestamps, stop)), stop);
         }, stop);
     }
 

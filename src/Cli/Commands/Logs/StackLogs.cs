@@ -33,6 +33,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
         var services = await call.ServicesAsync(filters, stop);
         if (services.Count == 0)
             throw new CommandException($"nothing found in stack: {stack}");
+        services = flags.Common.Follows(call) ? services : [.. services, .. await ListRemovedAsync(stack, services, stop)];
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
         {
@@ -49,6 +50,13 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
             await Task.WhenAll(producers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>The services that the stack's last deploy had, and its rollback has removed. Their logs show why it has failed.</summary>
+    private async Task<IEnumerable<Service>> ListRemovedAsync(string stack, IReadOnlyList<Service> present, CancellationToken stop) =>
+        await call.Client.DeploysAsync(stack, stop) is [{ IsRollback: false, Step.State: DeployState.RollingBack } deploy, ..]
+            ? deploy.Steps.SelectMany(step => step.Services).ExceptBy(present.Select(service => service.Id), member => member.Id)
+                .Select(member => new Service { Id = member.Id, Spec = new() { Name = member.Name }, PendingDelete = true })
+            : [];
 
     private ChannelReader<Line> Start(Func<ChannelWriter<Line>, Task> produce)
     {
@@ -103,6 +111,10 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
                 call.Client, path, service.Spec.TaskTemplate,
                 (kind, text) => lines.WriteAsync(new(kind, text.ToArray()), stop).AsTask(), stop);
         }
+        catch (EngineException e) when (e.Status == 404 && service.PendingDelete)
+        {
+            return; // a manager of an older release has no logs of a removed service
+        }
         catch (Exception e) when (!stop.IsCancellationRequested
             && e is EngineException or EngineUnreachableException or IOException or InvalidDataException)
         {
@@ -150,9 +162,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
         var withTime = flags.Common.Timestamps(call);
         ReadOnlyMemory<byte> text = line.Text.AsMemory(withTime ? 0 : line.TimeLength);
         text = flags.IsRaw(call) ? text : await names.PrefixAsync(text, withTime, stop);
-        // A last line without its end would run into another service's line.
-        await (line.Kind == 2 ? call.Shell.RawError : call.Shell.RawOut).WriteAsync(
-            text.Span.EndsWith((byte)'\n') ? text : (byte[])[.. text.Span, (byte)'\n'], stop);
+        await (line.Kind == 2 ? call.Shell.RawError : call.Shell.RawOut).WriteAsync(LogLines.WithLineEnd(text), stop);
     }
 
     /// <param name="Text">Begins with a timestamp of fixed width in UTC, which therefore sorts as text.</param>

@@ -15,19 +15,23 @@ internal static class TaskLogTail
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>If the log cannot be read, the last line says why.</summary>
-    internal static async Task<IReadOnlyList<string>> ReadAsync(Invocation call, ServiceTask task, CancellationToken stop)
+    internal static async Task<IReadOnlyList<string>> ReadAsync(Invocation call, TaskId task, TaskSpec template, CancellationToken stop)
     {
         using var deadline = new Deadline(Timeout, call.Shell.Time, stop);
         var lines = new List<string>();
-        var path = EngineClient.Query($"/tasks/{task.Id}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{MaxLines}"));
+        var path = EngineClient.Query($"/tasks/{task}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{MaxLines}"));
         try
         {
-            await LogLines.ReadAsync(call.Client, path, task.Spec, (_, bytes) =>
+            await LogLines.ReadAsync(call.Client, path, template, (_, bytes) =>
             {
                 var line = Encoding.UTF8.GetString(bytes.Span).TrimEnd();
                 lines.Add(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
                 return Task.CompletedTask;
             }, deadline.Token);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            return []; // the task never had a container
         }
         catch (Exception e) when (!stop.IsCancellationRequested
             && e is EngineException or EngineUnreachableException or IOException or InvalidDataException or OperationCanceledException)

@@ -30,10 +30,17 @@ internal static class DeployOutcomePlan
     internal static IReadOnlyList<string> Describe(string stack, DeployStatus deploy)
     {
         var previous = string.Create(CultureInfo.InvariantCulture, $"version {deploy.PreviousVersion}");
-        var prepared = deploy.Steps.Where(step => step is { State: DeployState.Preparing, StartedAt: not null }).Select(DeployText.Names);
-        var except = string.Join(", ", prepared) is { Length: > 0 } names ? $" except {names}" : "";
+        var prepared = deploy.Steps.Where(step => step is { State: DeployState.Preparing, StartedAt: not null })
+            .SelectMany(step => step.Services).Where(service => !service.IsUnchanged);
+        var except = string.Join(", ", prepared.Select(service => service.Name)) is { Length: > 0 } names ? $" except {names}" : "";
         return deploy switch
         {
+            { State: DeployState.RolledBack, KeptWriters: [_, ..] kept } =>
+            [
+                $"The deploy of {stack} has failed, and its services are back at {previous}, except {string.Join(", ", kept)}.",
+                $"That stays at the new version, because it works and has written its volume, which {previous} may no longer read.",
+                $"To take it back too: orch stack rollback {ShellQuoting.Quote(stack)} --to {deploy.PreviousVersion}",
+            ],
             { State: DeployState.RolledBack } => [$"The deploy of {stack} has failed, and all services are back at {previous}."],
             { Step.State: DeployState.RollingBack } => [$"The rollback of {stack} has failed. See: {StatusCommand(stack)}"],
             { Step.IsEarly: true } =>
@@ -41,6 +48,7 @@ internal static class DeployOutcomePlan
                 $"The deploy of {stack} has failed while {DeployText.Word(deploy.Step.State)}. "
                 + (deploy.PreviousVersion is null ? $"No service was started{except}."
                     : $"No service was changed{except}: {previous} runs on."),
+                .. DescribeRepair(deploy),
             ],
             _ => DescribeVersions(stack, deploy) is [_, ..] lines ? lines
                 : [$"The deploy of {stack} has failed. See: {StatusCommand(stack)}"],
@@ -62,6 +70,12 @@ internal static class DeployOutcomePlan
             $"Go back with all services: orch stack rollback {ShellQuoting.Quote(stack)}{to}",
         ];
     }
+
+    /// <summary>A console of the failed migration has its files, which the tools for a repair of the schema's state need.</summary>
+    private static IEnumerable<string> DescribeRepair(DeployStatus deploy) =>
+        deploy is { Step.State: DeployState.Migrating, Failure.Service: { } name } && deploy.Step.Services.Any(job => job.Name == name)
+            ? [$"Deploy again to retry, or open a console of the migration: orch service run -it {ShellQuoting.Quote(name)} -- sh"]
+            : [];
 
     private static string Versions(RunningVersions running, DeployStatus deploy)
     {

@@ -10,6 +10,7 @@ namespace Orchestrator.Cli.Commands.Progress;
 /// </summary>
 /// <param name="ids">The services of the stack's file, also the unchanged ones, which are shown too.</param>
 internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, string stack, ulong deployId, IReadOnlyList<string> ids)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -20,11 +21,11 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     private static readonly TimeSpan FailureLag = TimeSpan.FromSeconds(2), SuccessLag = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider time = call.Shell.Time;
+    private readonly MigrationLog? log = services.Quiet ? null : new(call, deployId, services.EndedBefore);
     private DeployStatus status = new();
     private long readAt = call.Shell.Time.GetTimestamp();
     private bool isSuperseded;
     private int announced = -1;
-    private DeployFailure? explained;
 
     /// <summary>A released manager calls a deploy done that has left the failing services of a failed deploy as they were.</summary>
     internal bool IsOfReleasedManager { get; init; }
@@ -52,21 +53,24 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
         }
     }
 
+    public ValueTask DisposeAsync() => log?.DisposeAsync() ?? default;
+
     /// <returns>Null if another step follows.</returns>
     private async Task<bool?> FollowStepAsync(CancellationToken stop)
     {
         var (index, step) = (status.StepIndex, status.Step);
         var isMain = step.State == DeployState.Updating || status.IsRollback;
-        if (!isMain && status.Failure is not null)
-            await ExplainAsync(status.Failure, stop);
+        await AnnounceAsync(stop);
         if (status.HasEnded && (!isMain || (isSuperseded && !status.HasSucceeded)))
             return await ReportAsync(stop);
-        await AnnounceAsync(stop);
         IReadOnlyList<string> watched = isMain ? ids : [.. step.Services.Select(service => service.Id.Value)];
         await using var feed = watched.Count == 0 ? null : services.Follow(watched, step.State == DeployState.RollingBack);
         for (long? endedAt = null; ;)
         {
             await (feed?.AdvanceAsync(stop) ?? Task.Delay(PollInterval, time, stop));
+            log?.Follow(feed?.ListMigrationTasks() ?? []);
+            if (log is not null && await log.PrintAsync(stop))
+                feed?.StartBelow();
             if (feed?.Removed is not null || time.GetElapsedTime(readAt) >= PollInterval / 2)
                 await ReadAsync(stop);
             if (status.StepIndex != index || (status.HasEnded && (!isMain || (isSuperseded && !status.HasSucceeded))))
@@ -109,37 +113,45 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     private async Task<bool> ExplainAsync(ProgressFeed feed, HashSet<string> own, CancellationToken stop)
     {
         var lastLines = DeployOutcomePlan.DescribeVersions(stack, status);
-        if (await services.ConcludeAsync(feed, offersRollback: lastLines.Count == 0, stop, own))
+        var isNew = feed.Watch.Services.All(service => service.PreviousSpec is null);
+        var offersRollback = lastLines.Count == 0 && (status.PreviousVersion is not null || isNew);
+        if (await services.ConcludeAsync(feed, offersRollback, stop, own))
             return await ReportAsync(stop);
         await call.WarnAsync(lastLines);
         return false;
     }
 
+    /// <summary>The cause stands among the last lines, also if a rollback has followed it.</summary>
     private async Task<bool> ReportAsync(CancellationToken stop)
     {
-        if (status.Step.Failure is { } failure)
-            await ExplainAsync(failure, stop);
+        foreach (var failure in status.Steps.Select(step => step.Failure).OfType<DeployFailure>())
+            await services.Verdicts().ExplainAsync(failure, stop);
         await call.WarnAsync(DeployOutcomePlan.Describe(stack, status));
         return false;
     }
 
-    private async Task ExplainAsync(DeployFailure failure, CancellationToken stop)
-    {
-        if (failure != explained)
-            await services.Verdicts().ExplainAsync(explained = failure, stop);
-    }
-
-    /// <summary>A deploy of one step has no headings.</summary>
+    /// <summary>Ends the output of the steps that have passed, and begins that of the present one. A single step has no heading.</summary>
     private async Task AnnounceAsync(CancellationToken stop)
     {
         while (announced < status.StepIndex)
         {
-            if (status.Steps[++announced] is { Services.Count: > 0 } step && status.Steps.Count > 1 && !services.Quiet)
+            await FinishMigrationAsync(stop);
+            var step = status.Steps[++announced];
+            if (step.State == DeployState.RollingBack && status.Failure is { } failure && !status.HasEnded)
+                await call.WarnAsync([failure.Message]);
+            if (step.Services.Count > 0 && status.Steps.Count > 1 && !services.Quiet)
                 await call.Shell.Out.WriteLineAsync(DeployOutcomePlan.Heading(step));
         }
 
+        if (status.HasEnded)
+            await FinishMigrationAsync(stop);
         await call.Shell.Out.FlushAsync(stop);
     }
+
+    private Task FinishMigrationAsync(CancellationToken stop) =>
+        log is not null && status.Steps.ElementAtOrDefault(announced) is { State: DeployState.Migrating } step
+            ? log.FinishAsync(step, stop)
+            : Task.CompletedTask;
 
     private async Task ReadAsync(CancellationToken stop)
     {

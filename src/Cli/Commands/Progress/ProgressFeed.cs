@@ -69,6 +69,14 @@ internal sealed class ProgressFeed(Invocation call, WaitBaseline baseline, Chang
             await display.ShowAsync(Lines);
     }
 
+    /// <summary>Called after other output.</summary>
+    internal void StartBelow() => display.StartBelow();
+
+    /// <summary>The tasks of the migrations among the services.</summary>
+    internal IEnumerable<ServiceTask> ListMigrationTasks() => Watch.Services
+        .Where(s => s is { Migration: not null } or { Spec.Orch.RunsBeforeDeploy: true })
+        .SelectMany(service => Watch.Tasks.Where(task => task.ServiceId == service.Id));
+
     internal void ThrowIfRemoved()
     {
         if (Removed is { } id)

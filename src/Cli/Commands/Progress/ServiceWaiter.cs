@@ -27,6 +27,12 @@ internal sealed class ServiceWaiter(Invocation call)
     /// <summary>Only the number of replicas changes, so the wait ends when they run.</summary>
     internal bool IsScaling { get; init; }
 
+    /// <summary>False for a change that makes no other version, such as a restart.</summary>
+    internal bool OffersRollback { get; init; } = true;
+
+    /// <summary>The tasks that had ended before the change.</summary>
+    internal IReadOnlySet<TaskId> EndedBefore => baseline.Ended;
+
     /// <summary>The stack that is deployed, if any.</summary>
     internal string? Stack { get; init; }
 
@@ -59,12 +65,17 @@ internal sealed class ServiceWaiter(Invocation call)
         List<string> ids = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
         var works = reply switch
         {
-            { DeployId: { } id } =>
-                new DeployWaiter(call, this, Stack!, id, ids) { IsOfReleasedManager = reply.Plan is null }.RunAsync(stop),
+            { DeployId: { } id } => FollowAsync(id),
             { Plan.Changes.Count: 0 } => ShowAsync(ids, stop),
             _ => RunAsync(ids, stop),
         };
         return ToExitCodeAsync(works, DeployOutcomePlan.StatusCommand(Stack!), stop);
+
+        async Task<bool> FollowAsync(ulong id)
+        {
+            await using var deploy = new DeployWaiter(call, this, Stack!, id, ids) { IsOfReleasedManager = reply.Plan is null };
+            return await deploy.RunAsync(stop);
+        }
     }
 
     internal ProgressFeed Follow(IReadOnlyList<string> ids, bool isRollback) =>
@@ -151,6 +162,6 @@ internal sealed class ServiceWaiter(Invocation call)
             feed.ThrowIfRemoved();
         }
 
-        return await ConcludeAsync(feed, offersRollback: true, stop);
+        return await ConcludeAsync(feed, OffersRollback, stop);
     }
 }

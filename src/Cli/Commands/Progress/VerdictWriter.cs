@@ -63,7 +63,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             : $"{o.Progress.Name} has not settled yet: {o.Progress.Text}"));
     }
 
-    /// <summary>Prints a failure that the cluster has recorded, with the details of its task if that still exists.</summary>
+    /// <summary>Prints a failure that the cluster has recorded. Of a task that a rollback has removed, only the log is left.</summary>
     internal async Task ExplainAsync(DeployFailure failure, CancellationToken stop)
     {
         await call.WarnAsync([failure.Message]);
@@ -72,6 +72,8 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         var query = EngineClient.Query("/tasks", ("filters", EngineClient.Filters(Flags.Filters(null, ("id", id.Value)))));
         if (await ReadOptionalAsync<ServiceTask>(query, stop) is [var task, ..])
             await WriteDetailsAsync(failure.Service ?? task.ServiceId.Value, task.Spec, task, null, stop);
+        else
+            await WriteLastLinesAsync(failure.Service ?? id.Value, id, new(), stop);
     }
 
     /// <summary>The problems of labels are left out: the manager's response to the change has named them.</summary>
@@ -120,12 +122,16 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         if (image is not null && type == ProblemTypes.TaskImageMissing
             && await FindSimilarImageAsync(CellFormat.Image(image, noTrunc: false), stop) is { } similar)
             await call.WarnAsync([$"Did you mean {similar}?"]);
-        if (culprit?.Status.ContainerStatus is not { ContainerId.Length: > 0 }
-            || await TaskLogTail.ReadAsync(call, culprit, stop) is not { Count: > 0 } lines)
+        if (culprit?.Status.ContainerStatus is { ContainerId.Length: > 0 })
+            await WriteLastLinesAsync($"{name}.{TaskSlotKey.From(culprit)}", culprit.Id, culprit.Spec, stop);
+    }
+
+    private async Task WriteLastLinesAsync(string name, TaskId task, TaskSpec template, CancellationToken stop)
+    {
+        if (await TaskLogTail.ReadAsync(call, task, template, stop) is not { Count: > 0 } lines)
             return;
-        var task = $"{name}.{TaskSlotKey.From(culprit)}";
-        var taskId = CellFormat.Id(culprit.Id.Value, noTrunc: !call.Shell.ErrorIsTerminal);
-        await call.WarnAsync([$"Last lines of {task} (all of them: orch service logs {taskId}):", .. lines.Select(l => $"  | {l}")]);
+        var id = CellFormat.Id(task.Value, noTrunc: !call.Shell.ErrorIsTerminal);
+        await call.WarnAsync([$"Last lines of {name} (all of them: orch service logs {id}):", .. lines.Select(l => $"  | {l}")]);
     }
 
     private async Task<string?> FindSimilarImageAsync(string image, CancellationToken stop)

@@ -16,6 +16,8 @@ internal sealed class OneOffCommand
 
     private readonly Option<bool> interactive = Flags.Switch("--interactive", "Pass standard input to the command", "-i");
     private readonly Option<bool> tty = Flags.Switch("--tty", "Give the command a terminal", "-t");
+    private readonly Option<string[]> env = Flags.List("--env", "Give the command a variable: NAME=VALUE, or NAME for this shell's", "list", "-e");
+    private readonly Option<string?> user = Flags.Text("--user", "Run the command as this user (format: <name|uid>[:<group|gid>])", "string", "-u");
     private readonly Option<string?> entrypoint = Flags.Text("--entrypoint", "Pass the command to this program; \"\" runs it directly");
 
     private readonly Argument<string[]> words = new("COMMAND")
@@ -24,7 +26,7 @@ internal sealed class OneOffCommand
     };
 
     /// <summary>They follow the argument <c>SERVICE</c>.</summary>
-    internal IEnumerable<Symbol> Symbols => [interactive, tty, entrypoint, words];
+    internal IEnumerable<Symbol> Symbols => [env, interactive, tty, user, entrypoint, words];
 
     /// <param name="jobOptions">The options that have a meaning only for the run of a job.</param>
     /// <exception cref="CommandException">The options of both forms are mixed.</exception>
@@ -42,6 +44,8 @@ internal sealed class OneOffCommand
         var request = new OneOffRequest
         {
             Command = call.Get(words), Entrypoint = call.Get(entrypoint), Tty = call.Get(tty), OpenStdin = call.Get(interactive),
+            Env = call.Get(env) is { Length: > 0 } given ? FlagValues.Variables([], given, call.Shell.Environment) : null,
+            User = call.Get(user),
             ConsoleSize = call.Get(tty) && call.Shell.IsTerminal ? WindowSize.Measure(call.Shell) : [],
         };
         if (request.OpenStdin)

@@ -20,6 +20,7 @@ internal static class ServiceCommands
         ServiceCreateCommand.Create(shell), List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
         HistoryCommand.Create(shell, "service"), ServiceRunCommand.Create(shell), ServiceRunsCommand.Create(shell),
         ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell),
+        ServiceRestartCommand.Create(shell),
         UpdateControlCommands.Pause(shell), UpdateControlCommands.Resume(shell), UpdateControlCommands.Promote(shell));
 
     private static Command List(Shell shell)

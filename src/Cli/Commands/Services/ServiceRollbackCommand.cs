@@ -24,7 +24,7 @@ internal static class ServiceRollbackCommand
     {
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var (force, quiet) = (LossPrompt.ForceFlag(), Flags.Quiet("Suppress progress output"));
-        var to = HistoryCommand.ToFlag("service");
+        var to = HistoryCommand.ToFlag("service", "the previous version");
         var name = Flags.One("SERVICE");
         return new Command("rollback", "Revert changes to a service's configuration")
             .WithAction(shell, [to, detach, force, quiet, name], (call, stop) => RunAsync(

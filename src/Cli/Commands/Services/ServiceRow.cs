@@ -25,6 +25,7 @@ internal static class ServiceRow
 
     internal static Severity SeverityOf(Service service) => (service.ServiceStatus ?? new()) switch
     {
+        _ when service.IsStopped => Severity.Faint,
         _ when service.UpdateStatus is { IsPaused: true } && !service.UpdatesPaused => Severity.Bad,
         _ when service.ScheduleStatus is { Problem: not null } or { Running: null, LastResult.HasFailed: true } => Severity.Bad,
         _ when service.ScheduleStatus is { Running: null } runs => runs.IsPaused ? Severity.Faint : Severity.Good,
@@ -39,6 +40,7 @@ internal static class ServiceRow
     /// <summary>A service whose tasks have all completed is <c>1/1 completed</c> on a terminal, as in its deploy.</summary>
     internal static string ReplicasInWords(Service service) => service.ScheduleStatus switch
     {
+        _ when service is { IsStopped: true, ServiceStatus.RunningTasks: 0 } => "stopped",
         { Running: null, Problem: not null } => "schedule stopped",
         { Running: null, IsPaused: true } => "schedule paused",
         { Running: null, LastResult: { HasFailed: true } last } => $"last run {ScheduleText.State(last)}",

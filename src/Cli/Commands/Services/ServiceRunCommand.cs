@@ -34,6 +34,10 @@ internal static class ServiceRunCommand
                 return 0;
             }
 
+            if (job.Migration?.Hold == MigrationHold.Failed)
+                await call.WarnAsync([DeployText.DescribeFailedMigration(job)]);
+            if (job is { Migration: not null, Spec.Mode.IsJob: false })
+                throw new CommandException($"{job.Spec.Name} is no job. To run it again: orch service restart {ShellQuoting.Quote(job.Spec.Name)}");
             var run = await call.Client.SendRawAsync(
                 HttpMethod.Post, $"/orch/services/{job.Id.Value}/run", null, json => ModelJson.Read<JobRun>(json), stop);
             var number = run.Number.ToString(CultureInfo.InvariantCulture);

@@ -10,30 +10,35 @@ internal static class DeployQueue
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <param name="takesOver">The request waits only for migrations, and takes over from an update.</param>
-    /// <param name="send">Sends the request, with the time since its first refusal. A refused request has changed nothing.</param>
+    /// <param name="send">Sends the request. A refused request has changed nothing.</param>
     internal static async Task<StackReply> SendAsync(
-        Invocation call, string stack, bool takesOver, Func<TimeSpan?, Task<StackReply>> send, CancellationToken stop)
+        Invocation call, string stack, bool takesOver, Func<Task<StackReply>> send, CancellationToken stop)
     {
-        long? refusedAt = null;
         for (string? announced = null; ;)
         {
             try
             {
-                return await send(refusedAt is { } since ? call.Shell.Time.GetElapsedTime(since) : null);
+                return await send();
             }
             catch (EngineException refused) when (refused.Problems.Any(problem => problem.Member == DeployStatus.HeldMember))
             {
-                refusedAt ??= call.Shell.Time.GetTimestamp();
-            }
-
-            while (await call.Client.DeploysAsync(stack, stop) is [{ HasEnded: false } holder, ..]
-                && (holder.Step.IsEarly || !(takesOver || holder.AwaitsOperator)))
-            {
-                var alternative = holder.Step.IsEarly ? "" : " With --detach, a deploy takes over at once.";
-                var line = $"Waiting for {DeployText.Describe(holder)}.{alternative}";
-                await call.WarnAsync(line == announced ? [] : [announced = line]);
-                await Task.Delay(PollInterval, call.Shell.Time, stop);
+                announced = await WaitAsync(call, stack, takesOver, announced, stop);
             }
         }
+    }
+
+    /// <returns>The last line that was printed.</returns>
+    private static async Task<string?> WaitAsync(Invocation call, string stack, bool takesOver, string? announced, CancellationToken stop)
+    {
+        while (await call.Client.DeploysAsync(stack, stop) is [{ HasEnded: false } holder, ..]
+            && (holder.Step.IsEarly || !(takesOver || holder.AwaitsOperator)))
+        {
+            var alternative = holder.Step.IsEarly ? DeployText.CancelAdvice(holder) : "with --detach, a deploy takes over at once";
+            var line = $"Waiting for {DeployText.Describe(holder)}{(alternative is null ? "" : $"; {alternative}")}.";
+            await call.WarnAsync(line == announced ? [] : [announced = line]);
+            await Task.Delay(PollInterval, call.Shell.Time, stop);
+        }
+
+        return announced;
     }
 }

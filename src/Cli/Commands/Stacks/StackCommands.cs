@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Names;
@@ -18,23 +17,28 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal static class StackCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), Remove(shell),
+        "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), StackRemoveCommand.Create(shell),
         Services(shell), StackLogs.Create(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell),
-        StackEnvCommands.Create(shell), StackMaintenanceCommands.Create(shell));
+        StackEnvCommands.Create(shell), StackMaintenanceCommands.Create(shell), StackStopCommands.Stop(shell),
+        StackStopCommands.Start(shell));
 
-    private static string NamespaceLabel(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
+    internal static string NamespaceLabel(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
 
     private static Command Config(Shell shell)
     {
         var files = Flags.List("--compose-file", "Path to a Compose file, or \"-\" to read from stdin", "strings", "-c");
         var skip = Flags.Switch("--skip-interpolation", "Skip interpolation and output only merged config");
+        var name = new Argument<string?>("STACK")
+        {
+            Arity = ArgumentArity.ZeroOrOne, Description = "The stack whose stored variables are used (default: 'name:' in the file)",
+        };
         return new Command("config", "Outputs the final config file, after doing merges and interpolations")
-            .WithAction(shell, [files, skip], async (call, stop) =>
+            .WithAction(shell, [files, skip, name], async (call, stop) =>
         {
             // Outside of a terminal the text is a file, which must keep its meaning.
             await (shell.IsTerminal ? shell.Out : shell.Out.Raw).WriteAsync(call.Get(skip)
                 ? await StackFiles.TemplateAsync(shell, call.Get(files))
-                : ComposeWriter.Write((await StackFiles.ReadAsync(shell, call.Get(files))).Source));
+                : ComposeWriter.Write((await StackFiles.ReadConfigAsync(call, call.Get(files), call.Get(name), stop)).Source));
             return 0;
         });
     }
@@ -96,49 +100,7 @@ internal static class StackCommands
         });
     }
 
-    private static Command Remove(Shell shell)
-    {
-        var detach = new Option<bool>("--detach", "-d") { Description = "Do not wait for stack removal", DefaultValueFactory = _ => true };
-        var (force, names) = (LossPrompt.ForceFlag(), Flags.Several("STACK"));
-        return new Command("rm", "Remove one or more stacks").Also("remove", "down")
-            .WithAction(shell, [detach, force, names], (call, stop) => call.EachAsync(call.Get(names), async name =>
-            {
-                foreach (var change in await RemoveAsync(call, name, stop, call.Get(force)))
-                    await shell.Out.WriteLineAsync($"Removing {change.Kind} {change.Name}");
-                await shell.Out.FlushAsync(stop);
-                if (!call.Get(detach))
-                    await WaitUntilGoneAsync(call, name, stop);
-            }));
-    }
-
-    /// <summary>Returns what was removed. If there is no such stack, prints that and returns nothing.</summary>
-    internal static async Task<IReadOnlyList<StackChange>> RemoveAsync(
-        Invocation call, string name, CancellationToken stop, bool isForced = false)
-    {
-        try
-        {
-            var path = $"/orch/stacks/{EngineClient.Name(name)}";
-            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
-            await PlanText.WarnAsync(call, reply.Warnings);
-            return reply.Changes;
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            await ReportMissingAsync(call, name, stop);
-            return [];
-        }
-    }
-
     /// <summary>As in Docker, this is not a failure: scripts remove a stack without asking whether it exists.</summary>
-    private static async Task ReportMissingAsync(Invocation call, string name, CancellationToken stop) =>
+    internal static async Task ReportMissingAsync(Invocation call, string name, CancellationToken stop) =>
         await call.Shell.WriteErrorAsync(await call.WithHintAsync($"Nothing found in stack: {ControlCharacters.Escape(name)}", stop));
-
-    /// <summary>Waits until no task of the stack is left running.</summary>
-    internal static async Task WaitUntilGoneAsync(Invocation call, string name, CancellationToken stop)
-    {
-        await using var watch = new ClusterWatch(call.Client, services: null, Flags.Filters(null, ("label", NamespaceLabel(name))));
-        do
-            await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, call.Shell.Time, stop);
-        while (watch.Tasks.Any(t => !t.Status.State.IsTerminal()));
-    }
 }

@@ -28,6 +28,12 @@ internal sealed record DeployOptions
     /// <summary>Replaces the time for which new tasks are watched.</summary>
     public TimeSpan? Monitor { get; init; }
 
+    /// <summary>The services of the file that the deploy leaves as they are, by their keys.</summary>
+    public IReadOnlyList<string> Skipped { get; init; } = [];
+
+    /// <summary>The timestamp of the command's start. The cluster orders deploys by it, however long each one builds.</summary>
+    public long? Began { get; init; }
+
     /// <summary>The folder from which mounted files are sent; null: none are.</summary>
     public ProjectFolder? Project { get; init; }
 }
@@ -43,6 +49,7 @@ internal static class StackDeploy
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, and change nothing");
         var force = LossPrompt.ForceFlag();
+        var only = Flags.List("--only", "Deploy only this service of the file, with the migration that it needs", "list");
         var prune = Flags.Switch("--prune", "Prune services, secrets and configs that are no longer referenced");
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
@@ -53,8 +60,11 @@ internal static class StackDeploy
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
-            shell, [files, detach, dryRun, force, prune, quiet, resolve, auth, name], async (call, stop) =>
+            shell, [files, detach, dryRun, force, only, prune, quiet, resolve, auth, name], async (call, stop) =>
         {
+            var began = shell.Time.GetTimestamp();
+            if (call.Has(only) && call.Get(prune))
+                throw new CommandException("conflicting options: --only cannot be used with --prune");
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
             var file = await StackFiles.ReadAsync(call, call.Get(files), call.Get(name), stop);
             var stack = Name(call.Get(name) ?? file.Name);
@@ -62,7 +72,8 @@ internal static class StackDeploy
             var options = new DeployOptions
             {
                 Prune = call.Get(prune), Force = call.Get(force), Quiet = call.Get(quiet), Detach = call.Get(detach),
-                Project = new(shell, StackFiles.FolderOf(shell, call.Get(files))),
+                Project = new(shell, StackFiles.FolderOf(shell, call.Get(files))), Began = began,
+                Skipped = call.Get(only) is { Length: > 0 } names ? ServiceSelection.ListSkipped(file, stack, names) : [],
             };
             return await (call.Get(dryRun)
                 ? StackDryRun.RunAsync(call, file, stack, images, options, stop)
@@ -75,24 +86,27 @@ internal static class StackDeploy
     {
         var output = options.Quiet ? TerminalWriter.Discard : call.Shell.Out;
         var wait = new ServiceWaiter(call) { Quiet = options.Quiet, Stack = stack, Period = options.Monitor };
-        await images.BuildAsync(file, stack, output, stop);
+        var (began, selection) = (options.Began ?? call.Shell.Time.GetTimestamp(), new ServiceSelection(file, stack, options.Skipped));
+        await images.SkipAsync(selection.Skipped, stack, stop);
+        await images.BuildAsync(selection.Chosen, stack, output, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         var mounts = new StackMountResolver(call, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };
-        spec = await mounts.ResolveAsync(spec, file, stack, stop);
+        spec = selection.Apply(await mounts.ResolveAsync(spec, file, stack, stop));
         var path = EngineClient.Query(
-            images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), ("steps", "1"), ("plan", "1"),
-            ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));
+            selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack)), ("steps", "1"),
+            ("plan", "1"), ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));
         var prompt = new LossPrompt(call, options.Force);
         var reply = await WithLocationsAsync(file, stack, prompt.SendAsync(
-            path, query => DeployQueue.SendAsync(call, stack, options.Detach, waited => SendAsync(query, waited), stop), stop));
+            path, query => DeployQueue.SendAsync(call, stack, options.Detach, () => SendAsync(query), stop), stop));
         await PlanText.WriteAsync(call, reply, output, stop);
         return options.Detach ? 0 : await wait.WaitAsync(reply, stop);
 
-        async Task<StackReply> SendAsync(string query, TimeSpan? waited)
+        async Task<StackReply> SendAsync(string query)
         {
             if (!options.Detach)
                 await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
             var credentials = await images.CredentialsAsync(spec, stop);
+            var waited = call.Shell.Time.GetElapsedTime(began);
             return await call.Client.SendAsync<StackSpec, StackReply>(
                 HttpMethod.Put, EngineClient.Query(query, ("waited", ClusterWatch.Milliseconds(waited))), spec, stop, credentials);
         }

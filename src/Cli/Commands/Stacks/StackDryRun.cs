@@ -13,20 +13,22 @@ internal static class StackDryRun
     internal static async Task<int> RunAsync(
         Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
     {
-        await images.SkipBuildsAsync(file, stack, stop);
+        var selection = new ServiceSelection(file, stack, options.Skipped);
+        await images.SkipAsync(selection.Skipped, stack, stop);
+        await images.SkipBuildsAsync(selection.Chosen, stack, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         var mounts = new StackMountResolver(call, options.Project)
         {
             Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, IsDryRun = true,
         };
-        spec = await mounts.ResolveAsync(spec, file, stack, stop);
+        spec = selection.Apply(await mounts.ResolveAsync(spec, file, stack, stop));
         var path = EngineClient.Query(
-            images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack), ("plan", "1"),
-            ("force", options.Force ? "1" : null));
+            selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack)),
+            ("plan", "1"), ("force", options.Force ? "1" : null));
         var preview = await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackPreview>(
             HttpMethod.Post, path, spec, stop, await images.CredentialsAsync(spec, stop)));
         await call.WarnAsync(preview.Warnings);
-        if (file.Services.Where(s => s.Build is not null).Select(s => s.Name).ToList() is [_, ..] builds)
+        if (selection.Chosen.Services.Where(s => s.Build is not null).Select(s => s.Name).ToList() is [_, ..] builds)
             await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", builds)}"]);
         preview = await ReleasedManagers.CompleteAsync(call.Client, preview, stop);
         foreach (var line in PlanText.Describe(preview.Changes, preview.Plan, PlanText.PreviewHeading))

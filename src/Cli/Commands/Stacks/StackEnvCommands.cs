@@ -21,10 +21,15 @@ internal static class StackEnvCommands
     private static Command List(Shell shell)
     {
         var (format, quiet, stack) = (Flags.Format(), Flags.Quiet("Only display names"), Flags.One("STACK"));
-        return new Command("ls", "List a stack's variables").Also("list").WithAction(shell, [format, quiet, stack], async (call, stop) =>
+        var reveal = Flags.Switch("--show-secrets", "Show passwords and keys on a terminal too");
+        return new Command("ls", "List a stack's variables").Also("list").WithAction(shell, [format, quiet, reveal, stack], async (call, stop) =>
         {
+            var hides = shell.IsTerminal && !call.Get(reveal) && !call.Has(format);
             var listing = new Listing<string>(
-                [new("Name", "NAME", variable => variable.Split('=', 2)[0]), new("Value", "VALUE", variable => variable.Split('=', 2)[^1])],
+                [
+                    new("Name", "NAME", variable => variable.Split('=', 2)[0]),
+                    new("Value", "VALUE", variable => hides ? SecretValues.Mask(variable) : variable.Split('=', 2)[^1]),
+                ],
                 ["Name", "Value"]);
             var stored = await call.Client.GetAsync<StackEnv>(PathOf(call.Get(stack)), stop);
             await call.WriteAsync(listing, stored.Env, call.FormatOf(null, format, quiet, "{{.Name}}"));
@@ -34,26 +39,31 @@ internal static class StackEnvCommands
 
     private static Command Set(Shell shell)
     {
-        var (files, stack) = (Flags.List("--env-file", "Read in a file of environment variables", "list"), Flags.One("STACK"));
+        var (files, stack) = (Flags.List("--env-file", "Read variables from a file with the syntax of .env", "list"), Flags.One("STACK"));
         var variables = new Argument<string[]>("VARIABLE")
         {
             Arity = ArgumentArity.ZeroOrMore, Description = "NAME=VALUE, or NAME for the value that this shell exports",
         };
         var generate = Flags.Switch("--generate", "Give each NAME that has no value yet a random one, for a password or a key");
         return new Command("set", "Set variables for the stack's next deploys")
-            .WithAction(shell, [files, generate, stack, variables], (call, stop) =>
+            .WithAction(shell, [files, generate, stack, variables], async (call, stop) =>
         {
             if (call.Get(generate) && call.Has(files))
                 throw new CommandException("conflicting options: --generate cannot be used with --env-file");
             if (call.Get(generate))
-                return GenerateAsync(call, call.Get(stack), call.Get(variables), stop);
-            List<string> given = [.. EnvFileFlag.Read(call, call.Get(files)), .. call.Get(variables)];
+                return await GenerateAsync(call, call.Get(stack), call.Get(variables), stop);
+            List<string> given = [.. await EnvFileFlag.ReadDotEnvAsync(call, call.Get(files)), .. call.Get(variables)];
             var unset = given.FindAll(text => !text.Contains('=', StringComparison.Ordinal) && !shell.Environment.ContainsKey(text));
             if (unset.Count > 0)
-                throw new CommandException($"this shell does not export {string.Join(", ", unset)}: write NAME=VALUE");
-            return ChangeAsync(call, call.Get(stack), new() { Set = FlagValues.Variables([], given, shell.Environment) }, stop);
+                throw new CommandException(DescribeUnset(unset, call.Get(variables)));
+            return await ChangeAsync(call, call.Get(stack), new() { Set = FlagValues.Variables([], given, shell.Environment) }, stop);
         });
     }
+
+    /// <summary>A file's line without "=" may be a part of a key, so only arguments are named.</summary>
+    private static string DescribeUnset(List<string> unset, string[] arguments) => unset.TrueForAll(arguments.Contains)
+        ? $"this shell does not export {string.Join(", ", unset)}: write NAME=VALUE"
+        : "--env-file: a line has no \"=\", and names no variable that this shell exports: put a value of several lines in quotes";
 
     /// <summary>A value that exists stays, so a script can run the command before every deploy.</summary>
     private static async Task<int> GenerateAsync(Invocation call, string stack, string[] names, CancellationToken stop)

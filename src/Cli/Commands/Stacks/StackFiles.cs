@@ -34,7 +34,33 @@ internal static class StackFiles
             deployed = await FetchAsync(call, final, inputs, stop);
         var variables = new StoredVariables(call.Client, final, stop);
         inputs = inputs with { Stored = variables.Find, Deployed = OverrideFile.Record(deployed!, inputs) };
-        return variables.WithUses(await ReadAsync(call.Shell, inputs), inputs) with { Name = final };
+        var file = await ReadAsync(call.Shell, inputs);
+        if (variables.ListUnused() is [_, ..] unused)
+        {
+            await call.WarnAsync(
+                [$"WARNING: the file does not use the stored {string.Join(", ", unused)}: a container gets a variable only by its 'environment'"]);
+        }
+
+        return variables.WithUses(file, inputs) with { Name = final };
+    }
+
+    /// <summary>Reads the files for <c>stack config</c>. It needs no cluster, but takes the stored variables if one responds.</summary>
+    /// <param name="stack">Null: the name in the files.</param>
+    /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
+    internal static async Task<ComposeFile> ReadConfigAsync(Invocation call, string[]? given, string? stack, CancellationToken stop)
+    {
+        var inputs = await WithOverrideAsync(call.Shell, given, Inputs(call.Shell, given));
+        if ((stack ?? ComposeReader.ReadName(inputs)) is not { Length: > 0 } name)
+            return await ReadAsync(call.Shell, inputs, "For the stored variables of a stack, name it: orch stack config STACK");
+        try
+        {
+            return await ReadAsync(call.Shell, inputs with { Stored = new StoredVariables(call.Client, name, stop).Find });
+        }
+        catch (Exception e) when (stack is null && e is EngineException or EngineUnreachableException)
+        {
+            await call.WarnAsync([$"WARNING: the stored variables of stack {name} are not read: {e.Message}"]);
+            return await ReadAsync(call.Shell, inputs);
+        }
     }
 
     /// <summary>The stack as the cluster has it; without services if it is new.</summary>
@@ -64,12 +90,15 @@ internal static class StackFiles
         ? Path.GetDirectoryName(Path.GetFullPath(Path.Combine(shell.Folder, first)))!
         : shell.Folder;
 
-    private static async Task<ComposeFile> ReadAsync(Shell shell, ComposeInputs inputs)
+    /// <param name="advice">Follows the problems if a variable has no value.</param>
+    private static async Task<ComposeFile> ReadAsync(Shell shell, ComposeInputs inputs, string? advice = null)
     {
         var result = ComposeReader.Read(inputs);
         foreach (var warning in result.Warnings)
             await shell.Error.WriteLineAsync(warning + "\n");
-        return result.File ?? throw Refuse(result.Problems);
+        var isAdvised = advice is not null
+            && result.Problems.Any(problem => problem.Message.StartsWith(Interpolation.Missing, StringComparison.Ordinal));
+        return result.File ?? throw Refuse(isAdvised ? [.. result.Problems, new("", advice!)] : result.Problems);
     }
 
     private static CommandException Refuse(IReadOnlyList<Problem> problems) => new(string.Join('\n', problems.Select(p => p.ToString())));

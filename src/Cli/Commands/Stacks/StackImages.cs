@@ -29,7 +29,23 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// <summary>The images that a deploy would build, and that do not exist yet. No registry is asked for them.</summary>
     private readonly HashSet<string> unbuilt = new(StringComparer.Ordinal);
 
+    /// <summary>The images of the services that the deploy leaves out, by the service's name.</summary>
+    private readonly Dictionary<string, ServiceImage> skipped = new(StringComparer.Ordinal);
+
     internal bool AsksRegistries => resolve != "never";
+
+    /// <summary>These services get no build and no registry's digest. Their mounts are planned with the images that they have.</summary>
+    internal async Task SkipAsync(IReadOnlyList<ComposeService> services, string stack, CancellationToken stop)
+    {
+        var deployed = services.Count == 0 ? [] : await DeployedAsync(stack, stop);
+        foreach (var service in services)
+        {
+            var name = StackConversion.NameOf(service, stack);
+            skipped[name] = deployed.FirstOrDefault(known => known.Spec.Name == name) is { } known
+                ? ImageOf(known.Spec)
+                : new(StackConversion.ImageOf(service, stack));
+        }
+    }
 
     /// <summary>For a dry run: the last build of each image that every deploy builds stands for the next one.</summary>
     internal async Task SkipBuildsAsync(ComposeFile file, string stack, CancellationToken stop)
@@ -112,6 +128,12 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         var services = new List<ServiceSpec>();
         foreach (var service in spec.Services)
         {
+            if (skipped.TryGetValue(service.Name, out var kept))
+            {
+                services.Add(service.WithImage(kept));
+                continue;
+            }
+
             var name = service.TaskTemplate.ContainerSpec!.Image;
             RegistryCalls.Name(name); // throws if the name is invalid, for example because a variable is empty
             var isBuilt = built.TryGetValue(name, out var result);

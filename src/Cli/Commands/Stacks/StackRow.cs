@@ -23,7 +23,7 @@ internal sealed record StackRow(string Name, IReadOnlyList<Service> Services, IR
         : Services.Any(s => ServiceRow.SeverityOf(s) is Severity.Busy or Severity.Bad) ? ("starting", Severity.Busy)
         : Problems.Any(IsOfOldChange) ? (Deploy == DeployState.Failed ? "deploy failed" : "rolled back", Severity.Busy)
         : Services.Any(s => s.ServiceStatus is { RunningTasks: > 0 }) ? ("running", Severity.Good)
-        : Services.Any(s => s.ServiceStatus is { CompletedTasks: > 0 }) ? ("completed", Severity.Good)
+        : Services.Any(s => s.ServiceStatus is { CompletedTasks: > 0 }) && !Services.Any(s => s.IsStopped) ? ("completed", Severity.Good)
         : ("stopped", Severity.Faint);
 
     internal static IEnumerable<StackRow> From(

@@ -13,6 +13,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal sealed class StoredVariables(EngineClient client, string stack, CancellationToken stop)
 {
     private readonly SortedSet<string> usedOfOthers = new(StringComparer.Ordinal);
+    private readonly HashSet<string> asked = new(StringComparer.Ordinal);
 
     private StackEnv Stored => field ??= Fetch();
 
@@ -20,10 +21,14 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
 
     internal string? Find(string name)
     {
+        asked.Add(name);
         if (Stored.Authors?.ContainsKey(name) == true)
             usedOfOthers.Add(name);
         return Values.GetValueOrDefault(name);
     }
+
+    /// <summary>The variables that the files have not asked for. They reach no container, although people expect that.</summary>
+    internal List<string> ListUnused() => [.. Values.Keys.Where(name => !asked.Contains(name))];
 
     /// <summary>Adds what the variables of other deployers affect, so that the manager can check it with their rights.</summary>
     /// <param name="inputs">Those from which the file was read, with <see cref="Find"/>.</param>

@@ -1,17 +1,36 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
-/// <summary>Says what a drain does to the volumes of its node. The command itself does not wait.</summary>
+/// <summary>Says what a drain does to the volumes of its node, and which migrations it waits for.</summary>
+/// <remarks>The command itself does not wait.</remarks>
 internal static class DrainNotices
 {
     internal static async Task WriteAsync(Invocation call, NodeId node, CancellationToken stop)
     {
+        await call.WarnAsync(await DescribeMigrationsAsync(call, node, stop));
         if (await call.Client.OwnedVolumesAsync(stop) is not { Count: > 0 } volumes)
             return;
         var cluster = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.VolumeData;
         await call.WarnAsync(volumes.Select(volume => Describe(volume, node, cluster)).OfType<string>());
+    }
+
+    private static async Task<IEnumerable<string>> DescribeMigrationsAsync(Invocation call, NodeId node, CancellationToken stop)
+    {
+        var running = (await call.ServicesAsync(Flags.Filters(null), stop))
+            .Where(service => service is { Migration: not null, ServiceStatus.RunningTasks: > 0 }).ToList();
+        var path = EngineClient.Query("/tasks", ("filters", EngineClient.Filters(Flags.Filters(null, ("node", node.Value)))));
+        var tasks = running.Count == 0 ? [] : await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(path, stop);
+        var here = tasks.Where(task => task.Status.State == TaskState.Running).Select(task => task.ServiceName)
+            .ToHashSet(StringComparer.Ordinal);
+        return from migration in running
+               let needed = (migration.Spec.Orch?.DependsOn ?? []).Select(need => need.Service).Where(here.Contains).ToList()
+               where needed.Count > 0 || here.Contains(migration.Spec.Name)
+               let reason = needed.Count == 0 ? "" : $", which needs {string.Join(", ", needed)}"
+               select $"The drain waits for the end of migration {migration.Spec.Name}{reason}.";
     }
 
     private static string? Describe(VolumeOverview overview, NodeId node, VolumeDataMode? cluster)

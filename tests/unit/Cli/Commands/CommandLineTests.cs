@@ -120,7 +120,7 @@ public sealed class CommandLineTests
         {
             await File.WriteAllTextAsync(file, "# comment\n\n  A=\"x y\"\nB=$HOME\nC=a #b\nD=\nE = no\n");
             Assert.Equal(
-                (1, $"{file}:7: variable 'E ' contains whitespace: write NAME=VALUE without blanks around the name\n"), await Outcome());
+                (1, $"{file}:7: the variable's name contains whitespace: write NAME=VALUE without blanks around the name\n"), await Outcome());
             await File.WriteAllTextAsync(file, "# comment\n\n  A=\"x y\"\nB=$HOME\nC=a #b\nD=\n");
             Assert.Equal((0, ""), await Outcome());
             Assert.Equal(["A=\"x y\"", "B=$HOME", "C=a #b", "D="],

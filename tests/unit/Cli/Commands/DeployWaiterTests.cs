@@ -33,7 +33,8 @@ public sealed class DeployWaiterTests
             $"[{Deploy(7, "rolling_back", failed, Step("rolling_back"))}]", $"[{Deploy(7, "rolled_back", failed, Step("rolling_back"))}]");
         var ran = await DeployAsync(engine);
         Assert.Equal(
-            (1, "hello_web: task: non-zero exit (1)\nThe deploy of hello has failed, and all services are back at version 3.\n"),
+            (1, "hello_web: task: non-zero exit (1)\n" // when the rollback begins, and again among the last lines
+                + "hello_web: task: non-zero exit (1)\nThe deploy of hello has failed, and all services are back at version 3.\n"),
             (ran.Code, ran.Error));
     }
 
@@ -51,8 +52,9 @@ public sealed class DeployWaiterTests
         });
         var ran = await DeployAsync(engine);
         Assert.Equal(
-            (0, "Waiting for the deploy by alice of 2026-01-01 12:00:00 UTC (migrating: hello_web).\n", 2),
-                (ran.Code, ran.Error, requests));
+            (0, "Waiting for the deploy by alice of 2026-01-01 12:00:00 UTC (migrating: hello_web); "
+                + "to end the migration, run \"orch service run --cancel hello_web\".\n", 2),
+            (ran.Code, ran.Error, requests));
         Assert.Matches(@"&waited=\d+ms", engine.Calls.FindLast(call => call.Call.StartsWith("PUT", StringComparison.Ordinal)).Call);
     }
 

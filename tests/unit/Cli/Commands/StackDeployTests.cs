@@ -85,7 +85,8 @@ public sealed class StackDeployTests
     public async Task A_missing_image_gets_the_nearest_name_and_an_unreadable_log_does_not_hide_the_verdict()
     {
         await using var engine = await PausedUpdateAsync("No such image: web:1");
-        engine.On("GET /images/json", """[{"Id":"sha256:1","RepoTags":["db:7","web:11"]}]""");
+        engine.On("GET /images/json", """[{"Id":"sha256:1","RepoTags":["db:7","web:11"]}]""")
+            .On("GET /tasks/task1task1task1task1task1t/logs", """{"message":"its node is down"}""", 503);
         var ran = await DeployAsync(engine);
         Assert.Contains("\nDid you mean web:11?\n", ran.Error, StringComparison.Ordinal);
         Assert.Contains("  | (the log cannot be read: ", ran.Error, StringComparison.Ordinal);
@@ -140,7 +141,7 @@ public sealed class StackDeployTests
         Assert.Equal((0, "A dry run builds nothing: a deploy may also change the image of web\n"), (ran.Code, ran.Error));
         Assert.Equal(
             [
-                "GET /orch/stacks/hello", "GET /images/hello_web:latest/json", "GET /orch/stacks/hello/mounts",
+                "GET /orch/stacks/hello", "GET /orch/stacks/hello/env", "GET /images/hello_web:latest/json", "GET /orch/stacks/hello/mounts",
                 "POST /orch/stacks/hello/preview?unresolved=hello_web&plan=1", "GET /networks",
             ],
             engine.Calls.Select(c => c.Call).Where(call => !call.StartsWith("GET /services", StringComparison.Ordinal)));

@@ -59,7 +59,7 @@ public sealed class VolumeControlTests
         await using var engine = await FakeEngine.StartAsync();
         const string Node = """{"ID":"n2","Spec":{}}""";
         engine.OnVolumes(Data.Shown()).On("GET /swarm", Swarm(mode)).On("GET /nodes/two", Node).On("GET /nodes/n2", Node)
-            .On("POST /nodes/n2/update", "");
+            .On("POST /nodes/n2/update", "").On("GET /services", "[]");
         var ran = await engine.RunAsync("node", "update", "--availability", "drain", "two");
         Assert.Equal((0, "two\n"), (ran.Code, ran.Out));
         Assert.StartsWith(expected, ran.Error, StringComparison.Ordinal);

@@ -1,0 +1,74 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>The services of a file that a deploy sends. The mounts are still planned for all of them, because they share volumes.</summary>
+/// <param name="skipped">The keys of the others.</param>
+internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnlyList<string> skipped)
+{
+    internal IReadOnlyList<ComposeService> Skipped { get; } = [.. file.Services.Where(service => skipped.Contains(service.Name))];
+
+    internal ComposeFile Chosen => file with { Services = [.. file.Services.Where(service => !skipped.Contains(service.Name))] };
+
+    private IEnumerable<string> SkippedNames => Skipped.Select(service => StackConversion.NameOf(service, stack));
+
+    /// <summary>The keys of the services that <c>--only</c> leaves out. New code never comes without its migration.</summary>
+    /// <param name="names">Keys of the file, or full names.</param>
+    /// <exception cref="CommandException">The file has no such service.</exception>
+    internal static List<string> ListSkipped(ComposeFile file, string stack, IEnumerable<string> names)
+    {
+        var chosen = names.Select(name => Find(file, stack, name)).ToList();
+        for (var i = 0; i < chosen.Count; i++)
+            chosen.AddRange([.. file.Services.Where(job => !chosen.Exists(known => known.Name == job.Name) && Needs(chosen[i], job))]);
+        return [.. file.Services.Select(service => service.Name).Except(chosen.Select(service => service.Name), StringComparer.Ordinal)];
+    }
+
+    /// <summary>The manager must not take the other services for ones that have left the file.</summary>
+    internal string WithSkipped(string path) => EngineClient.Query(path, [.. SkippedNames.Select(name => ("skipped", (string?)name))]);
+
+    /// <summary>New data of a secret or a config updates all its users, so only those of the chosen services are sent.</summary>
+    internal StackSpec Apply(StackSpec spec)
+    {
+        if (skipped.Count == 0)
+            return spec;
+        var services = spec.Services.ExceptBy(SkippedNames, service => service.Name, StringComparer.Ordinal).ToList();
+        var configs = services.SelectMany(service => service.TaskTemplate.ContainerSpec!.Configs, (_, use) => use.ConfigName);
+        return spec with
+        {
+            Services = services,
+            Secrets = [.. spec.Secrets.IntersectBy(services.SelectMany(ListSecrets), secret => secret.Name, StringComparer.Ordinal)],
+            Configs = [.. spec.Configs.IntersectBy(configs, config => config.Name, StringComparer.Ordinal)],
+        };
+    }
+
+    private static ComposeService Find(ComposeFile file, string stack, string name) =>
+        file.Services.FirstOrDefault(service => service.Name == name)
+        ?? file.Services.FirstOrDefault(service => StackConversion.NameOf(service, stack) == name)
+        ?? throw new CommandException(
+            $"--only: the file has no service '{name}': choose from {string.Join(", ", file.Services.Select(service => service.Name))}");
+
+    /// <summary>A database or a cache is no part of the application, and may be deployed to be filled from a dump.</summary>
+    private static bool Needs(ComposeService service, ComposeService job)
+    {
+        if (service.DependsOn.Any(need => need.Service == job.Name
+            && (job.RunsBeforeDeploy || need.Condition == DependencyCondition.Completed)))
+            return true;
+        var isOfApplication = service is { Build: not null } or { Routes.Count: > 0 } or { DependsOn.Count: > 0 }
+            || service.Image == job.Image;
+        return job.RunsBeforeDeploy && isOfApplication && !job.DependsOn.Any(need => need.Service == service.Name);
+    }
+
+    private static IEnumerable<string> ListSecrets(ServiceSpec service) =>
+    [
+        .. service.TaskTemplate.ContainerSpec!.Secrets.Select(use => use.SecretName),
+        .. (service.Orch?.Routes ?? []).SelectMany(RouteText.Secrets).Select(use => use.Value),
+        .. from setting in VolumeMounts.All(service.TaskTemplate).SelectMany(VolumeMounts.Settings)
+           where VolumeLabels.NamesSecret(setting.Key)
+           select setting.Value,
+    ];
+}

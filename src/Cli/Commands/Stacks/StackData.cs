@@ -1,0 +1,123 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Commands.Volumes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>The things that outlast a stack: its volumes with their copies on all nodes, and its stored variables.</summary>
+internal sealed class StackData(Invocation call, string stack)
+{
+    /// <summary>Nodes remove a task's container, and retire the copies of a volume, a moment after the cluster has told them.</summary>
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(60), PollInterval = TimeSpan.FromMilliseconds(500);
+
+    private HashSet<string> names = [];
+    private List<VolumeOnNode> stored = [];
+    private List<string> clusterVolumes = [], variables = [], warnings = [];
+
+    internal bool IsEmpty => names.Count + clusterVolumes.Count + variables.Count == 0;
+
+    /// <exception cref="CommandException">The user is no admin, or a node does not list its volumes.</exception>
+    internal static async Task<StackData> ReadAsync(Invocation call, string stack, CancellationToken stop)
+    {
+        var data = new StackData(call, stack);
+        var (nodes, owned) = (await data.ListNodesAsync(stop), await call.Client.OwnedVolumesAsync(stop));
+        data.names = StackDataPlan.ListNames(stack, nodes, owned);
+        var listed = (await call.Client.GetAsync<VolumeListReply>("/volumes", stop)).Volumes;
+        HashSet<string> ofCluster =
+            [.. listed.Where(v => v.ClusterVolume is not null && StackDataPlan.IsOf(stack, v.Labels)).Select(v => v.Name)];
+        var shared = StackDataPlan.FindShared(stack, [.. data.names, .. ofCluster], await call.ServicesAsync(Flags.Filters(null), stop));
+        data.names.ExceptWith(shared.Keys.Concat(ofCluster));
+        data.clusterVolumes = [.. ofCluster.Except(shared.Keys).Order(StringComparer.Ordinal)];
+        data.stored = StackDataPlan.ListStored(stack, data.names, nodes);
+        data.variables = [.. EnvironmentList.ByName((await call.Client.GetAsync<StackEnv>(StackEnvCommands.PathOf(stack), stop)).Env).Keys];
+        data.warnings =
+        [
+            .. shared.Select(pair => $"Volume {pair.Key} stays, because service {pair.Value} mounts it."),
+            .. from overview in owned
+               where data.names.Contains(overview.Volume.Name) && overview.Volume.Policy.Backup is not null
+               select $"The backups of {overview.Volume.Name} stay in their repository, but are of no use without its password.",
+        ];
+        return data;
+    }
+
+    internal IEnumerable<string> Describe() =>
+    [
+        $"WARNING! This removes stack {stack}, and deletes for good:",
+        .. stored.Select(volume => $"  volume {volume.Name} on {volume.Hostname}"),
+        .. names.Except(stored.Select(volume => volume.Original)).Concat(clusterVolumes).Select(name => $"  volume {name}"),
+        .. variables.Count == 0 ? [] : new[] { $"  the stored variables {string.Join(", ", variables)}" },
+        .. warnings,
+    ];
+
+    /// <summary>The variables go last: they may be needed to use the data that a failure leaves.</summary>
+    /// <exception cref="CommandException">A volume stays in use.</exception>
+    internal async Task DeleteAsync(CancellationToken stop)
+    {
+        await StackRemoveCommand.WaitUntilGoneAsync(call, stack, stop);
+        for (var began = call.Shell.Time.GetTimestamp(); await TryDeleteAsync(stop) is { } blocker;)
+        {
+            if (call.Shell.Time.GetElapsedTime(began) >= SettleTimeout)
+                throw new CommandException($"{blocker}. Then run this again: orch stack rm --volumes {ShellQuoting.Quote(stack)}");
+            await Task.Delay(PollInterval, call.Shell.Time, stop);
+        }
+
+        if (variables.Count > 0)
+            await call.Client.SendAsync(HttpMethod.Post, StackEnvCommands.PathOf(stack), new StackEnvChange { Remove = variables }, stop);
+        foreach (var name in variables)
+            await call.Shell.Out.WriteLineAsync($"Removing variable {name}");
+        await call.WarnAsync(warnings);
+    }
+
+    /// <summary>A copy may get another name when its volume is deleted, so only a list without any counts.</summary>
+    /// <returns>Null if nothing is left.</returns>
+    private async Task<string?> TryDeleteAsync(CancellationToken stop)
+    {
+        var left = StackDataPlan.ListStored(stack, names, await ListNodesAsync(stop));
+        string? blocker = null;
+        foreach (var volume in left)
+        {
+            var path = $"/orch/nodes/{EngineClient.Name(volume.Node.Value)}/volumes/{EngineClient.Name(volume.Name)}";
+            blocker = await TryDeleteAsync(path, $"{volume.Name} on {volume.Hostname}", stop) ?? blocker;
+        }
+
+        // The record of a volume whose node was removed has no data left, and ends by its name.
+        var recorded = (await call.Client.OwnedVolumesAsync(stop)).Select(overview => overview.Volume.Name).Where(names.Contains).ToList();
+        foreach (var name in clusterVolumes.Concat(left.Count == 0 ? recorded : []).ToList())
+        {
+            var refusal = await TryDeleteAsync($"/volumes/{EngineClient.Name(name)}", name, stop);
+            clusterVolumes.RemoveAll(other => other == name && refusal is null);
+            blocker = refusal ?? blocker;
+        }
+
+        return blocker ?? (left.Count + recorded.Count > 0 ? "the nodes still list volumes of the stack: wait for them" : null);
+    }
+
+    private async Task<string?> TryDeleteAsync(string path, string subject, CancellationToken stop)
+    {
+        try
+        {
+            await call.Client.SendAsync(HttpMethod.Delete, path, stop);
+            await call.Shell.Out.WriteLineAsync($"Removing volume {subject}");
+            await call.Shell.Out.FlushAsync(stop);
+            return null;
+        }
+        catch (EngineException e) when (e.Status is 404 or 409)
+        {
+            return e.Status == 404 ? null : e.Message;
+        }
+    }
+
+    private async Task<IReadOnlyList<NodeStorage>> ListNodesAsync(CancellationToken stop)
+    {
+        var nodes = await NodeVolumeList.AskAsync(call.Client, "", stop);
+        if (nodes.Count == 0)
+            throw new CommandException("--volumes needs an admin, and a connection to a manager");
+        return nodes.FirstOrDefault(node => node.Usage is null) is { } silent
+            ? throw new CommandException($"node {silent.Hostname} may have data of the stack, and does not list it: {silent.Problem}. "
+                + $"Bring it back, or run \"orch node rm --force {ShellQuoting.Quote(silent.Hostname)}\" if it is gone for good")
+            : nodes;
+    }
+}

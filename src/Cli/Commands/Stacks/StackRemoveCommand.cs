@@ -1,0 +1,89 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
+using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary><c>orch stack rm</c></summary>
+internal static class StackRemoveCommand
+{
+    internal static Command Create(Shell shell)
+    {
+        var detach = new Option<bool>("--detach", "-d") { Description = "Do not wait for stack removal", DefaultValueFactory = _ => true };
+        var volumes = Flags.Switch("--volumes", "Also delete the stack's volumes, their copies and its variables, after a question", "-v");
+        var (force, names) = (LossPrompt.ForceFlag(), Flags.Several("STACK"));
+        return new Command("rm", "Remove one or more stacks").Also("remove", "down")
+            .WithAction(shell, [detach, force, volumes, names], (call, stop) => call.EachAsync(call.Get(names), async name =>
+            {
+                if (call.Get(volumes))
+                {
+                    await RemoveWithDataAsync(call, name, call.Get(force), stop);
+                    return;
+                }
+
+                await PrintAsync(call, await RemoveAsync(call, name, stop, call.Get(force)), stop);
+                if (!call.Get(detach))
+                    await WaitUntilGoneAsync(call, name, stop);
+            }));
+    }
+
+    /// <summary>Returns what was removed. If there is no such stack, prints that and returns nothing.</summary>
+    internal static async Task<IReadOnlyList<StackChange>> RemoveAsync(
+        Invocation call, string name, CancellationToken stop, bool isForced = false)
+    {
+        try
+        {
+            var path = $"/orch/stacks/{EngineClient.Name(name)}";
+            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
+            await PlanText.WarnAsync(call, reply.Warnings);
+            return reply.Changes;
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            await StackCommands.ReportMissingAsync(call, name, stop);
+            return [];
+        }
+    }
+
+    /// <summary>Waits until no task of the stack is left running.</summary>
+    internal static async Task WaitUntilGoneAsync(Invocation call, string name, CancellationToken stop)
+    {
+        await using var watch = new ClusterWatch(call.Client, services: null, Flags.Filters(null, ("label", StackCommands.NamespaceLabel(name))));
+        do
+            await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, call.Shell.Time, stop);
+        while (watch.Tasks.Any(t => !t.Status.State.IsTerminal()));
+    }
+
+    /// <summary>The data outlasts its stack, so the command also works after a plain removal, and after its own failure.</summary>
+    private static async Task RemoveWithDataAsync(Invocation call, string name, bool isForced, CancellationToken stop)
+    {
+        var data = await StackData.ReadAsync(call, name, stop);
+        var question = ControlCharacters.EscapeKeepingLines(string.Join('\n', data.Describe()));
+        if (!data.IsEmpty && !isForced && !await Confirmation.ConfirmAsync(call, question, stop))
+            throw new CommandException("nothing was changed. A script gives its consent with --force");
+        try
+        {
+            var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(name)}", ("volumes", "1"));
+            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
+            await PlanText.WarnAsync(call, reply.Warnings);
+            await PrintAsync(call, reply.Changes, stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            if (data.IsEmpty)
+                await StackCommands.ReportMissingAsync(call, name, stop);
+        }
+
+        await data.DeleteAsync(stop);
+    }
+
+    private static async Task PrintAsync(Invocation call, IEnumerable<StackChange> changes, CancellationToken stop)
+    {
+        foreach (var change in changes)
+            await call.Shell.Out.WriteLineAsync($"Removing {change.Kind} {change.Name}");
+        await call.Shell.Out.FlushAsync(stop);
+    }
+}

@@ -1,0 +1,85 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary><c>orch stack stop</c> and <c>orch stack start</c></summary>
+internal static class StackStopCommands
+{
+    internal static Command Stop(Shell shell)
+    {
+        var (detach, name) = (Flags.Switch("--detach", "Stop all services at once, and do not wait for them", "-d"), Flags.One("STACK"));
+        return new Command("stop", "Stop a stack's tasks and schedules; its settings and data stay")
+            .WithAction(shell, [detach, name], async (call, stop) =>
+        {
+            var stack = StackDeploy.Name(call.Get(name));
+            var services = call.Get(detach) ? [] : await call.ServicesAsync(FiltersFor(stack), stop);
+
+            // The last request names no service, so it also stops those that a deploy has added meanwhile.
+            foreach (var names in StopOrderPlan.Plan([.. services.Select(service => service.Spec)]).SkipLast(1).Append([]))
+            {
+                var reply = await SendAsync(call, stack, "stop", names, stop);
+                await PrintAsync(call, "Stopping", reply, stop);
+                if (!call.Get(detach))
+                    await WaitUntilStoppedAsync(call, stack, stop);
+            }
+
+            return 0;
+        });
+    }
+
+    internal static Command Start(Shell shell)
+    {
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
+        var (quiet, name) = (Flags.Quiet("Suppress progress output"), Flags.One("STACK"));
+        return new Command("start", "Start a stack that was stopped").WithAction(shell, [detach, quiet, name], async (call, stop) =>
+        {
+            var stack = StackDeploy.Name(call.Get(name));
+            var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), Stack = stack, OffersRollback = false };
+            await wait.RecordBaselineAsync(FiltersFor(stack), stop);
+            var reply = await SendAsync(call, stack, "start", [], stop);
+            await PrintAsync(call, "Starting", call.Get(quiet) ? new() : reply, stop);
+            var servers = (await call.ServicesAsync(FiltersFor(stack), stop)).Where(service => !service.Spec.Mode.IsJob)
+                .Select(service => service.Id.Value).Intersect(reply.Changes.Select(change => change.Id), StringComparer.Ordinal);
+            return call.Get(detach) ? 0 : await wait.WaitAsync([.. servers], DeployOutcomePlan.StatusCommand(stack), stop);
+        });
+    }
+
+    private static Dictionary<string, IReadOnlyList<string>> FiltersFor(string stack) =>
+        Flags.Filters(null, ("label", StackCommands.NamespaceLabel(stack)));
+
+    private static async Task<StackReply> SendAsync(
+        Invocation call, string stack, string action, List<string> names, CancellationToken stop)
+    {
+        var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(stack)}/{action}", [.. names.Select(one => ("service", (string?)one))]);
+        try
+        {
+            return await call.Client.SendRawAsync(HttpMethod.Post, path, null, json => ModelJson.Read<StackReply>(json), stop);
+        }
+        catch (EngineException e) when (e.IsUnknownRoute)
+        {
+            throw new CommandException("a stopped stack needs orch 0.13.0 on every manager: upgrade the managers first");
+        }
+    }
+
+    private static async Task PrintAsync(Invocation call, string verb, StackReply reply, CancellationToken stop)
+    {
+        foreach (var change in reply.Changes.Where(change => change.Action == StackAction.Updated))
+            await call.Shell.Out.WriteLineAsync($"{verb} service {change.Name}");
+        await call.Shell.Out.FlushAsync(stop);
+    }
+
+    /// <summary>A task on a node that is down does not count as running.</summary>
+    private static async Task WaitUntilStoppedAsync(Invocation call, string stack, CancellationToken stop)
+    {
+        await using var watch = new ClusterWatch(call.Client, FiltersFor(stack), tasks: null);
+        do
+            await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, call.Shell.Time, stop);
+        while (watch.Services.Any(service =>
+            service is { IsStopped: true, ServiceStatus: { RunningTasks: > 0 } or { NotReadyTasks: > 0 } }));
+    }
+}
