@@ -21,6 +21,10 @@ internal static class Operations
         new("deploy-broken", Impact.None, DeployBrokenAsync),
         new("deploy-with-docker", Impact.None, DeployWithDockerAsync) { IsInShortRun = true },
         new("rollback", Impact.None, (run, _) => run.Stack.DeployAndRollBackAsync()),
+        new("restart-store", Impact.None, (run, _) => run.Cluster.Orch.RunAsync("service restart --quiet shop_store")),
+        new("deploy-only", Impact.None, (run, _) => run.Stack.DeployAsync(v => v with { Web = v.Web + 1 }, "--only web")),
+        new("migration-hangs", Impact.None, (run, _) => run.Stack.DeployWithHungMigrationAsync()),
+        new("drain-migrating", Impact.None, DrainDuringMigrationAsync),
         new("backup", Impact.None, (run, _) => run.Stack.BackUpAsync()),
         new("burst", Impact.None, BurstAsync),
         new("move", Impact.None, MoveAsync),
@@ -37,6 +41,7 @@ internal static class Operations
 
         new("reboot", Impact.Reboot, RebootAsync) { IsInShortRun = true },
 
+        new("stop-stack", Impact.Fault, StopAndStartAsync),
         new("kill-daemon", Impact.Fault, (run, host) => run.Cluster.RestartDaemonAsync(host, "--kill")),
         new("cut-power", Impact.Fault, (run, host) => run.Cluster.CutPowerAsync([host], Seconds(3))),
         new("lose-host", Impact.Fault, (run, host) => run.Cluster.CutPowerAsync([host], UntilReplaced(run, host))) { IsInShortRun = true },
@@ -70,12 +75,27 @@ internal static class Operations
     private static Task PartitionAsync(ShopRun run, string host) =>
         run.Cluster.CutNetworkAsync(host, run.Cluster.Others(host), UntilReplaced(run, host));
 
-    /// <summary>The second deploy keeps a later rollback of the stack from returning to the broken version.</summary>
+    /// <summary>The rollback has to pass the broken version.</summary>
     private static async Task DeployBrokenAsync(ShopRun run, string host)
     {
         await run.Stack.DeployBrokenAsync();
         await run.Recovery.WaitAsync();
-        await run.Stack.DeployAsync(version => version with { Web = version.Web + 1 });
+        await run.Stack.DeployAndRollBackAsync();
+    }
+
+    /// <summary>The deploy fails if the drain stops the migration.</summary>
+    private static async Task DrainDuringMigrationAsync(ShopRun run, string host)
+    {
+        var deploy = run.Stack.DeployWithSlowMigrationAsync(host);
+        await run.Cluster.Orch.EventuallyAsync("service ps --format {{.CurrentState}} shop_migrate", "^Running");
+        await Task.WhenAll(deploy, DrainAsync(run, host));
+        await run.Stack.RemoveMigrationAsync();
+    }
+
+    private static async Task StopAndStartAsync(ShopRun run, string host)
+    {
+        await run.Cluster.Orch.RunAsync("stack stop shop");
+        await run.Cluster.Orch.RunAsync("stack start --quiet shop");
     }
 
     /// <summary>That client drops <c>x-orch</c>. Routes, copies and backups must go on.</summary>

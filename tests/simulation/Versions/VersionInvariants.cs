@@ -47,10 +47,10 @@ internal static class VersionInvariants
     {
         var plan = PayloadPlan.Plan(state, tasks, []);
         var node = NodePayloads.None.After(new() { SessionId = "s", Sequence = 1, Secrets = plan.Secrets, Logins = plan.Logins });
-        var specs = new PinnedSpecs();
+        var specs = new AssignedSpecs();
         foreach (var task in tasks)
         {
-            var (tag, sent) = (task.Spec.ContainerSpec!.Image, specs.Pin(task));
+            var (tag, sent) = (task.Spec.ContainerSpec!.Image, specs.Complete(state, task));
             Assert.Equal(task.Spec.ImageDigest is { } digest ? $"{tag}:latest@{digest}" : tag, sent.Spec.ContainerSpec!.Image);
             Assert.All(ServiceReferences.PayloadsOf(task.Spec), id => Assert.Contains(id, node.Secrets.Keys));
 

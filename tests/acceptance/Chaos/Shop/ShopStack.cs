@@ -30,11 +30,24 @@ internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copi
         await WithVariables(cluster.Orch).EventuallyAsync(DeployLine);
     }
 
-    internal Task DeployAsync(Func<ShopVersion, ShopVersion> change)
+    internal Task DeployAsync(Func<ShopVersion, ShopVersion> change, string flags = "")
     {
         Expect(change(Version));
-        return WithVariables(cluster.Orch).RunAsync(DeployLine);
+        return WithVariables(cluster.Orch).RunAsync($"{DeployLine} {flags}".TrimEnd());
     }
+
+    /// <summary>No visitor may see the version whose migration has not ended.</summary>
+    internal async Task DeployWithHungMigrationAsync()
+    {
+        await WithVariables(cluster.Orch, web: "unmigrated").RefusedAsync($"{DeployLine} {WriteMigration("1d", "5s", "")}", "timeout of 5s");
+        await RemoveMigrationAsync();
+    }
+
+    internal Task DeployWithSlowMigrationAsync(string host) =>
+        DeployAsync(version => version with { Web = version.Web + 1 }, WriteMigration("15", "2m", $"node.hostname=={host}"));
+
+    /// <summary>The docker client deploys the stack too, and cannot run a migration first.</summary>
+    internal Task RemoveMigrationAsync() => cluster.Orch.RunAsync("service rm shop_migrate");
 
     internal Task DeployBrokenAsync() => WithVariables(cluster.Orch, web: "broken").RefusedAsync(DeployLine, "shop_web");
 
@@ -45,6 +58,7 @@ internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copi
     {
         var before = Version;
         await DeployAsync(version => version with { Web = version.Web + 1, Key = version.Key + 1 });
+        await cluster.Orch.RunAsync("service restart --quiet shop_idle");
         Expect(before);
         await cluster.Orch.RunAsync("stack rollback shop");
     }
@@ -54,6 +68,22 @@ internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copi
         var requestedAt = Period.Now;
         await cluster.Orch.RunAsync("volume backup shop_data");
         Backups = Backups.Add(new(requestedAt, await folder.ReadBackupAsync()));
+    }
+
+    /// <returns>The flag that adds the file.</returns>
+    private string WriteMigration(string duration, string timeout, string constraint)
+    {
+        File.WriteAllText(folder.At("migration.yml"), $$"""
+            services:
+              migrate:
+                image: host1:5000/shop/app:1
+                init: true
+                command: [sleep, "{{duration}}"]
+                depends_on: [store]
+                deploy: {placement: {constraints: [{{constraint}}]} }
+                x-orch: {run: before-deploy, timeout: {{timeout}} }
+            """);
+        return $"--compose-file {folder.At("migration.yml")}";
     }
 
     private void Expect(ShopVersion version)
