@@ -9,7 +9,7 @@ public sealed class PageTests
         using var work = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(4, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
         var reader = new ReaderLab(lab, work);
-        await reader.PrepareAsync("postgres:17", "python:3.13-slim");
+        await reader.PrepareAsync("postgres:17", "postgres:18", "python:3.13-slim");
         var (release, workstation) = (await reader.MakeReleaseAsync(), reader.Workstation);
 
         await reader.FollowAsync("docs/guide/quick-start.md", "/var/root", release);
