@@ -51,6 +51,21 @@ install_unit() { # PATH
     if cmp -s "$1.new" "$1"; then rm "$1.new"; else mv "$1.new" "$1" && changed=yes; fi
 }
 
+install_drop_ins() {
+    for template in $(vpn_templates); do
+        cmp -s vpn.conf "/etc/systemd/system/$template.service.d/orch.conf" && continue
+        install -D -m 644 vpn.conf "/etc/systemd/system/$template.service.d/orch.conf"
+        changed=yes
+    done
+}
+
+remove_drop_ins() {
+    for template in $(vpn_templates); do
+        rm -f "/etc/systemd/system/$template.service.d/orch.conf"
+        rmdir "/etc/systemd/system/$template.service.d" 2>/dev/null || true
+    done
+}
+
 remove_pages() {
     for page in "$pages"/orch.1 "$pages"/orch-*.1; do
         if grep -qs '^\.TH "ORCH[^"]*" 1 "" "orch ' "$page"; then rm "$page"; fi # other programs may have such names
@@ -86,6 +101,7 @@ install_all() {
     [ -z "$first" ] || create_settings daemon.json
     install_unit $containers_unit
     install_unit $unit
+    install_drop_ins
     install_documents
     ! command -v systemctl >/dev/null || systemctl enable --quiet orch.service
     if has_systemd; then
@@ -113,6 +129,7 @@ remove_all() { # remove|purge
     rm -f $restart_scripts/orch.service $restart_scripts/orch-proxy.service
     rmdir "$profiles" 2>/dev/null || true
     remove_pages
+    remove_drop_ins
     reload_units
     [ "$1" != purge ] || delete_settings
     if [ "$1" = remove ] || [ -e $data/orch-data-root ]; then

@@ -67,6 +67,9 @@ delete_data() {
     fi
 }
 
+# The template units that get vpn.conf as their drop-in orch.conf. systemd cannot order a unit after all instances of a template.
+vpn_templates() { echo wg-quick@ openvpn@ openvpn-client@ openvpn-server@ tinc@ nebula@ innernet@; }
+
 # Other files in /etc/orch stay, and so does a group that has members or is the main group of a user.
 delete_settings() {
     rm -f $settings

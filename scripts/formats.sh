@@ -12,9 +12,14 @@ copy_manual() { # DIRECTORY
 
 # Makes $work/FORMAT with the files that the Debian package and the RPM share, and sets $tree to it.
 make_tree() { # FORMAT UNIT-DIRECTORY ZSH-DIRECTORY
+    local template
     tree=$work/$1
     install -D -m 755 "$binary" "$tree/usr/bin/orch"
     install -D -m 644 -t "$tree$2" "$root"/packaging/*.service
+    # shellcheck source=packaging/lifecycle.sh
+    for template in $(. "$root/packaging/lifecycle.sh" && vpn_templates); do
+        install -D -m 644 "$root/packaging/vpn.conf" "$tree$2/$template.service.d/orch.conf"
+    done
     # Not where the firewalls look for profiles: their triggers would reload them at every upgrade, which interrupts traffic.
     install -D -m 644 -t "$tree/usr/share/orch" "$root"/packaging/firewall/* "$root/packaging/daemon.json"
     install -D -m 755 "$root/packaging/needrestart" "$tree/etc/needrestart/restart.d/orch.service"
@@ -131,7 +136,7 @@ make_tar() {
     [ -z "${ORCH_PACKAGE_FAST-}" ] || level=1
     install -D -m 755 "$binary" "$work/$name/orch"
     install -m 755 "$root/packaging/install.sh" "$work/$name/"
-    install -m 644 "$root"/packaging/{lifecycle.sh,dependencies.sh,*.service,daemon.json,firewall/*,needrestart} "$root"/{LICENSE,NOTICE} "$work/$name/"
+    install -m 644 "$root"/packaging/{lifecycle.sh,dependencies.sh,*.service,vpn.conf,daemon.json,firewall/*,needrestart} "$root"/{LICENSE,NOTICE} "$work/$name/"
     copy_manual "$work/$name/doc"
     tar -C "$work" --owner=0 --group=0 --numeric-owner -I "gzip -$level" -cf "$out/$name.tar.gz" "$name"
     echo "$out/$name.tar.gz"

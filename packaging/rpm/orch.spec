@@ -36,6 +36,7 @@ cp -a "%{tree}/." "%{buildroot}"
 /usr/bin/orch
 /usr/lib/systemd/system/orch.service
 /usr/lib/systemd/system/orch-containers.service
+/usr/lib/systemd/system/*@.service.d
 /usr/share/orch
 /usr/share/bash-completion/completions/orch
 /usr/share/zsh/site-functions/_orch

@@ -10,7 +10,7 @@ internal static class HostInstaller
     private static readonly string[] Resources =
     [
         "install-upload.sh", "install.sh", "dependencies.sh", "lifecycle.sh", "wipe.sh",
-        "orch.service", "orch-containers.service", "daemon.json", "orch.ufw", "orch.xml", "needrestart",
+        "orch.service", "orch-containers.service", "vpn.conf", "daemon.json", "orch.ufw", "orch.xml", "needrestart",
     ];
 
     internal static async Task<RemoteHostFacts> InspectAsync(SshHost host, CancellationToken stop)
