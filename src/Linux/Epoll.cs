@@ -52,14 +52,14 @@ public sealed unsafe partial class Epoll : IDisposable
 
     /// <summary>
     /// Waits, and fills in the tokens of descriptors that are ready to read (or to write, as they were added) or were hung up. Returns
-    /// their number, which is 0 after a mere <see cref="Wake"/>.
+    /// their number, which is 0 after a mere <see cref="Wake"/> or the timeout.
     /// </summary>
-    public int Wait(Span<ulong> tokens)
+    public int Wait(Span<ulong> tokens, TimeSpan? timeout = null)
     {
         var maxEvents = Math.Min(tokens.Length, 64);
         var events = stackalloc byte[64 * MaxEventBytes];
         int count;
-        while ((count = epoll_wait(epoll, events, maxEvents, -1)) == -1)
+        while ((count = epoll_wait(epoll, events, maxEvents, (int)(timeout?.TotalMilliseconds ?? -1))) == -1)
         {
             if (Marshal.GetLastPInvokeError() != Errno.EINTR)
                 throw LinuxException.Last("epoll_wait");

@@ -10,12 +10,19 @@ namespace Orchestrator.Linux.Tracing;
 /// The kernel's reports of the writes of all processes to one ext4 or xfs file system. The events of different CPUs have no order. One
 /// thread may <see cref="Wait"/> while another one uses the other members.
 /// </summary>
+/// <remarks>
+/// A BPF program that returns 0 on a tracepoint hides its event from every reader. So events count as missing once a program for
+/// tracepoints has been loaded, however briefly, or one that was loaded earlier is found attached.
+/// </remarks>
 public sealed partial class FileWriteEvents : IDisposable
 {
     private const int PERF_RECORD_LOST = 2, PERF_RECORD_THROTTLE = 5, PERF_RECORD_SAMPLE = 9, PERF_RECORD_MMAP2 = 10;
+    private const int PERF_RECORD_BPF_EVENT = 18, PERF_BPF_EVENT_PROG_LOAD = 1;
     private const nuint FS_IOC_GETFLAGS = 0x80086601;
     private const long FS_JOURNAL_DATA_FL = 0x4000, FS_EXTENT_FL = 0x80000, FS_DAX_FL = 0x2000000;
     private const int TotalRingBytes = 32 << 20, MinRingBytes = 1 << 20, MaxRingBytes = 4 << 20;
+
+    private static readonly TimeSpan FilterCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly string cpus = OnlineCpus;
     private readonly Dictionary<int, WriteTracepoint> tracepoints;
@@ -24,6 +31,7 @@ public sealed partial class FileWriteEvents : IDisposable
     private readonly FileSystemMagic type;
     private readonly ulong device;
     private readonly Epoll ready;
+    private TimeSpan filtersCheckedAt;
     private bool hasLost;
 
     /// <param name="folder">Any folder of the file system.</param>
@@ -39,6 +47,8 @@ public sealed partial class FileWriteEvents : IDisposable
         try
         {
             OpenRings();
+            if (rings[0].FindFiltered() is { } name)
+                throw new IOException($"another program has attached a BPF program to the tracepoint {name}, which can hide its events");
         }
         catch
         {
@@ -72,11 +82,11 @@ public sealed partial class FileWriteEvents : IDisposable
             && (type != FileSystemMagic.Ext4 || (flags & FS_EXTENT_FL) != 0);
     }
 
-    /// <summary>False once a CPU has come or gone.</summary>
-    public bool CoversAllCpus() => cpus == OnlineCpus && rings.TrueForAll(ring => ring.IsRunning());
+    /// <summary>False once a CPU has come or gone, and while a BPF program can hide events.</summary>
+    public bool SeesAll() => cpus == OnlineCpus && rings.TrueForAll(ring => ring.IsRunning()) && rings[0].FindFiltered() is null;
 
-    /// <summary>Blocks until a buffer should be drained, or until <see cref="Wake"/>.</summary>
-    public void Wait() => ready.Wait(stackalloc ulong[64]);
+    /// <summary>Blocks until <see cref="Drain"/> is due, or until <see cref="Wake"/>.</summary>
+    public void Wait() => ready.Wait(stackalloc ulong[64], FilterCheckInterval);
 
     public void Wake() => ready.Wake();
 
@@ -90,6 +100,8 @@ public sealed partial class FileWriteEvents : IDisposable
                 hasLost = true;
         }
 
+        if (Now - filtersCheckedAt >= FilterCheckInterval)
+            (filtersCheckedAt, hasLost) = (Now, hasLost || rings[0].FindFiltered() is not null);
         return !hasLost;
     }
 
@@ -113,10 +125,12 @@ public sealed partial class FileWriteEvents : IDisposable
         var size = Math.Clamp(TotalRingBytes / (int)BitOperations.RoundUpToPowerOf2((uint)online.Count), MinRingBytes, MaxRingBytes);
         foreach (var cpu in online)
         {
-            rings.Add(new(cpu, size));
+            rings.Add(PerfRing.ForWrites(cpu, size));
             ready.Add(rings[^1].Handle, 0);
             foreach (var point in tracepoints.Values)
                 rings[^1].Add(point.Point, point.Filter);
+            rings.Add(PerfRing.ForPrograms(cpu));
+            ready.Add(rings[^1].Handle, 0);
         }
     }
 
@@ -130,6 +144,9 @@ public sealed partial class FileWriteEvents : IDisposable
                 break;
             case PERF_RECORD_MMAP2 when WritableMappings.FromRecord(record, device) is { } inode:
                 take(new(WriteKind.Mapped, inode, 0, long.MaxValue, Now));
+                break;
+            case PERF_RECORD_BPF_EVENT when MemoryMarshal.Read<ushort>(record[8..]) == PERF_BPF_EVENT_PROG_LOAD: // then flags and an id
+                hasLost |= BpfProgram.FindType(MemoryMarshal.Read<uint>(record[12..])) is null or BpfProgram.TypeTracepoint;
                 break;
             case PERF_RECORD_LOST or PERF_RECORD_THROTTLE:
                 hasLost = true;

@@ -3,8 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Orchestrator.Linux.Tracing;
 
 /// <summary>
-/// Changes a file in each common way, and checks the events. Tracepoints are no stable interface, mount options bypass some, and another
-/// program's BPF filter on one hides its events from every reader.
+/// Changes a file in each common way, and checks the events. Tracepoints are no stable interface, and mount options bypass some.
 /// </summary>
 public static unsafe class WriteProbe
 {

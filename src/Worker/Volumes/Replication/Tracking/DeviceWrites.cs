@@ -59,7 +59,7 @@ internal sealed class DeviceWrites : IDisposable
     {
         lock (gate)
         {
-            if (!hasEnded && !events.CoversAllCpus())
+            if (!hasEnded && !events.SeesAll())
                 Dispose();
             return TryDrain();
         }
