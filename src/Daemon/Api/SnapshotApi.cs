@@ -54,7 +54,8 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic)
         {
             Repository = source.Policy.To, NodeId = node, Hostname = state.Nodes.GetValueOrDefault(node)?.Description?.Hostname
                 ?? node.Value,
-            Source = state.Volumes.GetValueOrDefault(volume)?.Id, Snapshots = [.. snapshots.Select(one => one with { Volume = volume })],
+            Source = state.Volumes.GetValueOrDefault(volume)?.Id, Lineage = BackupQuery.FindLineage(state, volume),
+            Snapshots = [.. snapshots.Select(one => one with { Volume = volume })],
         });
     }
 

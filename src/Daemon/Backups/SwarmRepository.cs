@@ -78,7 +78,7 @@ internal sealed class SwarmRepository(ResticHost restic, SwarmImages images, Tim
     {
         using var client = new ResticClient(restic, request.Access);
         var reader = new BackupReader(client, Name);
-        var (snapshot, notice) = await reader.ChooseAsync(request.Snapshot, source: null, stop);
+        var (snapshot, notice) = await reader.ChooseAsync(request.Snapshot, own: null, stop);
         return await InScratchAsync(async folder =>
         {
             await reader.RestoreAsync(snapshot, folder, stop);

@@ -21,7 +21,7 @@ internal static class NodeShutdown
         {
             await worker.EndOneOffsAsync(stop); // they would hold up the moves of their volumes
             loop.Log.ShuttingDown("handing tasks and volumes over to other nodes");
-            await worker.Stop.HandOverAsync(stop);
+            await worker.Stop.HandOverForShutdownAsync(stop);
             loop.Log.ShuttingDown("stopping the remaining tasks");
             await worker.Stop.StopTasksAsync(stop);
         }

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
@@ -45,6 +46,7 @@ internal static class SwarmRestorePlan
         Workers = backup.Nodes.Values.Count(n => n.ManagerStatus is null && n.Id != self.Id),
         Volumes = [.. backup.Volumes.Values.Where(v => v.Policy.Backup is not null).Select(v => v.Name)],
         Dumps = [.. backup.Volumes.Values.Where(v => v.Policy.Backup?.Dump is not null).Select(v => v.Name)],
+        RestoredWith = BackupQuery.ListRestoredWith(backup),
         Lost = [.. backup.Nodes.Values.Where(n => n.ManagerStatus is not null && n.Id != self.Id).Select(Name)],
     };
 

@@ -34,7 +34,9 @@ internal sealed class OnlyCopyClient(NodeMembership membership)
     internal async Task CheckLeaveAsync(IReadOnlyList<string> inUse, CancellationToken stop)
     {
         const string Force = "use \"--force\" to let the swarm go on without that data";
-        var (dropped, remedy) = (new OnlyCopyList { Volumes = inUse }, $"Drain the node and wait until the data has moved, or {Force}");
+        var dropped = new OnlyCopyList { Volumes = inUse };
+        var remedy = "Drain the node and wait until the data has moved. A drain leaves a volume that no service uses: "
+            + $"take that away with \"orch volume move\" or \"orch volume rm\", or {Force}";
         try
         {
             dropped = await AskAsync(new(DataAct.Leave), stop) ?? dropped;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -10,9 +11,6 @@ namespace Orchestrator.Manager.Dispatch;
 /// <summary>Marks silent nodes as down.</summary>
 internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, TimeProvider time, ILogger log)
 {
-    /// <summary>The status message of a node that is down, in Swarm's words.</summary>
-    private const string Silent = "heartbeat failure for node in \"ready\" state";
-
     /// <summary>
     /// If the monitor wakes this much too late, the nodes are not the cause: the machine did not run, or had no time for this process.
     /// </summary>
@@ -54,11 +52,12 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
     {
         var at = cluster.Clock.Now(time);
         var heard = at - (sessions.Period * Heartbeats.MaxMissed);
+        SetNodeState Down(NodeId node) =>
+            new(node, NodeState.Down, sessions.IsUnheard(node) ? NodeLoss.Unheard : NodeLoss.Silent, heard) { At = at };
+
         try
         {
-            var left = await Batch.ProposeAsync(
-                cluster, [.. nodes],
-                some => new Turn([.. some.Select(n => new SetNodeState(n, NodeState.Down, Silent, heard) { At = at })]) { At = at }, stop);
+            var left = await Batch.ProposeAsync(cluster, [.. nodes], some => new Turn([.. some.Select(Down)]) { At = at }, stop);
             return left.IsEmpty;
         }
         catch (ClusterUnavailableException)

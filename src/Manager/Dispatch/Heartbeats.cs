@@ -30,6 +30,10 @@ internal sealed class Heartbeats
 
     /// <summary>The nodes that have not been heard in this term. They share one deadline.</summary>
     private readonly HashSet<NodeId> awaited = [];
+
+    /// <summary>The same nodes, also after their deadline.</summary>
+    private readonly HashSet<NodeId> unheard = [];
+
     private TimeSpan graceEnd;
     private TimeSpan extension;
 
@@ -71,6 +75,8 @@ internal sealed class Heartbeats
         byDeadline.Clear();
         awaited.Clear();
         awaited.UnionWith(nodes);
+        unheard.Clear();
+        unheard.UnionWith(awaited);
         (graceEnd, extension) = (until, TimeSpan.Zero);
     }
 
@@ -80,10 +86,13 @@ internal sealed class Heartbeats
     /// </summary>
     internal void Heard(NodeId node, TimeSpan now, TimeSpan period)
     {
+        unheard.Remove(node);
         if (awaited.Remove(node) && now + period - extension > graceEnd)
             graceEnd = now + period - extension;
         Set(node, now + (period * MaxMissed));
     }
+
+    internal bool IsUnheard(NodeId node) => unheard.Contains(node);
 
     /// <summary>Gives a node that has no session yet until then to open one.</summary>
     internal void Expect(NodeId node, TimeSpan until)

@@ -180,6 +180,13 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         }
     }
 
+    /// <summary>The node was up when the term began, and has had no session in it.</summary>
+    internal bool IsUnheard(NodeId node)
+    {
+        lock (guard)
+            return heartbeats.IsUnheard(node);
+    }
+
     /// <summary>Gives nodes that have no session yet until then to open one.</summary>
     internal void Expect(IReadOnlyList<NodeId> nodes, TimeSpan until)
     {

@@ -23,12 +23,22 @@ internal static class StopReplyPlan
     /// <summary>A move that has failed for this long does not hold up the shutdown.</summary>
     private static readonly TimeSpan MoveFailureTimeout = TimeSpan.FromSeconds(15);
 
+    /// <summary>
+    /// The longest wait of a task with data for its stop signal, and that of one whose data is being copied ahead. Providers cut the power
+    /// from 30 s after a stop in their console, and most of them after 90 s.
+    /// </summary>
+    private static readonly TimeSpan SignalTimeout = TimeSpan.FromSeconds(15), MovingSignalTimeout = TimeSpan.FromSeconds(60);
+
     /// <summary>Without a planned stop in the cluster, it reads only the managers.</summary>
     internal static StopReply? Plan(ClusterState state, NodeId id, PlannedStop? announced, DateTimeOffset now)
     {
         var losesLeases = LosesQuorum(state) && PrimariesWithoutLease(state, id).Contains(id);
         return (announced is not null || losesLeases) && IsAvailable(state) && state.Nodes.TryGetValue(id, out var node)
-            ? new() { Stored = node.Status.Stop, LosesLeases = losesLeases, IsReady = IsReady(state, node, now) }
+            ? new()
+            {
+                Stored = node.Status.Stop, LosesLeases = losesLeases, IsReady = IsReady(state, node, now),
+                DueTasks = [.. state.Tasks.OnNode(id).Where(task => IsDue(state, node, task, now)).Select(task => task.Id)],
+            }
             : null;
     }
 
@@ -43,6 +53,12 @@ internal static class StopReplyPlan
                 || (node.StopsAllTasks && state.ClusterVolumeIndex.PublishedOn(node.Id).Any())
                 || Volumes(state, node.Id).Any(volume => IsLeaving(state, node, volume, now) || IsArriving(state, node, volume)));
     }
+
+    /// <summary>A migration and the quorum of a clustered program come first: without them a clean stop saves nothing.</summary>
+    private static bool IsDue(ClusterState state, Node node, ServiceTask task, DateTimeOffset now) =>
+        now - node.Status.ShutdownAt >= (TaskVolumes.MustFollow(state, task) ? MovingSignalTimeout : SignalTimeout)
+        && task is { IsServing: true, Slot: > 0, JobIteration: null } && TaskVolumes.WritesStorage(task.Spec) && !node.Evicts(task)
+        && !DelaysHandover(state, node, task);
 
     private static IEnumerable<OwnedVolume> Volumes(ClusterState state, NodeId node) =>
         state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]);

@@ -154,7 +154,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// </summary>
     internal bool IsOnDrainedNode(ServiceTask task) => NodeOf(task) is { Status.State: not NodeState.Down } node
         && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task))
-        && (node.StopsAllTasks || !Migrations.Needs(state, task));
+        && (node.StopsAllTasks || !Migrations.Needs(state, task)) && TaskVolumes.FindRestartNode(state, task) != node.Id;
 
     /// <summary>The time from which the task counts as lost with its node; null: the node is not down.</summary>
     internal DateTimeOffset? LostAt(ServiceTask task) =>

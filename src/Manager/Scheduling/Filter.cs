@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
@@ -34,7 +35,7 @@ internal sealed record Filter(
     /// <summary>In the order of checking: a node is counted at the first filter that refuses it.</summary>
     internal static ImmutableArray<Filter> All { get; } =
     [
-        new((_, _) => [(node, _) => node.IsAvailable], (_, n) => $"{Nodes(n)} not available for new tasks")
+        new(IsAvailable, (_, n) => $"{Nodes(n)} not available for new tasks")
             { Cause = ProblemTypes.TaskNodesUnavailable },
         new(KnowsFeatures, (task, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs: {Lacked(task, n)}"),
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}")
@@ -61,6 +62,12 @@ internal sealed record Filter(
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed") { Cause = ProblemTypes.TaskReplicaLimit },
     ];
+
+    private static IEnumerable<NodeTest> IsAvailable(ServiceTask task, CandidateSet nodes)
+    {
+        var restartNode = TaskVolumes.FindRestartNode(nodes.State, task);
+        return [(node, _) => node.IsAvailable || node.Node.Id == restartNode];
+    }
 
     private static string Nodes(IReadOnlyList<Node> nodes) => nodes.Count == 1 ? "1 node" : $"{nodes.Count} nodes";
 

@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Volumes;
 /// <summary>
 /// Decides whether a move keeps its target. The leader's own move is cancelled when its reason is gone, and gets another target when this
 /// one fails. A move that keeps a failing target stalls: the primary goes on trying, and runs the tasks if it may.
-/// An operator's move is cancelled when a later constraint excludes its target.
+/// A task that ends during the copy ahead restarts there too. An operator's move is cancelled when a later constraint excludes its target.
 /// </summary>
 internal static class MoveTargetPlan
 {
@@ -33,15 +33,22 @@ internal static class MoveTargetPlan
             || (!move.IsRequested && !move.IsStopping && (canStay || group.Templates.Count == 0)))
             return VolumeDecision.Edit(moving.Select(VolumeEdits.Cancel));
 
+        if (Hurry(group, moving, move, choice) is [_, ..] hurried)
+            return VolumeDecision.Edit(hurried);
+
         var isDown = target.Status.State != NodeState.Ready;
         var isUnfit = !isDown && !choice.CanTake(move.Target);
         var hasError = moving.Exists(volume => volume.Progress is { Error: not null, IsBlocked: false });
         var isFailing = isDown || hasError || (!move.IsStopping && (isUnfit || IsRejected(group, move)));
         if (moving.Exists(volume => isFailing == (volume.Move!.FailingSince is null)))
             return Change(moving, m => m with { FailingSince = isFailing ? m.FailingSince ?? now : null });
+        var isCaughtUp = moving.TrueForAll(volume => volume.Progress is { IsCaughtUp: true });
+        var canRestart = primaries is [var source] && choice.CanRestartOn(source);
         if (moving.Exists(volume => volume.Move!.StalledUntil is not null)
-            && (!canStay || (!isFailing && !(move.StalledUntil > now) && moving.TrueForAll(v => v.Progress is { IsCaughtUp: true }))))
-            return Change(moving, m => m with { StalledUntil = null });
+            && (!(move.IsRestart ? canRestart : canStay) || (!isFailing && !(move.StalledUntil > now) && isCaughtUp)))
+            return Change(moving, m => m with { StalledUntil = null, IsRestart = false });
+        if (canRestart && !isFailing && !isCaughtUp && AwaitsCopy(group, moving, move))
+            return Change(moving, m => m with { StalledUntil = now, IsRestart = true });
         if (move.FailingSince is not { } since)
             return VolumeDecision.WaitFor(VolumeWaits.Capacity, move.StalledUntil > now ? move.StalledUntil : null);
 
@@ -60,6 +67,24 @@ internal static class MoveTargetPlan
             ? VolumeDecision.Edit(moving.Select(volume => VolumeEdits.Rewind(volume, volume.Move! with { StalledUntil = until })))
             : VolumeDecision.WaitFor(VolumeWaits.Capacity, due > now ? due : null);
     }
+
+    /// <summary>A shutdown has no time for a slow copy. A standby takes the target's place, and else the limit goes.</summary>
+    private static List<OwnedVolume> Hurry(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move, NodeChoice choice)
+    {
+        if (move.IsStopping || !moving.Exists(volume => volume.PrimaryIfUp(group.State) is { Status.ShutdownAt: not null }))
+            return [];
+        var hasCopies = moving.TrueForAll(volume => volume.CopyOn(move.Target) is not null || volume.Progress is { IsCaughtUp: true });
+        NodeId[] excluded = [.. moving.Select(volume => volume.Primary), .. move.FailedTargets, move.Target];
+        return !hasCopies && choice.FindTarget(excluded) is { } standby
+            ? moving.ConvertAll(volume => VolumeEdits.BeginMove(volume, new() { Number = 0, Target = standby }))
+            : [.. moving.Where(v => v.Move!.BytesPerSecond > 0).Select(v => v with { Move = v.Move! with { BytesPerSecond = 0 } })];
+    }
+
+    /// <summary>The copy ahead is under way, and a slot has no task left on the primary: it would be down until the move ends.</summary>
+    private static bool AwaitsCopy(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move) =>
+        move is { IsStopping: false, StalledUntil: null } && moving.TrueForAll(volume => volume.Progress is not null)
+        && VolumeIncidents.AreStored(group.State)
+        && group.Live.GroupBy(task => (task.ServiceId, task.Slot)).Any(slot => slot.All(task => task.NodeId != moving[0].Primary));
 
     /// <summary>Failed targets come last, and are tried in turn: the operator may repair any of them.</summary>
     private static NodeId? FindOther(NodeChoice choice, VolumeMove move, List<NodeId> primaries) =>

@@ -37,6 +37,11 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// <summary>Whether the tasks can stay on a node that has their data. They wait for one that is paused.</summary>
     internal bool CanKeep(NodeId id) => AllowsStay(id) && (State.Nodes[id].Spec.Availability == NodeAvailability.Pause || HasCapacity(id));
 
+    /// <summary>Whether a task may restart on the node of its data while that is copied away. A drain allows it.</summary>
+    internal bool CanRestartOn(NodeId id) => State.Nodes.GetValueOrDefault(id) is
+        { Status: { State: NodeState.Ready, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Pause } node
+        && group.IsAllowedOn(node);
+
     /// <summary>
     /// The best node that can take the group. A standby comes first, because it has most of the data. The rest is the scheduler's order,
     /// with the volumes that are on their way to a node counted as tasks. It passes over all nodes, once for each move.
@@ -64,7 +69,7 @@ internal sealed class NodeChoice(VolumeGroup group)
 
         // A node that has yet to retire a replica could delete the new one, and one with the volume left in place may use it.
         return State.Nodes.Values
-            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && MayReceive(node)
+            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && MayKeepCopies(node)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
             .OrderBy(StandbyRank)
             .ThenBy(node => Candidates.Find(node.Id)!.IsImpaired)
@@ -94,7 +99,10 @@ internal sealed class NodeChoice(VolumeGroup group)
         || (group.Volumes.All(volume => volume.Primary == target || volume.IsGroupPlacement || volume.CopyOn(target) is not null)
             && group.Live.All(task => LocalVolumes.Names(task.Spec).Count() == TaskVolumes.Used(State, task).Count()));
 
-    private bool MayReceive(Node node) => NodeFit.TakesVolumes(node) && group.IsAllowedOn(node) && group.FindOtherWriter(node.Id) is null;
+    private bool MayReceive(Node node) => MayKeepCopies(node) && group.FindPathElsewhere(node) is null;
+
+    private bool MayKeepCopies(Node node) =>
+        NodeFit.TakesVolumes(node) && group.MayKeepCopies(node) && group.FindOtherWriter(node.Id) is null;
 
     private string Zone(Node? node) =>
         string.Join('\0', SpreadAttributes.Select(key => node is null ? null : NodeAttributes.GetValue(node, key)));

@@ -77,7 +77,7 @@ internal static class StandbyPlan
     }
 
     private static bool Fits(VolumeGroup group, Node node) => node.Spec.Availability != NodeAvailability.Drain
-        && ClusterCapabilities.VolumeRoles.IsSupportedBy(node) && group.IsAllowedOn(node);
+        && ClusterCapabilities.VolumeRoles.IsSupportedBy(node) && group.MayKeepCopies(node);
 
     private static DateTimeOffset? ReplacedAt(VolumeGroup group, Node node) => NodeLoss.DownFor(group.State, node, ReplacementDelay);
 }

@@ -70,6 +70,9 @@ public sealed record SwarmRestoreReply
     /// <summary>Those of <see cref="Volumes"/> whose backups are dumps.</summary>
     public IReadOnlyList<string> Dumps { get; init => field = value ?? []; } = [];
 
+    /// <summary>Those that the restore of another one brings back too, because they share a task, each with that one's name.</summary>
+    public IReadOnlyDictionary<string, string> RestoredWith { get; init => field = value ?? Empty.Map; } = Empty.Map;
+
     /// <summary>The host names of the other former managers, which are workers that are down now.</summary>
     public IReadOnlyList<string> Lost { get; init => field = value ?? []; } = [];
 }

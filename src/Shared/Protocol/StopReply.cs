@@ -11,6 +11,9 @@ public sealed record StopReply
     /// <summary>The cluster has done what it can for the stored stage.</summary>
     public bool IsReady { get; init; }
 
+    /// <summary>The tasks with data that a shutdown stops without waiting for the end of its handover.</summary>
+    public IReadOnlyList<TaskId> DueTasks { get; init => field = value ?? []; } = [];
+
     /// <summary>Planned stops of other nodes are about to leave this one without leases, so it should suspend its failover.</summary>
     public bool LosesLeases { get; init; }
 }

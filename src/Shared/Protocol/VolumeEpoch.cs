@@ -14,6 +14,9 @@ public sealed record VolumeEpoch
     public ulong LastMove { get; init; }
     public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
 
+    /// <summary>See <see cref="VolumeReport.StoppedNodes"/>. The leader has to know them before it counts on the node's copy.</summary>
+    public IReadOnlyList<NodeId> StoppedNodes { get; init => field = value ?? []; } = [];
+
     public static VolumeEpoch From(OwnedVolume record) => new()
     {
         Name = record.Name, Id = record.Id, Epoch = record.Epoch, Primary = record.Primary, Origin = record.Origin,

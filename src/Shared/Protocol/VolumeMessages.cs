@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -48,6 +49,9 @@ public sealed record VolumeReport : IWritesEmpty
     /// </summary>
     public IReadOnlyList<FormerCopy>? FormerCopies { get; init; }
 
-    /// <summary>An empty list of former copies says that all were deleted.</summary>
+    /// <summary>From a standby: the nodes of its <see cref="OwnedVolume.KnownStops"/>. Null: the record has them already.</summary>
+    public IReadOnlyList<NodeId>? StoppedNodes { get; init; }
+
+    /// <summary>An empty list says that none is left.</summary>
     bool IWritesEmpty.WritesEmpty(object collection) => true;
 }

@@ -8,6 +8,9 @@ namespace Orchestrator.Worker.Volumes;
 /// <summary>Reads the volumes that an earlier daemon left on the disk, and removes what a crash left.</summary>
 internal sealed class VolumeRecovery(string root, ILogger log)
 {
+    /// <summary>The file system's own, if the volumes have a disk to themselves. No volume can have this name.</summary>
+    private const string LostAndFound = "lost+found";
+
     /// <summary>Returns the volumes. Removes those whose creation or removal was interrupted.</summary>
     internal IReadOnlyList<VolumeEntry> Run()
     {
@@ -22,7 +25,7 @@ internal sealed class VolumeRecovery(string root, ILogger log)
             if (name.StartsWith(VolumeFolder.NewPrefix, StringComparison.Ordinal)
                 || name.StartsWith(VolumeFolder.GonePrefix, StringComparison.Ordinal))
                 RemoveLeftover(folder);
-            else if (!name.StartsWith('.') && Read(name) is { } entry)
+            else if (!name.StartsWith('.') && name != LostAndFound && Read(name) is { } entry)
                 found.Add(entry);
         }
 

@@ -46,7 +46,11 @@ internal sealed unsafe partial class RandomFileWriter : IDisposable
             ("rename", _ => Exchange()),
             ("reuse", Recreate),
             ("new mapping", WriteToNewMapping),
+            ("read into a mapping", ReadIntoMapping),
+            ("remove from a mapping", RemoveFromMapping),
             ("shift", Shift),
+            ("io_uring", file => IoUringWriter.Write(file, Bytes(MaxBytes), AnyPage())),
+            ("direct io_uring", WriteDirectlyByRing),
         ];
     }
 
@@ -178,6 +182,26 @@ internal sealed unsafe partial class RandomFileWriter : IDisposable
         using var mapping = new SharedPages(file, FileBytes);
         for (var i = 0; i < 8; i++)
             mapping.Start[random.Below(FileBytes)]++;
+    }
+
+    private void ReadIntoMapping(SafeFileHandle file)
+    {
+        using var mapping = new SharedPages(file, FileBytes);
+        using var source = File.OpenHandle(Path.Combine(folder, "source"));
+        FileBlocks.Read(source, new(mapping.Start + AnyPage(), MaxBytes), AnyPage());
+    }
+
+    private void RemoveFromMapping(SafeFileHandle file)
+    {
+        const int Remove = 9;
+        using var mapping = new SharedPages(file, FileBytes);
+        Check(syscall(ByArchitecture.Choose(x64: 28, arm64: 233), (nint)(mapping.Start + AnyPage()), MaxBytes, Remove, 0, 0)); // madvise
+    }
+
+    private void WriteDirectlyByRing(SafeFileHandle file)
+    {
+        using var direct = OpenDirect(file);
+        IoUringWriter.Write(direct, Bytes(MaxBytes), AnyPage());
     }
 
     [LibraryImport("libc", SetLastError = true)]

@@ -7,7 +7,10 @@ using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Tests.Acceptance.Volumes;
 
-/// <summary>Copies that rely on this kernel's reports of writes, on file systems that the tests mount.</summary>
+/// <summary>
+/// Copies that rely on this kernel's reports of writes, on file systems that the tests mount. <c>scripts/prove-hosts writes</c> runs them
+/// on stock kernels.
+/// </summary>
 public sealed class WriteTrackingTests : IDisposable
 {
     private const string Ext4 = "ext4 -b 4096", Xfs = "xfs";
@@ -71,6 +74,7 @@ public sealed class WriteTrackingTests : IDisposable
     [InlineData(Xfs, "check")]
     [InlineData(Ext4, "move")]
     [InlineData(Ext4, "restart")]
+    [InlineData(Ext4, "bpf")]
     public async Task A_block_without_an_event_is_not_read_until_the_log_is_checked_or_gone(string type, string occasion)
     {
         using var copy = Mount(type);
@@ -95,6 +99,8 @@ public sealed class WriteTrackingTests : IDisposable
 
         if (occasion == "restart")
             writes.Stop();
+        if (occasion == "bpf") // r0 = 0 and exit, loaded for a moment: it could have hidden any event
+            BpfProgram.Load(BpfProgram.TypeTracepoint, [0xb7, 0x95]).Dispose();
         for (var step = 0; step < (occasion == "check" ? 12 : 1); step++)
         {
             clock.Advance(TimeSpan.FromHours(2));
@@ -102,7 +108,46 @@ public sealed class WriteTrackingTests : IDisposable
         }
 
         copy.AssertEqual();
-        Assert.Equal(occasion == "restart" ? "" : "table", string.Join(' ', missed));
+        Assert.Equal(occasion is "restart" or "bpf" ? "" : "table", string.Join(' ', missed));
+    }
+
+    [Theory]
+    [InlineData(Ext4)]
+    [InlineData(Xfs)]
+    public async Task A_volume_is_found_unchanged_after_a_quiet_copy_and_changed_after_every_way_of_writing(string type)
+    {
+        using var copy = Mount(type);
+        using var writer = new RandomFileWriter(copy.Data, seed: 4);
+        copy.Change("mkdir d; echo small >d/small; ln -s d link");
+        string[] scripts = ["touch -r d/small ../time; echo SMALL >d/small; touch -r ../time d/small", "rm link; touch -r ../time .", ": >d/new"];
+        for (var way = 0; way < writer.Ways.Length + scripts.Length; way++)
+        {
+            var last = await copy.SendAsync(CopyKind.Snapshot);
+            for (var copies = 1; !await copy.Sender.IsUnchangedAsync(last, CancellationToken.None); copies++)
+            {
+                Assert.True(copies < 1000, "the volume never comes to rest");
+                last = await copy.SendAsync(CopyKind.Snapshot);
+            }
+
+            if (way < writer.Ways.Length)
+                writer.Change(way);
+            else
+                copy.Change(scripts[way - writer.Ways.Length]);
+            writer.AwaitWrite();
+            Assert.True(!await copy.Sender.IsUnchangedAsync(last, CancellationToken.None) || writer.Ways[way].Name == "rename", $"way {way}");
+        }
+    }
+
+    [Fact]
+    public async Task A_full_disk_keeps_the_changes_of_an_instant_in_memory()
+    {
+        using var copy = Mount(Ext4);
+        using var memory = new CopyFixture();
+        copy.Replica = memory.Replica;
+        copy.Change("head -c 12M /dev/urandom >table; sync table; fallocate -l $(($(df -B1 --output=avail . | tail -1) - 2000000)) ../filler");
+        copy.OnFreeze = () => copy.Change("head -c 12M /dev/urandom | dd of=table bs=1M conv=notrunc status=none");
+        await copy.SendAsync(CopyKind.Snapshot);
+        Assert.Equal((true, Contents(copy.Data)), (copy.Sender.HasFullDisk, Contents(copy.Copy)));
     }
 
     [Fact]
@@ -136,7 +181,7 @@ public sealed class WriteTrackingTests : IDisposable
     {
         using var copy = Mount(Ext4);
         using var events = new FileWriteEvents(copy.Data, _ => { });
-        Assert.True(events.CoversAllCpus());
+        Assert.True(events.SeesAll());
         copy.Change("taskset -c $(cut -d' ' -f39 /proc/self/stat) dd if=/dev/zero of=log bs=1 count=100000 status=none");
         Assert.False(events.Drain());
     }

@@ -28,7 +28,8 @@ internal sealed class LivenessLab
     private readonly HashSet<(int Node, int Manager)> cuts = [];
     private readonly HashSet<NodeId> everDown = [];
 
-    internal LivenessLab(ulong seed, int managers, int nodes)
+    /// <param name="runsAgents">False: the caller runs the nodes' agents (<see cref="Join"/>).</param>
+    internal LivenessLab(ulong seed, int managers, int nodes, bool runsAgents = true)
     {
         random = new(seed);
         ids = new(Fill);
@@ -40,6 +41,8 @@ internal sealed class LivenessLab
         Do(new InitSwarm(new() { Id = "swarm" }, NodeOf(1, managers)) { At = Now });
         foreach (var i in Enumerable.Range(2, nodes - 1))
             Do(new JoinNode(NodeOf(i, managers)) { At = Now });
+        if (!runsAgents)
+            return;
         for (var i = 1; i <= nodes; i++)
         {
             var number = i;
@@ -119,10 +122,11 @@ internal sealed class LivenessLab
         world.RunUntil(() => true, TimeSpan.Zero);
     }
 
-    /// <summary>Adds a worker whose agent the caller runs.</summary>
+    /// <summary>The host of a node whose agent the caller runs. A new number is a new worker.</summary>
     internal FakeHost Join(int number)
     {
-        Do(new JoinNode(NodeOf(number, Managers.Count)) { At = Now });
+        if (!State.Nodes.ContainsKey(Id(number)))
+            Do(new JoinNode(NodeOf(number, Managers.Count)) { At = Now });
         return new(world.Time, new(random.Next()));
     }
 
@@ -161,6 +165,15 @@ internal sealed class LivenessLab
         world.Post(_ => log.Depose(), null);
         RunFor(TimeSpan.FromMilliseconds(50 + random.Below(200)));
         world.Post(_ => log.Elect(Managers[manager - 1].Seat), null);
+    }
+
+    /// <summary>Only these managers run. One of them leads if they are a majority.</summary>
+    internal void RunManagers(IReadOnlyList<int> running)
+    {
+        if (running.Count * 2 <= Managers.Count)
+            Act(log.Depose);
+        else if (!running.Any(manager => Managers[manager - 1].Seat == log.Leader))
+            Transfer(running[0]);
     }
 
     /// <summary>The manager loses the others and all nodes but its own; another one leads after the time of an election.</summary>

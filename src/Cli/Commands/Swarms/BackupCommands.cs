@@ -151,11 +151,16 @@ internal static class BackupCommands
             lines.Add($"Workers come back by themselves if a manager of theirs had the address {reply.Addr}. On the others, run: orch swarm join {reply.Addr}");
         if (reply.Volumes.Count > 0)
             lines.Add("Volumes with backups. If the disk of one is lost, its tasks wait until you run its command:");
-        lines.AddRange(reply.Volumes.Select(volume => (Name: ShellQuoting.Quote(volume), IsDump: reply.Dumps.Contains(volume)))
-            .Select(volume => volume.IsDump
-                ? $"    orch volume abandon {volume.Name}    # then load the dump: "
-                    + $"orch volume cat {volume.Name} latest | orch exec -i TASK COMMAND"
-                : $"    orch volume restore {volume.Name}"));
+        lines.AddRange(reply.Volumes.Except(reply.RestoredWith.Keys).Select(volume => DescribeRecovery(reply, volume)));
         return string.Join('\n', lines.Select(ControlCharacters.Escape));
+    }
+
+    private static string DescribeRecovery(SwarmRestoreReply reply, string volume)
+    {
+        var name = ShellQuoting.Quote(volume);
+        if (reply.Dumps.Contains(volume))
+            return $"    orch volume abandon {name}    # then load the dump: orch volume cat {name} latest | orch exec -i TASK COMMAND";
+        var others = string.Join(", ", reply.RestoredWith.Where(other => other.Value == volume).Select(other => other.Key));
+        return $"    orch volume restore {name}{(others.Length == 0 ? "" : $"    # once: it also restores {others}")}";
     }
 }

@@ -27,7 +27,8 @@ internal sealed class SnapshotSearch(Invocation call, RepositoryFlags repository
         if (of is null && wanted is not (null or SnapshotChoice.Latest) && SnapshotChoice.IsReference(wanted)
             && !list.Snapshots.Any(one => one.Id.StartsWith(wanted, StringComparison.Ordinal)))
             list = await TryListAsync(volume, of: null, wanted, stop) ?? list;
-        var choice = SnapshotChoice.Make(list.Snapshots, wanted, list.Source ?? (of is null ? target?.Volume.Id : null));
+        var own = list.FindLineage() ?? (of is null && target is not null ? new(target.Volume.Id) : null);
+        var choice = SnapshotChoice.Make(list.Snapshots, wanted, own);
         var snapshot = choice.Snapshot ?? throw new CommandException(
             $"volume {of ?? volume} cannot be restored from {list.Repository}: {choice.Notice}. \"orch volume snapshots\" lists them");
         if (snapshot.Volume.Length == 0)

@@ -48,8 +48,10 @@ internal static class VolumeAbandonCommand
         lines.Add($"If {node} comes back, it keeps that data as a volume with another name.");
         if (volume.Policy.Backup is not null && volume.Status.Backup?.SnapshotTime is { } instant)
         {
-            lines.Add($"The last backup was made {VolumeText.Ago(instant, now)}. "
-                + $"To go on from it instead: orch volume restore {ShellQuoting.Quote(volume.Name)}");
+            var name = ShellQuoting.Quote(volume.Name);
+            lines.Add($"The last backup was made {VolumeText.Ago(instant, now)}. " + (volume.Policy.Backup.Dump is null
+                ? $"To go on from it instead: orch volume restore {name}"
+                : $"Load it afterwards: orch volume cat {name} {volume.Status.Backup.Snapshot} | orch exec -i TASK COMMAND"));
         }
 
         return string.Join('\n', lines.Select(ControlCharacters.Escape));

@@ -16,7 +16,7 @@ internal static class VolumeCatCommand
         {
             var volume = call.Get(name);
             var list = await repository.ListAsync(call, volume, stop);
-            var choice = SnapshotChoice.Make(list.Snapshots, call.Get(wanted), list.Source);
+            var choice = SnapshotChoice.Make(list.Snapshots, call.Get(wanted), list.FindLineage());
             var snapshot = choice.Snapshot ?? throw new CommandException(
                 $"volume {volume} cannot be read from {list.Repository}: {choice.Notice}. \"orch volume snapshots\" lists them");
             await call.WarnAsync(choice.Notice is { } notice ? [$"WARNING: {notice}"] : []);

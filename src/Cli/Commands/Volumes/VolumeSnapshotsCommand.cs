@@ -15,10 +15,11 @@ internal static class VolumeSnapshotsCommand
         return new Command("snapshots", "List the backups of a volume, the oldest first")
             .WithAction(shell, [.. repository.All, format, quiet, name], async (call, stop) =>
         {
-            var all = (await repository.ListAsync(call, call.Get(name), stop)).Snapshots;
+            var list = await repository.ListAsync(call, call.Get(name), stop);
             var source = (await call.Client.FindOwnedVolumeAsync(call.Get(name), stop))?.Volume.Id;
-            var latest = SnapshotChoice.Make(all, SnapshotChoice.Latest, source).Snapshot;
-            await call.WriteAsync(Listing(latest, source), all, call.FormatOf(null, format, quiet));
+            var own = list.Lineage ?? (source is null ? null : new(source));
+            var latest = SnapshotChoice.Make(list.Snapshots, SnapshotChoice.Latest, own).Snapshot;
+            await call.WriteAsync(Listing(latest, source), list.Snapshots, call.FormatOf(null, format, quiet));
             return 0;
         });
     }
@@ -37,11 +38,14 @@ internal static class VolumeSnapshotsCommand
         Terminal = new() { Optional = ["History", "Node"], Sentences = ["Remark"] },
     };
 
-    private static string Remark(BackupSnapshot snapshot, BackupSnapshot? latest, string? source) =>
-        snapshot == latest ? "latest"
-        : snapshot.IsIncomplete ? "incomplete"
-        : source is not null && snapshot.Source != source ? "of another cluster or an earlier volume"
-        : snapshot.BeganEmpty && snapshot.Time > latest?.Time ? "began empty"
-        : snapshot.IsRequested ? "on request"
-        : "";
+    private static string Remark(BackupSnapshot snapshot, BackupSnapshot? latest, string? source) => snapshot switch
+    {
+        _ when snapshot == latest => "latest",
+        { IsIncomplete: true } => "incomplete",
+        _ when source is not null && snapshot.Source != source => "of another cluster or an earlier volume",
+        _ when snapshot.Time > latest?.Time => "of another cluster",
+        { BeganEmpty: true } when latest is null => "began empty",
+        { IsRequested: true } => "on request",
+        _ => "",
+    };
 }

@@ -83,7 +83,7 @@ internal static class VolumeText
     private static string MoveStep(VolumeMove move, MoveProgress? progress, string target) => progress switch
     {
         _ when move.IsCancelled => $"cancelling the move to {target}",
-        _ when move.StalledUntil is not null => $"waiting to try the move to {target} again",
+        _ when move is { StalledUntil: not null, IsRestart: false } => $"waiting to try the move to {target} again",
         _ when move.IsFinal => $"sending the last changes to {target}, and verifying them",
         { IsCaughtUp: true } => $"copied to {target}, waiting for its tasks to stop",
         { TotalBytes: > 0 } => $"copying to {target}, {Humanized.Size(progress.CopiedBytes)} of {Humanized.Size(progress.TotalBytes)}",

@@ -42,12 +42,30 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
         return new(source, policy, named is not null ? FindNode(state, named) : isReady ? primary : null, IsNodeNamed: named is not null);
     }
 
+    /// <inheritdoc cref="SwarmRestoreReply.RestoredWith"/>
+    public static Dictionary<string, string> ListRestoredWith(ClusterState state) => (
+        from volume in state.Volumes.Values
+        where HasSnapshots(volume)
+        let first = new VolumeGroup(state, volume).Volumes.First(HasSnapshots)
+        where first.Name != volume.Name
+        select KeyValuePair.Create(volume.Name, first.Name)).ToDictionary(StringComparer.Ordinal);
+
+    /// <summary>Null if the cluster does not know the volume.</summary>
+    public static BackupLineage? FindLineage(ClusterState state, string name) => state.Volumes.GetValueOrDefault(name) is { } volume
+        ? BackupLineage.From(volume.Id, volume.Status.Backup) with
+        {
+            IsLive = volume.HasLivePrimary(state) && volume.Status.Backup?.History?.Epoch == volume.Epoch,
+        }
+        : null;
+
     /// <exception cref="ApiException">The request is a deployer's, which may not read that volume.</exception>
     public static void RequireRight(ClusterState state, ApiRequest request, string volume)
     {
         if (request.Deployer is { } deployer && BackupRights.RefuseRead(state, deployer.Spec, volume) is { } refusal)
             throw new ApiException(403, refusal);
     }
+
+    private static bool HasSnapshots(OwnedVolume volume) => volume.Policy.Backup is { Dump: null };
 
     private static NodeId FindNode(ClusterState state, string reference) => state.Nodes.ContainsKey(new(reference)) ? new(reference)
         : state.Nodes.Values.Where(node => node.Description?.Hostname == reference)

@@ -22,7 +22,8 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
         .. from report in reports
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
-           let limited = VolumeReports.Limit(volume, ForAllManagers(state, report))
+           let known = VolumeIncidents.AreStored(state) ? report : report with { StoppedNodes = null }
+           let limited = VolumeReports.Limit(volume, ForAllManagers(state, known))
            where VolumeReports.Merge(state, volume, node, limited) is not { } merged
                || !StateJson.Same(volume, merged, StateJson.OwnedVolume)
            select new NodeVolumeReport(node, limited),
@@ -50,6 +51,7 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
     {
         var state = cluster.Current;
         var due = request.VolumeEpochs.DistinctBy(known => known.Name, StringComparer.Ordinal)
+            .Select(known => VolumeIncidents.AreStored(state) ? known : known with { StoppedNodes = [] })
             .Where(known => EpochAdoption.Merge(state, request.NodeId, known) is not null).ToList();
         if (due.Count > 0 && FailoverRules.AreStored(state)
             && await cluster.ProposeAsync(new AdoptVolumeEpochs(request.NodeId, due) { At = cluster.Clock.Now(time) }, stop)

@@ -35,13 +35,15 @@ internal static class EpochAdoption
         // The primary never sends the final copy of a move's number twice.
         if (volume.Move is null && known.LastMove > volume.LastMove)
             volume = volume with { LastMove = known.LastMove };
+        volume = volume.WithKnownStops(node, known.StoppedNodes);
         return ReferenceEquals(volume, stored) ? null : volume;
     }
 
     private static bool IsPlausible(OwnedVolume stored, VolumeEpoch known) =>
         known.Epoch <= stored.Epoch + MaxAdvance && known.LastMove <= stored.LastMove + MaxAdvance && known.Standbys.Count <= MaxStandbys
+        && known.StoppedNodes.Count <= MaxStandbys
         && known.Origin is { Copy: not { Length: > MaxNameLength }, Snapshot: not { Length: > MaxNameLength } }
-        && known.Standbys.Append(known.Primary).All(node => node.Value is { Length: > 0 and <= MaxNameLength });
+        && known.Standbys.Concat(known.StoppedNodes).Append(known.Primary).All(node => node.Value is { Length: > 0 and <= MaxNameLength });
 
     /// <summary>
     /// The epoch counts as not active, so the tasks follow it. The standbys count as empty until the primary reports their next copies.

@@ -55,9 +55,14 @@ internal static class FailoverRules
     }
 
     /// <summary>The tasks could not start, and a primary that returns would have lost writes for nothing.</summary>
-    private static string? FindUncopied(List<OwnedVolume> unit) => unit.Find(volume => volume.Policy.Copies == 0) is { Name: var name }
-        ? $"its tasks also use volume {name}, which has no standby copy: give that \"copies\" too, or \"data: local\" if it may be lost"
-        : null;
+    private static string? FindUncopied(List<OwnedVolume> unit) => unit.Find(volume => volume.Policy.Copies == 0) switch
+    {
+        null => null,
+        { NodePath: { } path } => $"its tasks also write the path {path}, which has no standby copy: "
+            + "give that mount \"x-orch: {data: follow}\", or \"data: local\" if every node has the path",
+        { Name: var name } =>
+            $"its tasks also use volume {name}, which has no standby copy: give that \"copies\" too, or \"data: local\" if it may be lost",
+    };
 
     /// <summary>The image of a writer of which the standby has failed to get every version. A reader may wait for its image.</summary>
     private static string? FindMissingImage(ClusterState state, OwnedVolume volume, NodeId standby) => (
@@ -73,8 +78,14 @@ internal static class FailoverRules
     {
         var status = state.Nodes.GetValueOrDefault(volume.Primary)?.Status;
         var isDown = volume.PrimaryIfUp(state) is null;
-        if (isDown && status?.ShutdownAt is not null)
+        if (isDown && (status?.ShutdownAt is not null || volume.KnownStops.Contains(new(standby, volume.Primary))))
             return "the node was shut down, and may have writes that no copy has";
+        if (isDown && status?.Message == NodeLoss.Unheard && volume.KnownStops.Contains(new(standby, standby)))
+        {
+            return $"the node may have been shut down while node {VolumeReasons.Hostname(state, standby)} was stopped and no manager "
+                + "was leading, so it may have writes that no copy has";
+        }
+
         if (isDown && status?.Stop?.FailoverSuspendedAt is not null)
             return "a daemon was stopped on purpose, so the node's tasks may still run: switch that host off before a promotion";
         if (FailoverPolicy.MaxAge(volume) is not { } maxAge)

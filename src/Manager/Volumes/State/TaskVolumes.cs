@@ -36,6 +36,10 @@ internal static class TaskVolumes
         && Used(state, task).Where(volume => volume.PinsTasks(state))
             .All(volume => volume.Primary == task.NodeId && volume is { Reset: null, Move: not { IsStopping: true } });
 
+    /// <summary>The node on which the task restarts while its data is copied away, even if that is drained; null: there is none.</summary>
+    internal static NodeId? FindRestartNode(ClusterState state, ServiceTask task) =>
+        Used(state, task).FirstOrDefault(volume => volume.Move is { IsRestart: true, IsCancelled: false })?.Primary;
+
     /// <summary>Whether a task that <see cref="MustFollow"/> gets a successor. An operator's request does not count as a restart.</summary>
     internal static bool IsReplaced(ClusterState state, ServiceTask task) => RestartRule.MayMove(task) || !task.MayRun
         || (task.JobIteration is null && Used(state, task).Any(volume => volume is { Reset: not null } or { Move.IsRequested: true }));

@@ -77,6 +77,8 @@ internal static class VolumeEdits
             VolumeOriginKind.Rejoin => EndHistory(state, next),
             _ => Retire(EndHistory(state, next), volume.Primary, FormerCopyKind.Diverged),
         };
+        if (origin.Kind is not (VolumeOriginKind.Existing or VolumeOriginKind.Rejoin) && VolumeIncidents.AreStored(state))
+            next = WithLastTaskStart(state, next, volume.FormerCopies);
         next = WithoutStandby(continues ? KeepReplica(next, primary) : next, primary);
         return next with
         {
@@ -89,6 +91,20 @@ internal static class VolumeEdits
                 Verification = volume.Status.Verification, Repair = volume.Status.Repair,
                 SizeBytes = continues ? volume.Status.SizeBytes : null,
             },
+        };
+    }
+
+    /// <summary>Marks the copies that the end of the epoch sets aside.</summary>
+    private static OwnedVolume WithLastTaskStart(ClusterState state, OwnedVolume volume, IReadOnlyList<FormerCopy> earlier)
+    {
+        var start = new VolumeGroup(state, volume).Volumes.SelectMany(member => member.Tasks(state)).Max(task => task.RunningSince);
+        return volume with
+        {
+            FormerCopies =
+            [
+                .. volume.FormerCopies.Select(copy =>
+                    copy.Epoch == volume.Epoch && !earlier.Contains(copy) ? copy with { LastTaskStart = start } : copy),
+            ],
         };
     }
 
@@ -136,6 +152,7 @@ internal static class VolumeEdits
     private static OwnedVolume WithoutStandby(OwnedVolume volume, NodeId node) => volume with
     {
         Standbys = [.. volume.Standbys.Where(standby => standby != node)],
+        KnownStops = [.. volume.KnownStops.Where(stop => stop.Standby != node)],
         Status = volume.Status with { Standbys = [.. volume.Status.Standbys.Where(standby => standby.Node != node)] },
     };
 }

@@ -61,7 +61,10 @@ internal sealed class VolumeGroup
             : this;
 
     /// <summary>Whether the node satisfies the constraints of all users, and has their paths.</summary>
-    internal bool IsAllowedOn(Node node) => FindPathElsewhere(node) is null && Templates.All(template => NodeFit.Allows(node, template));
+    internal bool IsAllowedOn(Node node) => FindPathElsewhere(node) is null && MayKeepCopies(node);
+
+    /// <summary>A path of another node keeps the tasks away, but the copies still save the volumes if that node is lost.</summary>
+    internal bool MayKeepCopies(Node node) => Templates.All(template => NodeFit.Allows(node, template));
 
     /// <summary>
     /// The volume that ties the group to a path of another node. An operator can give that up, and a lost host can join again.

@@ -94,7 +94,7 @@ internal static class VolumeProblems
         var (writers, lacking) = (new VolumeGroup(state, volume).Writers, volume.Policy.Copies - volume.Standbys.Count);
         var isPossible = !volume.IsOnOlderNode(state) && state.Nodes.Values
             .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && NodeFit.TakesVolumes(node)
-                && writers.IsAllowedOn(node))
+                && writers.MayKeepCopies(node))
             .Skip(lacking - 1).Any();
         return (isPossible ? StandbyMissing : StandbyImpossible).On(
             Subject(volume), ("count", volume.Standbys.Count), ("copies", volume.Policy.Copies), ("older", volume.IsOnOlderNode(state)),
@@ -107,7 +107,7 @@ internal static class VolumeProblems
         {
             var status = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
             var isAway = state.Nodes.GetValueOrDefault(node) is not { Status.State: NodeState.Ready };
-            var isSlow = now - status?.SnapshotTime - StaleGrace is { } late && late / 3 > volume.Policy.Every
+            var isSlow = now - status?.SnapshotTime - StaleGrace is { } late && late / 3 > CopyIntervals.Max(volume)
                 && volume.MayBeWritten(state);
             if (isAway || status?.Error is not null || isSlow)
             {

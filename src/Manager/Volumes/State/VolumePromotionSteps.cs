@@ -82,14 +82,19 @@ internal static class VolumePromotionSteps
             : VolumeRequestSteps.CheckMounts(draft, volume);
     }
 
-    /// <summary>The volumes of a group begin their epochs together, so copies of one instant lie equally many epochs back.</summary>
+    /// <summary>Copies without the mark of their instant lie equally many epochs back, unless a volume has begun one alone.</summary>
     private static Source? FindCounterpart(OwnedVolume named, Source chosen, OwnedVolume other)
     {
         if (chosen.Copy is null)
             return other.Standbys.Contains(chosen.Node) || (other.Primary == chosen.Node && !other.IsActive) ? chosen : null;
-        var age = named.Epoch - named.FormerCopies.LastOrDefault(copy => copy.Node == chosen.Node && copy.KeptAs == chosen.Copy)?.Epoch;
-        return other.FormerCopies.Where(copy => copy.Node == chosen.Node && copy.KeptAs is not null && other.Epoch - copy.Epoch == age)
-            .Select(copy => new Source(copy.Node, copy.KeptAs)).LastOrDefault();
+        if (named.FormerCopies.LastOrDefault(copy => copy.Node == chosen.Node && copy.KeptAs == chosen.Copy) is not { } source)
+            return null;
+        var kept = other.FormerCopies.Where(copy => copy.Node == chosen.Node && copy.KeptAs is not null)
+            .Where(copy => copy.LastTaskStart == source.LastTaskStart).ToList();
+        var found = source.LastTaskStart is not null && kept is [var only]
+            ? only
+            : kept.FindLast(copy => other.Epoch - copy.Epoch == named.Epoch - source.Epoch);
+        return found is null ? null : new(found.Node, found.KeptAs);
     }
 
     /// <param name="Copy">Null: the node's standby copy.</param>

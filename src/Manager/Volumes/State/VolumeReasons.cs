@@ -52,7 +52,7 @@ internal static class VolumeReasons
         var blocker = hasCopy ? FailoverRules.FindBlocker(state, volume, now: default) : null;
         return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
-            ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is not null),
+            ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
             ("idle", !volume.Tasks(state).Any(task => task.IsLive)));
     }
 
@@ -60,7 +60,7 @@ internal static class VolumeReasons
     internal static ClusterProblem? FindError(ClusterState state, OwnedVolume volume) => volume.Status.Error is { } error
         ? VolumeNotInPlace.On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("error", error.TrimEnd('.')),
-            ("replaced", VolumeEdits.FindReplaced(volume) is not null), ("backup", volume.Policy.Backup is not null))
+            ("replaced", VolumeEdits.FindReplaced(volume) is not null), ("backup", volume.Policy.Backup is { Dump: null }))
             with { IsConfidential = true }
         : null;
 
@@ -72,7 +72,9 @@ internal static class VolumeReasons
             return VolumeCannotLeave.On(Subject(volume), ("node", Hostname(state, volume.Primary)), ("error", cause));
         var reason = state.Nodes.GetValueOrDefault(move.Target) is not { Status.State: NodeState.Ready } ? "that node is not ready"
             : volume.Progress?.Error
-                ?? (move is { FailingSince: null, StalledUntil: null } ? null : "the move has failed there, and is tried again");
+                ?? (move is { FailingSince: null } and ({ StalledUntil: null } or { IsRestart: true })
+                    ? null
+                    : "the move has failed there, and is tried again");
         return reason is null ? null : VolumeMoveFailing.On(
             Subject(volume), ("target", Hostname(state, move.Target)), ("error", reason.TrimEnd('.')),
             ("kept", ListKept(state, volume, move.Target)));
@@ -94,7 +96,7 @@ internal static class VolumeReasons
                 + "and moves only to an active node of release 0.11.0 or later that can take all its tasks";
         }
 
-        var restore = volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ";
+        var restore = volume.Policy.Backup is not { Dump: null } ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ";
         return $"volume {volume.Name} is on node {node}, whose release cannot move it: upgrade that node, or {restore}"
             + $"give the data up with \"orch volume abandon {volume.Name}\"";
     }

@@ -24,6 +24,8 @@ internal static class VolumeReports
             volume = volume with { FormerCopies = MergeCopies(volume, node, kept) };
         if (volume.Restore is { IsDownloading: true } restore && restore.Node == node && report.Restore?.Id == restore.Id)
             volume = volume with { Restore = restore with { IsDownloaded = report.Restore.IsDownloaded, Error = report.Restore.Error } };
+        if (report.StoppedNodes is { } stopped)
+            volume = volume.WithKnownStops(node, stopped);
         if (node != volume.Primary)
             return volume;
         if (report.Status is { } status)
@@ -37,6 +39,7 @@ internal static class VolumeReports
     internal static VolumeReport Limit(OwnedVolume volume, VolumeReport report) => report with
     {
         FormerCopies = report.FormerCopies?.Take(MaxCopiesOfNode).Select(copy => copy with { KeptAs = Cut(copy.KeptAs) }).ToList(),
+        StoppedNodes = report.StoppedNodes?.Intersect(volume.Nodes).ToList(),
         Restore = volume.Restore is { } restore && report.Restore?.Id == restore.Id
             ? restore with { IsDownloaded = report.Restore.IsDownloaded, Error = Cut(report.Restore.Error) }
             : null,
@@ -100,7 +103,8 @@ internal static class VolumeReports
             }
             else if (kept.Find(copy => stored.KeptAs is null ? copy.Epoch == stored.Epoch : copy.KeptAs == stored.KeptAs) is { } copy)
             {
-                merged.Add(stored.Kind == FormerCopyKind.Diverged ? copy with { Kind = stored.Kind } : copy);
+                var kind = stored.Kind == FormerCopyKind.Diverged ? stored.Kind : copy.Kind;
+                merged.Add(copy with { Kind = kind, LastTaskStart = stored.LastTaskStart });
                 kept.Remove(copy);
             }
         }

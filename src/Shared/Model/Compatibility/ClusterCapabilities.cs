@@ -285,6 +285,12 @@ public static partial class ClusterCapabilities
         Remove = ComposeRules.RemoveNames,
     });
 
+    /// <summary>A volume's record has the stops that standbys know, the instants of kept copies, and restarts during a move.</summary>
+    public static ClusterCapability VolumeIncidents { get; } = Add(new("a stop that a standby knows", Release13, Managers)
+    {
+        StoredProperties = ["KnownStops", "StoppedNodes", "LastTaskStart", "Move.IsRestart"],
+    });
+
     /// <summary>A node sends and receives the files of its volumes.</summary>
     public static ClusterCapability VolumeArchives { get; } = Add(new("a copy of a volume's files", Release13, OneNode));
 

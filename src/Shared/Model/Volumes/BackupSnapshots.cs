@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Security.Cryptography;
 using System.Text.Json.Serialization;
 
 namespace Orchestrator.Shared.Model.Volumes;
@@ -8,13 +10,55 @@ namespace Orchestrator.Shared.Model.Volumes;
 /// </summary>
 public sealed record BackupHistory
 {
-    /// <summary>Random, because a cluster that was restored from a backup uses the same epochs again.</summary>
+    private const int TimeDigits = 12, IdLength = 20;
+
+    /// <summary>
+    /// The time of its start, and random digits: a cluster that was restored from a backup uses the same epochs again. Releases before
+    /// 0.13.0 have only the random ones.
+    /// </summary>
     [JsonPropertyName("ID")] public required string Id { get; init; }
 
     /// <summary>The last epoch that is known to belong to it.</summary>
     public ulong Epoch { get; init; }
 
     public bool BeganEmpty { get; init; }
+
+    public static string CreateId(DateTimeOffset start) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{start.ToUnixTimeMilliseconds():x12}{RandomNumberGenerator.GetHexString(IdLength - TimeDigits, lowercase: true)}");
+
+    /// <summary>Null if the id has no time. Anybody who can write to a repository can have chosen it.</summary>
+    public static DateTimeOffset? FindStart(string id) => id.Length == IdLength
+        && long.TryParse(id.AsSpan(0, TimeDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var time)
+        && time <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(time)
+            : null;
+}
+
+/// <summary>The things by which a volume knows its own snapshots.</summary>
+/// <param name="Source">See <see cref="BackupSnapshot.Source"/>. A cluster that was restored for a rehearsal has the same one.</param>
+public sealed record BackupLineage(string Source)
+{
+    /// <summary>The id of the history in which the volume has last made backups, or is to make them.</summary>
+    public string? History { get; init; }
+
+    /// <summary>The beginning of the id of its last snapshot, which may be of the history before.</summary>
+    public string? Snapshot { get; init; }
+
+    /// <summary>The volume's node is up with the data of that history, so no other history can be its continuation.</summary>
+    public bool IsLive { get; init; }
+
+    public static BackupLineage From(string source, BackupStatus? status) =>
+        new(source) { History = status?.History?.Id, Snapshot = status?.Snapshot };
+
+    /// <summary>The newest complete snapshot that the volume has made; null if it has made none.</summary>
+    /// <param name="all">The oldest first.</param>
+    public BackupSnapshot? FindNewest(IReadOnlyList<BackupSnapshot> all)
+    {
+        var complete = all.Where(one => !one.IsIncomplete && one.Source == Source).ToList();
+        var former = Snapshot is null ? null : complete.Find(one => one.Id.StartsWith(Snapshot, StringComparison.Ordinal))?.History;
+        return complete.FindLast(one => one.History == History) ?? complete.FindLast(one => one.History == former);
+    }
 }
 
 /// <summary>A snapshot that orch has made in a restic repository.</summary>
@@ -81,8 +125,13 @@ public sealed record BackupSnapshotList
     /// <summary>The <see cref="BackupSnapshot.Source"/> of this cluster's own snapshots, if it knows their volume.</summary>
     public string? Source { get; init; }
 
+    /// <summary>Null if the cluster does not know the volume, and from managers before release 0.13.0.</summary>
+    public BackupLineage? Lineage { get; init; }
+
     /// <summary>The oldest first.</summary>
     public IReadOnlyList<BackupSnapshot> Snapshots { get; init => field = value ?? []; } = [];
+
+    public BackupLineage? FindLineage() => Lineage ?? (Source is null ? null : new(Source));
 }
 
 /// <summary>A repository with the content of the secrets that open it.</summary>

@@ -15,6 +15,6 @@ public static class FailoverPolicy
     {
         var labels = volume.Options?.Labels ?? Empty.Map;
         return labels.GetValueOrDefault(VolumeLabels.Failover) == Manual ? null
-            : GoDuration.Parse(labels.GetValueOrDefault(VolumeLabels.FailoverMaxAge, "")) ?? ((volume.Policy.Every * 3) + Margin);
+            : GoDuration.Parse(labels.GetValueOrDefault(VolumeLabels.FailoverMaxAge, "")) ?? ((CopyIntervals.Max(volume) * 3) + Margin);
     }
 }

@@ -48,6 +48,9 @@ public sealed record OwnedVolume
     /// <summary>The standbys that are up, but on which the scheduler could not place the volume's writers.</summary>
     public IReadOnlyList<NodeId> UnfitStandbys { get; init => field = value ?? []; } = [];
 
+    /// <summary>The planned stops that standbys know of, and that have come after their copies.</summary>
+    public IReadOnlyList<KnownStop> KnownStops { get; init => field = value ?? []; } = [];
+
     /// <summary>The nodes that have to retire a copy, or still keep a retired one.</summary>
     public IReadOnlyList<FormerCopy> FormerCopies { get; init => field = value ?? []; } = [];
 
@@ -69,6 +72,10 @@ public sealed record OwnedVolume
 
 /// <summary>A slot that mounts a volume.</summary>
 public sealed record VolumeUser([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, int Slot);
+
+/// <summary>A standby's word that a node has begun a planned stop, which no leader may have heard.</summary>
+/// <param name="Stopped">The standby itself, or the primary.</param>
+public sealed record KnownStop(NodeId Standby, NodeId Stopped);
 
 /// <summary>The kinds of <see cref="VolumeOrigin"/>.</summary>
 [JsonNames]
@@ -139,6 +146,9 @@ public sealed record VolumeMove
     /// <summary>The target has failed, so the tasks run on the primary: until this time, and until a copy has caught up.</summary>
     public DateTimeOffset? StalledUntil { get; init; }
 
+    /// <summary>It has stalled without a failure: a task has ended during the copy ahead, and restarts on the primary.</summary>
+    public bool IsRestart { get; init; }
+
     /// <summary>Earlier targets, oldest first. They are chosen last.</summary>
     public IReadOnlyList<NodeId> FailedTargets { get; init => field = value ?? []; } = [];
 }
@@ -201,4 +211,10 @@ public sealed record FormerCopy
     /// primary's disk may have gone back in time.
     /// </summary>
     public ulong? CoveredSequence { get; init; }
+
+    /// <summary>
+    /// The start of the last task that had used a volume of the group. No task has run between two copies with the same time, so they are
+    /// of one instant. Only the leader sets it; null: it is not known.
+    /// </summary>
+    public DateTimeOffset? LastTaskStart { get; init; }
 }

@@ -10,6 +10,16 @@ public static class VolumeCopies
 
     public static DateTimeOffset? NewestStandbyTime(this OwnedVolume volume) => volume.StandbyTimes().Max(i => (DateTimeOffset?)i);
 
+    /// <summary>The record with the stops that a standby knows in place of its earlier ones; the same object if nothing changes.</summary>
+    public static OwnedVolume WithKnownStops(this OwnedVolume volume, NodeId standby, IReadOnlyList<NodeId> stopped)
+    {
+        NodeId[] relevant = volume.Standbys.Contains(standby) ? [standby, volume.Primary] : [];
+        var stops = relevant.Where(stopped.Contains).Select(node => new KnownStop(standby, node)).ToList();
+        return volume.KnownStops.Where(stop => stop.Standby == standby).SequenceEqual(stops)
+            ? volume
+            : volume with { KnownStops = [.. volume.KnownStops.Where(stop => stop.Standby != standby), .. stops] };
+    }
+
     /// <summary>
     /// The local volumes of the node with writes that exist nowhere else: the primary's, a move's source until the target is active, and
     /// diverged copies. A node that has not come back to keep its diverged copy was given up before.

@@ -35,12 +35,12 @@ public static class VolumeKeys
             "`follow`: the data moves with its task. `local`: a task may start elsewhere without it. The default is the cluster's."),
         Key.Create("copies", SettingSyntax.Count(0, MaxCopies), null, (p, v) => p with { Copies = v ?? 0 },
             "the number of [standby copies](volumes.md#standby-copies) on other nodes"),
-        Key.Create("every", Every, null, (p, v) => p with { Every = v ?? default }, "the time between two standby copies; `1m` by default"),
+        Key.Create("every", Every, null, (p, v) => p with { Every = v ?? default }, "the time between two standby copies; by default `10s`, and up to `1m` while copies take long"),
 
         // The policy of release 0.11.0 lacks these two, so FailoverPolicy reads their labels.
         Key.Create("failover", Failover, null, (p, _) => p, "`manual`, or the [bound on an automatic failover](volumes.md#failover)"),
         Key.Create("failover.max_age", SettingSyntax.Duration("a duration, such as 10m or 2h", _ => true), null, (p, _) => p,
-            "the age of the oldest copy that takes over by itself; three times `every` and 30 s by default"),
+            "the age of the oldest copy that takes over by itself; by default three times `every` and 30 s, or `3m30s` without `every`"),
 
         // BackupPolicyValidation checks these values, also for restores and for the swarm's own backups.
         Key.Mapping("backup", "[backups with restic](backups.md)"),

@@ -48,7 +48,7 @@ public static class VolumeLabelValidation
         found.When(labels.ContainsKey(VolumeLabels.Failover), VolumeLabels.FailoverMaxAge,
             "it bounds an automatic failover, but failover is manual: remove one of the two");
         found.When(GoDuration.Parse(maxAge) <= VolumeLabels.Parse(labels).Every, VolumeLabels.FailoverMaxAge,
-            $"it must be longer than the time between two copies (every: {labels.GetValueOrDefault(VolumeLabels.Every, "1m")})");
+            $"it must be longer than the time between two copies (every: {labels.GetValueOrDefault(VolumeLabels.Every, "10s")})");
     }
 
     private static void CheckBackup(ProblemCollector found, IReadOnlyDictionary<string, string> labels)

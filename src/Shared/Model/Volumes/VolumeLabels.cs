@@ -37,6 +37,8 @@ public static class VolumeLabels
         var policy = new VolumePolicy();
         foreach (var (label, text) in labels)
             policy = Find(label)?.Set!(policy, label[Prefix.Length..], text) ?? policy;
+        if (policy.Copies > 0 && !labels.ContainsKey(Every))
+            policy = policy with { Every = CopyIntervals.Default };
         return policy.Backup is null || (labels.ContainsKey(BackupTo) && labels.ContainsKey(BackupPassword))
             ? policy
             : policy with { Backup = null };

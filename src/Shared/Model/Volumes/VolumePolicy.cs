@@ -23,7 +23,10 @@ public sealed record VolumePolicy
     /// <summary>The number of standby copies on other nodes.</summary>
     public int Copies { get; init; }
 
-    /// <summary>The time between two instants that are copied to the standbys.</summary>
+    /// <summary>
+    /// The time between two instants that are copied to the standbys (<see cref="CopyIntervals"/>). A record that Apply makes has a minute
+    /// in every release.
+    /// </summary>
     [JsonAs(typeof(NanosecondsContract))]
     public TimeSpan Every { get => field == TimeSpan.Zero ? TimeSpan.FromMinutes(1) : field; init; }
 

@@ -31,6 +31,12 @@ internal sealed class StopAnnouncer(StoppingVolumes? volumes, LoopServices loop)
     /// <summary>The cluster has stored the announcement, and has done its part.</summary>
     internal bool IsReady => last is { Reply: { IsReady: true } reply } exchange && reply.Stored == current && exchange.Sent == current;
 
+    /// <summary>The cluster has stored a shutdown or a suspension, and so promotes no standby of this node's volumes.</summary>
+    internal bool IsStored => last.Reply?.Stored is { Stage: >= StopStage.Handover } or { FailoverSuspendedAt: not null };
+
+    /// <summary>See <see cref="StopReply.DueTasks"/>.</summary>
+    internal IReadOnlyList<TaskId> DueTasks => last.Reply?.DueTasks ?? [];
+
     /// <summary>No leader responds, or a manager is too old for planned stops.</summary>
     internal bool IsAlone => last is { Sent: not null, Reply: null } || loop.Time.GetElapsedTime(last.At) > LeaderTimeout;
 

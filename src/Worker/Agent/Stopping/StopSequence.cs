@@ -18,6 +18,10 @@ public sealed class StopSequence
     private static readonly TimeSpan StopMargin = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan DaemonStopTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A standby that does not respond in this time is away. If it is only slow, the next copy tells it.</summary>
+    private static readonly TimeSpan NotifyTimeout = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly StoppingVolumes? volumes;
@@ -42,22 +46,35 @@ public sealed class StopSequence
     {
         if (volumes is not { UsesLeases: true } || Announcer.Current?.Stage > StopStage.Daemon)
             return;
-        Announcer.Announce(StopStage.Daemon);
+        Begin(StopStage.Daemon);
         await WaitForLeaderAsync("the suspension of failovers", DaemonStopTimeout, CancellationToken.None);
     }
 
     /// <summary>Lets the tasks and volumes that can go on elsewhere do so.</summary>
     public Task HandOverAsync(CancellationToken stop)
     {
-        Announcer.Announce(StopStage.Handover);
+        Begin(StopStage.Handover);
         return WaitForLeaderAsync("the handover of tasks and volumes", HandoverTimeout, stop);
+    }
+
+    /// <summary>The same on a host whose power may be cut soon, so a database does not wait long for its signal.</summary>
+    public async Task HandOverForShutdownAsync(CancellationToken stop)
+    {
+        var handover = HandOverAsync(stop);
+        while (await Task.WhenAny(handover, Task.Delay(PollInterval, loop.Time, CancellationToken.None)) != handover)
+        {
+            foreach (var runner in Unfinished.Where(runner => !runner.IsStopping && Announcer.DueTasks.Contains(runner.Id)))
+                await runner.ShutDownAsync(stop);
+        }
+
+        await handover;
     }
 
     /// <summary>Stops the remaining tasks, and sends their volumes' last copies.</summary>
     public async Task StopTasksAsync(CancellationToken stop)
     {
         // The leader first takes a task out of the other nodes' tables, which this node cannot do.
-        Announcer.Announce(StopStage.Tasks);
+        Begin(StopStage.Tasks);
         await WaitAsync("the order to stop the tasks", () => Announcer.IsAlone || Unfinished.All(r => r.IsStopping), StopMargin, stop);
         foreach (var runner in Unfinished.Where(runner => !runner.IsStopping))
             await runner.ShutDownAsync(stop);
@@ -71,17 +88,33 @@ public sealed class StopSequence
     }
 
     /// <summary>The node stays after all, or has left its cluster.</summary>
-    public void End() => Announcer.Announce(StopStage.None);
+    public void End()
+    {
+        volumes?.EndStop();
+        Announcer.Announce(StopStage.None);
+    }
 
     internal void Add(TaskRunner runner) => ImmutableInterlocked.Update(ref runners, all => all.SetItem(runner.Id, runner));
 
     internal void Remove(TaskRunner runner) => ImmutableInterlocked.Update(ref runners, all => all.Remove(runner.Id));
+
+    private void Begin(StopStage stage)
+    {
+        volumes?.BeginStop();
+        Announcer.Announce(stage);
+    }
 
     private async Task WaitForLeaderAsync(string step, TimeSpan timeout, CancellationToken stop)
     {
         await WaitAsync(step, () => Announcer.IsReady || Announcer.IsAlone, timeout, stop);
         if (Announcer.IsAlone)
             loop.Log.StopsWithoutLeader(step);
+        if (volumes is not null && !Announcer.IsStored)
+        {
+            using var deadline = new Deadline(NotifyTimeout, loop.Time, stop);
+            await volumes.NotifyStandbysAsync(deadline.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
     }
 
     private async Task WaitAsync(string step, Func<bool> isDone, TimeSpan timeout, CancellationToken stop)

@@ -37,6 +37,32 @@ internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspens
             .Select(volume => volume.Name),
         bootTime() + MinLease);
 
+    /// <summary>From now on the node's standby copies may miss writes of a primary that stops too.</summary>
+    internal void BeginStop()
+    {
+        agent.Services.IsStopping = true;
+        foreach (var runner in agent.Runners)
+        {
+            if (runner.Context.Stored is { IsStandby: true } role)
+                agent.Services.Work.Try("recording a planned stop", () => runner.Receiver.Stops.Add(role.Node));
+        }
+    }
+
+    /// <summary>The node goes on after all. The next copies end what its standbys have recorded.</summary>
+    internal void EndStop() => (agent.Services.IsStopping, agent.Services.IsStopUnheard) = (false, false);
+
+    /// <summary>Leaves the stop with the standbys, for the next leader. One that is stopped itself has recorded that.</summary>
+    internal Task NotifyStandbysAsync(CancellationToken stop)
+    {
+        agent.Services.IsStopUnheard = true;
+        return Task.WhenAll(
+            from runner in Primaries
+            let active = runner.Active
+            where active is not null
+            from standby in active.Role.Record.Standbys
+            select agent.Services.Work.TryAsync("telling a standby of a planned stop", () => active.NotifyAsync(standby, null, stop), stop));
+    }
+
     internal void BeginLastCopies(DateTimeOffset now)
     {
         foreach (var runner in Primaries)

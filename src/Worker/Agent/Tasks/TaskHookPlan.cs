@@ -43,13 +43,13 @@ internal static class TaskHookPlan
     /// <summary>
     /// Describes the failure in one line that ends with the last part of the hook's output, where programs usually say what went wrong.
     /// </summary>
-    internal static string Failure(string kind, LifecycleHook hook, ExecResult end)
+    internal static string Failure(string kind, LifecycleHook hook, ExecResult end, string silence = "printed nothing")
     {
         var output = ToSingleLine(end.Output);
         if (output.Length > MaxOutputLength)
             output = "…" + output[^MaxOutputLength..];
         return string.Create(CultureInfo.InvariantCulture,
-            $"{Name(kind, hook)} exited with {end.ExitCode}{(output.Length > 0 ? ": " : " and printed nothing")}{output}");
+            $"{Name(kind, hook)} exited with {end.ExitCode}{(output.Length > 0 ? ": " : $" and {silence}")}{output}");
     }
 
     internal static string TookTooLong(string kind, LifecycleHook hook, TimeSpan timeout) =>

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -10,6 +11,8 @@ namespace Orchestrator.Worker.Agent.Volumes;
 internal sealed class ActiveVolume(
     VolumeContext volume, StoredVolume local, VolumeLease lease, VolumeFreezer freezer, VolumePeerConnect connect)
 {
+    private static readonly TimeSpan NotifyTimeout = TimeSpan.FromSeconds(10);
+
     private readonly Lock guard = new();
     private readonly VolumeRole first = volume.Stored!;
     private readonly CopyTracking tracking = new(volume);
@@ -59,6 +62,8 @@ internal sealed class ActiveVolume(
         }
     }
 
+    private bool IsStopping => volume.Services.IsStopUnheard && volume.LastCopyAfter is null;
+
     /// <summary>Runs the jobs until cancelled.</summary>
     internal Task RunAsync(CancellationToken stop) => Task.WhenAll(
         FollowAsync("renewing a lease", role => role.NeedsLease ? "" : null, token => lease.RunAsync(first, connect, token), stop),
@@ -78,7 +83,7 @@ internal sealed class ActiveVolume(
 
     /// <summary>Sends one copy to a standby or a move's target, together with the other volumes of the group.</summary>
     /// <exception cref="IOException">The message is for the operator.</exception>
-    internal async Task<CopyResult> CopyAsync(
+    internal async Task<(CopyResult Result, GroupCopy Group)> CopyAsync(
         NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress, CancellationToken stop)
     {
         while (true)
@@ -86,7 +91,7 @@ internal sealed class ActiveVolume(
             var part = new VolumeCopy(this, node, kind, bytesPerSecond, progress);
             var group = await volume.Services.Groups.JoinCopyAsync(part, node, kind, stop);
             if (await group.TrySendAsync(part, stop) is { } result)
-                return result;
+                return (result, group);
         }
     }
 
@@ -96,9 +101,39 @@ internal sealed class ActiveVolume(
         var role = Role;
         if (kind == CopyKind.Snapshot)
             await lease.PrepareCopyAsync(role, node, connect, stop);
-        var stream = await VolumePeers.CallAsync(connect, role, node, History.RequestFor(node, role.Record) with { Commit = commit }, stop);
+        var request = History.RequestFor(node, role.Record) with { Commit = commit, IsStopping = IsStopping };
+        var (stream, _) = await VolumePeers.CallAsync(connect, role, node, request, stop);
         History.Accept(node);
         return stream;
+    }
+
+    /// <summary>Tells a standby of this node's stop, if there is one, and that the data is unchanged, if that is given.</summary>
+    /// <exception cref="IOException">The node cannot be reached in time, or refuses.</exception>
+    internal async Task<VolumePeerReply> NotifyAsync(NodeId standby, VolumeAncestor? unchanged, CancellationToken stop)
+    {
+        var role = Role;
+        var request = new VolumePeerRequest(volume.Name, role.Record.Id, role.Record.Epoch)
+        {
+            Lease = TimeSpan.Zero, IsStopping = IsStopping, Unchanged = unchanged,
+        };
+        using var deadline = new Deadline(NotifyTimeout, volume.Services.Time, stop);
+        try
+        {
+            var (stream, reply) = await VolumePeers.CallAsync(connect, role, standby, request, deadline.Token);
+            await stream.DisposeAsync();
+            return reply;
+        }
+        catch (OperationCanceledException late) when (!stop.IsCancellationRequested)
+        {
+            throw new IOException("the other node does not respond", late);
+        }
+    }
+
+    /// <param name="node">A standby or a move's target, or this node for the base of its backups.</param>
+    internal void ReportRepair(NodeId node)
+    {
+        volume.Services.Log.ReplicaRepaired(volume.Name, node);
+        Report(status => status with { Repair = new() { Node = node, At = volume.Services.Time.GetUtcNow() } });
     }
 
     internal void ReportStandby(NodeId node, Func<StandbyStatus, StandbyStatus> change) => Report(status => status with

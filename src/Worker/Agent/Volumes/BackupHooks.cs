@@ -115,7 +115,12 @@ internal sealed class BackupHooks(ActiveVolume volume, VolumeBackupPolicy policy
         }
 
         if (end.ExitCode != 0)
-            throw new ResticException(TaskHookPlan.Failure($"the '{key}'", new LifecycleHook { Command = command }, end));
+        {
+            var hook = new LifecycleHook { Command = command };
+            throw new ResticException(readOutput is null
+                ? TaskHookPlan.Failure($"the '{key}'", hook, end)
+                : TaskHookPlan.Failure($"the '{key}'", hook, end, silence: "gave no message"));
+        }
     }
 
     /// <summary>The container in which a command runs; null: the volume is at rest.</summary>

@@ -61,7 +61,8 @@ internal sealed class BackupSender
         }
 
         var history = BackupSchedulePlan.ContinueHistory(
-            record with { Status = record.Status with { Backup = backup } }, beganEmpty, Guid.NewGuid().ToString("N")[..12]);
+            record with { Status = record.Status with { Backup = backup } }, beganEmpty,
+            BackupHistory.CreateId(context.Services.Time.GetUtcNow()));
         await new BackupSender(volume, backup with { History = history }, verification).RunAsync(stop);
     }
 
@@ -138,6 +139,8 @@ internal sealed class BackupSender
             {
                 await using var instant = await group.SnapshotAsync(volume, PrepareAsync, stop);
                 isUploading = true;
+                if (instant.IsRepaired)
+                    volume.ReportRepair(volume.Role.Node);
                 saved = await writer!.SaveAsync(instant.Folder, instant.SnapshotTime, stop);
             }
 
@@ -176,8 +179,11 @@ internal sealed class BackupSender
     {
         var folder = volume.Context.Folder;
         using var restic = Open(cache: null, tests.ReportsLocks("the test restore"));
-        return await new BackupVerifier(restic, new(restic, Record.Name) { Spare = folder.Spare }, Record.Id)
-            .RunAsync(folder.InScratchAsync, stop);
+        var verifier = new BackupVerifier(restic, new(restic, Record.Name) { Spare = folder.Spare }, BackupLineage.From(Record.Id, Status))
+        {
+            OpenChecksums = KeepsBase(Record) ? volume.Sender.OpenChecksumsAsync : null,
+        };
+        return await verifier.RunAsync(folder.InScratchAsync, stop);
     }
 
     /// <summary>The first look follows a move or a reboot, after which a folder may be another one.</summary>

@@ -23,6 +23,7 @@ internal sealed class GroupCopy
     {
         (Node, Kind, Volumes, this.services, sent) = (node, kind, volumes, services, new(volumes.Count));
         Commit = volumes.Count > 1 ? new(Guid.NewGuid().ToString("N"), volumes.Count) : null;
+        Idle = new(() => [.. Parts], services);
         Freeze = new(
             volumes.Count, stop => VolumeFreezer.FreezeAllAsync(Parts.Select(part => part.Volume.Freezer), stop),
             instant => Task.WhenAll(Parts.Select(part => part.RecordAsync(instant))), services.Time);
@@ -37,6 +38,9 @@ internal sealed class GroupCopy
     internal GroupCommitRequest? Commit { get; }
 
     internal GroupFreeze Freeze { get; }
+
+    /// <summary>For the time after the copy has succeeded.</summary>
+    internal IdleCheck Idle { get; }
 
     /// <summary>The time at which the last part has joined. A part of a final copy joins after its writers have ended.</summary>
     internal DateTimeOffset BeganAt { get; private set; }
@@ -106,7 +110,7 @@ internal sealed class GroupCopy
     {
         Invariant.Assert(
             Parts.All(part => part.Result!.Mark.SnapshotTime == Parts.First().Result!.Mark.SnapshotTime), "a group has one instant");
-        services.Reporter.ChangeAll(Volumes, name => parts[name].Report());
+        services.Reporter.ChangeAll(Volumes, name => parts[name].Report(parts[name].Result!.Mark.SnapshotTime));
         return Task.CompletedTask;
     }
 

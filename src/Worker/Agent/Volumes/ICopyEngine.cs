@@ -8,6 +8,8 @@ internal interface ICopyEngine
     Task<CopyResult> SendAsync(
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop);
 
+    Task<bool> IsUnchangedAsync(ActiveVolume volume, CopyResult since, CancellationToken stop);
+
     Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop);
 
     Task CommitAsync(IReadOnlyList<Replica> replicas);
@@ -25,6 +27,9 @@ internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
     public Task<CopyResult> SendAsync(
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop) =>
         volume.Sender.SendAsync(stream, request, progress, stop);
+
+    public Task<bool> IsUnchangedAsync(ActiveVolume volume, CopyResult since, CancellationToken stop) =>
+        volume.Sender.IsUnchangedAsync(since, stop);
 
     public Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop) =>
         replica.ReceiveAsync(stream, admits, commit, stop);

@@ -29,6 +29,11 @@ internal sealed class MoveSender(ActiveVolume volume)
             {
                 await (move.IsFinal ? SendFinalAsync(move, stop) : SendPreCopyAsync(move, stop));
             }
+            catch (ReplicationException) when (!move.IsFinal && !stop.IsCancellationRequested && volume.Sender.HasFullDisk)
+            {
+                // An instant needs space for its changes, and the final copy needs none.
+                await ReportCopyAsync(progress => progress with { IsCaughtUp = true }, stop);
+            }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
             {
                 if (volume.Observed.Move?.Error != e.Message)
@@ -54,20 +59,25 @@ internal sealed class MoveSender(ActiveVolume volume)
         while (true)
         {
             var began = services.Time.GetTimestamp();
-            var result = await volume.CopyAsync(move.Target, kind, move.BytesPerSecond, passes.Count == 0 ? ShowProgress() : null, stop);
+            var (result, _) =
+                await volume.CopyAsync(move.Target, kind, move.BytesPerSecond, passes.Count == 0 ? ShowProgress() : null, stop);
             var duration = services.Time.GetElapsedTime(began);
             if (!isCaughtUp)
                 passes.Add(new(result.SentBytes, duration));
             isCaughtUp = CatchUpPlan.IsCaughtUp(passes);
-            var writer = await volume.Context.Containers.DescribeManualWriterAsync(stop);
-            Report(progress => progress with
-            {
-                CopiedBytes = result.TotalBytes, TotalBytes = result.TotalBytes, IsCaughtUp = isCaughtUp, Error = writer,
-                IsBlocked = writer is not null,
-            });
+            await ReportCopyAsync(
+                progress => progress with { CopiedBytes = result.TotalBytes, TotalBytes = result.TotalBytes, IsCaughtUp = isCaughtUp },
+                stop);
             if (isCaughtUp)
                 await PauseAsync(move, duration > IdleInterval ? duration : IdleInterval, stop);
         }
+    }
+
+    /// <summary>A container that was started by hand holds the move up.</summary>
+    private async Task ReportCopyAsync(Func<MoveProgress, MoveProgress> change, CancellationToken stop)
+    {
+        var writer = await volume.Context.Containers.DescribeManualWriterAsync(stop);
+        Report(progress => change(progress) with { Error = writer, IsBlocked = writer is not null });
     }
 
     private async Task SendFinalAsync(VolumeMove move, CancellationToken stop)
@@ -102,7 +112,7 @@ internal sealed class MoveSender(ActiveVolume volume)
         try
         {
             await volume.Context.Containers.KillWritersAsync(stop); // the users' tasks have ended, and are down until the move ends
-            return await volume.CopyAsync(move.Target, CopyKind.Final, bytesPerSecond: 0, progress: null, stop);
+            return (await volume.CopyAsync(move.Target, CopyKind.Final, bytesPerSecond: 0, progress: null, stop)).Result;
         }
         finally
         {

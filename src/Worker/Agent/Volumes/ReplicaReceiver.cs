@@ -15,6 +15,9 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
     private TimeSpan grantedUntil;
     private long calls;
     private int waitingCalls;
+    private volatile VolumeAncestor? unchanged;
+
+    internal StandbyStops Stops { get; } = new(volume);
 
     /// <summary>A copy waits for the <see cref="Lock"/>.</summary>
     internal bool IsCallWaiting => Volatile.Read(ref waitingCalls) > 0;
@@ -57,6 +60,21 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         }
     }
 
+    /// <summary>Takes the primary's word that its data is still that of a copy. False: the replica is another one, or damaged.</summary>
+    internal bool TryConfirm(VolumePeerRequest request)
+    {
+        var stops = Stops.Count;
+        if (request.Unchanged is not { } copy || !volume.Folder.HasReplica || !Holds(request, copy))
+            return false;
+        unchanged = copy;
+        Stops.Clear(request, stops);
+        return true;
+    }
+
+    /// <summary>The last instant at which the primary is known to have had the data of this copy, if that is after its own.</summary>
+    internal DateTimeOffset? FindUnchangedUntil(CopyMark mark) =>
+        unchanged is { } copy && (copy.Epoch, copy.Sequence) == (mark.Epoch, mark.Sequence) ? copy.SnapshotTime : null;
+
     /// <summary>Receives one copy. The primary sends one at a time, so a later call ends this one: its connection is dead.</summary>
     internal Task ReceiveAsync(NodeId caller, VolumePeerRequest request, Stream stream, CancellationToken stop)
     {
@@ -96,6 +114,10 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         services.Log.CopyKept(volume.Name, await services.Store.KeepCopyAsync(volume.Folder.Staging, kept, copy));
     }
 
+    private bool Holds(VolumePeerRequest request, VolumeAncestor copy) =>
+        volume.Folder.OpenedReplica is { Mark: { } mark, IsDamaged: false }
+        && (mark.VolumeId, mark.Epoch, mark.Sequence) == (request.Id, copy.Epoch, copy.Sequence);
+
     private async Task<IDisposable> AcquireLockAsync(CancellationToken stop)
     {
         Interlocked.Increment(ref waitingCalls);
@@ -111,12 +133,13 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
 
     private async Task AcceptAsync(NodeId caller, VolumePeerRequest request, Stream stream, Func<Task>? commit, CancellationToken stop)
     {
-        var (held, hasGoneBack) = (volume.Folder.Replica.Mark, false);
+        var (held, hasGoneBack, stops) = (volume.Folder.Replica.Mark, false, Stops.Count);
         await VolumePeers.WriteAsync(stream, new VolumePeerReply(null), stop);
         try
         {
             await services.Engine.ReceiveAsync(volume.Folder.Replica, stream, Admits, commit, stop);
             volume.State.Update(state => state with { HasGroupSnapshot = request.LastSent is not null });
+            Stops.Clear(request, stops);
         }
         catch (IOException) when (hasGoneBack)
         {

@@ -83,7 +83,8 @@ internal sealed class RestoreDownloader(VolumeContext volume)
             var (record, restore) = (role.Record, role.Record.Restore is { Error: null } own ? own : null);
             using var restic = new ResticClient(services.Restic, AccessOf(role, restore));
             var reader = new BackupReader(restic, restore?.SourceVolume ?? record.Name) { Spare = volume.Folder.Spare };
-            var (snapshot, _) = await reader.ChooseAsync(restore?.Snapshot ?? record.Origin.Snapshot, record.Id, stop);
+            var lineage = BackupLineage.From(record.Id, record.Status.Backup);
+            var (snapshot, _) = await reader.ChooseAsync(restore?.Snapshot ?? record.Origin.Snapshot, lineage, stop);
             if (SnapshotChoice.RefuseDump(snapshot, record.Name, record.Users.Count > 0) is { } refusal)
                 throw new ResticException(refusal);
             await volume.Folder.DownloadAsync(folder => reader.RestoreAsync(snapshot, folder, stop));

@@ -1,12 +1,19 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
-/// <summary>Sends each standby an instant at the shortest interval of the group. A slow standby does not hold up the others.</summary>
+/// <summary>
+/// Sends each standby an instant at the shortest interval of the group, or confirms the last one if nothing was written. A slow standby
+/// does not hold up the others.
+/// </summary>
 internal sealed class StandbySender(ActiveVolume volume)
 {
+    /// <summary>By default, copies take a fifth of the time at most, and the checks of an idle volume a fiftieth.</summary>
+    private const int CopyFactor = 5, CheckFactor = 50;
+
     private readonly VolumeServices services = volume.Context.Services;
 
     /// <summary>Also without receivers: the instant of a dropped standby must not be reported when that node is chosen again.</summary>
@@ -17,45 +24,67 @@ internal sealed class StandbySender(ActiveVolume volume)
     {
         var role = volume.Role;
         volume.Report(status => status with { Standbys = [.. status.Standbys.Where(s => role.Record.Standbys.Contains(s.Node))] });
-        return Task.WhenAll(Receivers(role).Select(node => SendAsync(node, role.Record.Policy.Every, stop)));
+        return Task.WhenAll(Receivers(role).Select(node => SendAsync(node, stop)));
     }
 
     /// <summary>A move sends the instants to its target itself, and its final copy must not wait for others.</summary>
     private static List<NodeId> Receivers(VolumeRole role) =>
         role.Record.Move is { IsFinal: true } ? [] : [.. role.Record.Standbys.Where(node => node != role.Record.Move?.Target)];
 
-    private async Task SendAsync(NodeId node, TimeSpan every, CancellationToken stop)
+    private async Task SendAsync(NodeId node, CancellationToken stop)
     {
-        var (failures, error) = (0, (string?)null);
+        var (name, failures, error, last) = (volume.Context.Name, 0, (string?)null, (GroupCopy?)null);
         while (true)
         {
-            var began = services.Time.GetTimestamp();
-            var group = services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Snapshot);
+            var (group, hadStop) = (Group(), HasStop());
             TimeSpan pause;
             try
             {
-                var result = await volume.CopyAsync(node, CopyKind.Snapshot, bytesPerSecond: 0, progress: null, stop);
+                // Volumes that have just become one group have different instants.
+                var mayBeCurrent = last?.Volumes.SequenceEqual(group, StringComparer.Ordinal) == true
+                    && !services.Groups.IsAwaited(name, node, CopyKind.Snapshot);
+                (pause, last) = await UpdateAsync(node, mayBeCurrent ? last : null, stop);
                 (failures, error) = (0, null);
-
-                // However short the interval, the containers run for at least as long as they are frozen.
-                pause = every - services.Time.GetElapsedTime(began);
-                pause = pause > result.Frozen ? pause : result.Frozen;
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
             {
                 if (error != e.Message)
-                    services.Log.VolumeJobFailed(volume.Context.Name, $"the copy to node {node}", error = e.Message);
+                    services.Log.VolumeJobFailed(name, $"the copy to node {node}", error = e.Message);
                 volume.ReportStandby(node, standby => standby with { Error = e.Message });
 
                 // A standby that was reached may have cost a freeze, and may fail in the same way again, as on a full disk.
+                var maxInterval = CopyIntervals.Max(volume.Role.Record);
                 pause = ActiveVolume.CopyRetry.Delay(++failures, 0);
-                pause = e is ReplicationException && failures > 3 && every > pause ? every : pause;
+                pause = e is ReplicationException && failures > 3 && maxInterval > pause ? maxInterval : pause;
             }
 
-            // Volumes that have just become one group have different instants.
+            // A standby that is back from a stop may not take over until it has heard from this node.
             await volume.Context.Changed.RunWhileAsync(
-                () => group.SequenceEqual(services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Snapshot), StringComparer.Ordinal),
-                ends => services.Groups.PauseAsync(volume.Context.Name, node, CopyKind.Snapshot, pause, ends), stop);
+                () => group.SequenceEqual(Group(), StringComparer.Ordinal) && (hadStop || !HasStop()),
+                ends => services.Groups.PauseAsync(name, node, CopyKind.Snapshot, pause, ends), stop);
         }
+
+        IReadOnlyList<string> Group() => services.Groups.CopiedWith(name, node, CopyKind.Snapshot);
+
+        bool HasStop() => volume.Role.Record.KnownStops.Contains(new(node, node));
+    }
+
+    /// <returns>The pause until the next update, and the copy that the standby has.</returns>
+    private async Task<(TimeSpan Pause, GroupCopy Copy)> UpdateAsync(NodeId node, GroupCopy? last, CancellationToken stop)
+    {
+        var (began, record) = (services.Time.GetTimestamp(), volume.Role.Record);
+        if (last is not null && await last.Idle.TryConfirmAsync(stop))
+        {
+            // All idle volumes are checked at the same times, so that their reports share a log entry.
+            var interval = CopyIntervals.Choose(record, last.Idle.CheckTime * CheckFactor);
+            return (interval - TimeSpan.FromTicks(services.Time.GetUtcNow().UtcTicks % record.Policy.Every.Ticks), last);
+        }
+
+        var (result, copy) = await volume.CopyAsync(node, CopyKind.Snapshot, bytesPerSecond: 0, progress: null, stop);
+        var duration = services.Time.GetElapsedTime(began);
+        var pause = CopyIntervals.Choose(record, duration * CopyFactor) - duration;
+
+        // However short the interval, the containers run for at least as long as they are frozen.
+        return (pause > result.Frozen ? pause : result.Frozen, copy);
     }
 }

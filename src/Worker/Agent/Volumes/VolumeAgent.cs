@@ -34,7 +34,14 @@ public sealed class VolumeAgent
 
     /// <summary>For the request of a session.</summary>
     internal IReadOnlyList<VolumeEpoch> Epochs =>
-        [.. runners.Values.Select(runner => runner.Context.Newest).OfType<VolumeRole>().Select(role => VolumeEpoch.From(role.Record))];
+    [
+        .. from runner in runners.Values
+           let role = runner.Context.Newest
+           where role is not null
+           select VolumeEpoch.From(role.Record) with { StoppedNodes = runner.Context.State.Current.StoppedNodes },
+    ];
+
+    internal VolumeServices Services => services;
 
     internal void WriteMetrics(MetricList to) => CopyTracking.WriteMetrics(to, services);
 
@@ -166,6 +173,8 @@ public sealed class VolumeAgent
 
         await services.Admissions.UntilAsync(() => Refusal() is null, RecordTimeout, services.Time, stop);
         var refusal = Refusal();
+        if (refusal is null && request.IsStopping)
+            receiver!.Stops.Add(caller);
         if (refusal is null && request.Lease is null)
         {
             await receiver!.ReceiveAsync(caller, request, stream, stop);
@@ -175,7 +184,8 @@ public sealed class VolumeAgent
         refusal ??= receiver!.Grant(caller, request, request.Lease!.Value);
         if (refusal is not null)
             services.Log.VolumeCallRefused(caller, request.Volume ?? "", refusal);
-        await VolumePeers.WriteAsync(stream, new VolumePeerReply(refusal), stop);
+        var reply = new VolumePeerReply(refusal) { HasCopy = refusal is null && receiver!.TryConfirm(request) };
+        await VolumePeers.WriteAsync(stream, reply, stop);
     }
 
     private void Assign(IReadOnlyList<VolumeRole> roles)

@@ -30,20 +30,21 @@ internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind
         };
         Result = await services.Engine.SendAsync(volume, stream, request, progress, stop);
         if (Result.IsRepaired)
-        {
-            services.Log.ReplicaRepaired(Name, node);
-            volume.Report(status => status with { Repair = new() { Node = node, At = services.Time.GetUtcNow() } });
-        }
+            volume.ReportRepair(node);
     }
 
     internal Task RecordAsync(DateTimeOffset instant) => volume.History.RecordAsync(node, sequence, instant);
 
-    internal void Report()
+    /// <summary>Tells the node that the data is still that of this copy. False: the node needs another one.</summary>
+    internal async Task<bool> TryConfirmAsync(DateTimeOffset instant, CancellationToken stop) =>
+        (await volume.NotifyAsync(node, new(Result!.Mark.Epoch, Result.Mark.Sequence, instant), stop)).HasCopy;
+
+    /// <param name="instant">The last time at which the data is known to have been that of this copy.</param>
+    internal void Report(DateTimeOffset instant)
     {
         var mark = Result!.Mark;
         volume.Report(status => status with { SizeBytes = Result.TotalBytes });
         if (kind == CopyKind.Snapshot)
-            volume.ReportStandby(
-                node, _ => new() { Node = node, Epoch = mark.Epoch, Sequence = mark.Sequence, SnapshotTime = mark.SnapshotTime });
+            volume.ReportStandby(node, _ => new() { Node = node, Epoch = mark.Epoch, Sequence = mark.Sequence, SnapshotTime = instant });
     }
 }

@@ -65,7 +65,10 @@ internal sealed class VolumeGroups(TimeProvider time)
     /// <summary>The pause between a volume's copies. It ends early when another volume of the group begins one.</summary>
     /// <param name="duration">Null: it ends only then.</param>
     internal Task PauseAsync(string volume, NodeId node, CopyKind kind, TimeSpan? duration, CancellationToken stop) =>
-        changed.UntilAsync(() => FindCopy(volume, node, kind) is not null, duration, time, stop);
+        changed.UntilAsync(() => IsAwaited(volume, node, kind), duration, time, stop);
+
+    /// <summary>Another volume of the group has begun a copy.</summary>
+    internal bool IsAwaited(string volume, NodeId node, CopyKind kind) => FindCopy(volume, node, kind) is not null;
 
     /// <summary>Shows the volume's copy to the others of its failover, and adds theirs to its facts.</summary>
     internal VolumeFacts WithFailoverCopies(VolumeContext volume, VolumeFacts facts)

@@ -107,7 +107,7 @@ internal sealed class VolumeLease(VolumeContext volume)
         var rest = (current.Until - services.BootTime()) / 0.9;
         var request = new VolumePeerRequest(volume.Name, role.Record.Id, role.Record.Epoch) { Lease = rest > Duration ? rest : Duration };
         using var deadline = new Deadline(Duration.Clamp(), services.Time, stop);
-        var granted = await VolumePeers.CallAsync(connect, role, standby, request, deadline.Token);
+        var (granted, _) = await VolumePeers.CallAsync(connect, role, standby, request, deadline.Token);
         await granted.DisposeAsync();
     }
 

@@ -21,6 +21,12 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
 
     /// <summary>Null: the copy is committed alone, as a node of 0.11.0 always does.</summary>
     public GroupCommitRequest? Commit { get; init; }
+
+    /// <summary>The primary is in a planned stop that no leader has stored, and has yet to send its last copy.</summary>
+    public bool IsStopping { get; init; }
+
+    /// <summary>Beside a lease of no length: the data was still that of the copy with this number at this later instant.</summary>
+    public VolumeAncestor? Unchanged { get; init; }
 }
 
 /// <summary>Asks to commit the copies of so many volumes together. Each comes in a call of its own, with the same id.</summary>
@@ -28,7 +34,11 @@ internal sealed record GroupCommitRequest(string Id, int Volumes);
 
 /// <summary>The reply to a <see cref="VolumePeerRequest"/>.</summary>
 /// <param name="Refusal">Null: the lease is granted, or the node is ready for the copy.</param>
-internal sealed record VolumePeerReply(string? Refusal);
+internal sealed record VolumePeerReply(string? Refusal)
+{
+    /// <summary>The node has the copy of <see cref="VolumePeerRequest.Unchanged"/>, and knows of no damage. 0.12.0 never says so.</summary>
+    public bool HasCopy { get; init; }
+}
 
 /// <summary>The messages between the volume agents of two nodes: JSON after its length.</summary>
 internal static class VolumePeers
@@ -37,7 +47,7 @@ internal static class VolumePeers
 
     /// <summary>Returns the stream after the node has accepted the request.</summary>
     /// <exception cref="IOException">The node cannot be reached, or refuses.</exception>
-    internal static async Task<Stream> CallAsync(
+    internal static async Task<(Stream Stream, VolumePeerReply Reply)> CallAsync(
         VolumePeerConnect connect, VolumeRole role, NodeId node, VolumePeerRequest request, CancellationToken stop)
     {
         var address = role.Assignment.Addresses?.GetValueOrDefault(node.Value);
@@ -45,9 +55,8 @@ internal static class VolumePeers
         try
         {
             await WriteAsync(stream, request, stop);
-            return (await ReadAsync<VolumePeerReply>(stream, stop)).Refusal is { } refusal
-                ? throw new IOException($"the other node refuses: {refusal}")
-                : stream;
+            var reply = await ReadAsync<VolumePeerReply>(stream, stop);
+            return reply.Refusal is { } refusal ? throw new IOException($"the other node refuses: {refusal}") : (stream, reply);
         }
         catch
         {

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 
@@ -18,11 +19,12 @@ internal static class VolumeReportPlan
             Name = record.Name, Id = record.Id, Epoch = record.Epoch, IsRemoved = facts.IsRemoved,
             Status = role.IsPrimary && !facts.IsRemoved ? Status(facts, record, step.Error, observed ?? new()) : null,
             FormerCopies = step.Action == VolumeStepKind.None ? ChangedCopies(facts, role) : null,
+            StoppedNodes = ChangedStops(facts, role),
             Restore = record.Restore is { IsDownloading: true } restore && (facts.IsDownloaded || facts.DownloadError is not null)
                 ? restore with { IsDownloaded = facts.IsDownloaded, Error = facts.DownloadError }
                 : null,
         };
-        return report is { Status: null, FormerCopies: null, Restore: null, IsRemoved: false } ? null : report;
+        return report is { Status: null, FormerCopies: null, Restore: null, StoppedNodes: null, IsRemoved: false } ? null : report;
     }
 
     /// <summary>The part of a report that the leader or an operator waits for.</summary>
@@ -44,8 +46,8 @@ internal static class VolumeReportPlan
         var owner = facts.Local!.Volume.Owner!;
         return known with
         {
-            ActiveEpoch = record.Epoch, BeganEmpty = owner.BeganEmpty, DataFrom = owner.DataFrom, TakenOverAt = owner.TakenOverAt,
-            Damage = owner.Damage, Error = error,
+            ActiveEpoch = record.Epoch, BeganEmpty = owner.BeganEmpty, DataFrom = owner.UnchangedUntil ?? owner.DataFrom,
+            TakenOverAt = owner.TakenOverAt, Damage = owner.Damage, Error = error,
             SizeBytes = observed.SizeBytes ?? (facts.Local.IsEmpty ? 0 : known.SizeBytes),
             Move = observed.Move?.Number == record.Move?.Number ? observed.Move : null,
             Standbys =
@@ -73,6 +75,12 @@ internal static class VolumeReportPlan
     private static StandbyStatus? Standby(StandbyStatus? observed, StandbyStatus? known) =>
         observed is { Epoch: 0 } && known is not null ? known with { Error = observed.Error } : observed ?? known;
 
+    /// <summary>The node's own stop is reported by its next session, so the record's change tells the primary that it is back.</summary>
+    private static IReadOnlyList<NodeId>? ChangedStops(VolumeFacts facts, VolumeRole role) =>
+        facts.IsStopping || ReferenceEquals(role.Record.WithKnownStops(role.Node, facts.State.StoppedNodes), role.Record)
+            ? null
+            : facts.State.StoppedNodes;
+
     private static List<FormerCopy>? ChangedCopies(VolumeFacts facts, VolumeRole role)
     {
         List<FormerCopy> kept =
@@ -82,6 +90,6 @@ internal static class VolumeReportPlan
                where copy.Id == role.Record.Id
                select new FormerCopy { Node = role.Node, Epoch = copy.Epoch, Kind = copy.Kind, KeptAs = view.Volume.Name },
         ];
-        return kept.ToHashSet().SetEquals(role.FormerCopies) ? null : kept;
+        return kept.ToHashSet().SetEquals(role.FormerCopies.Select(copy => copy with { LastTaskStart = null })) ? null : kept;
     }
 }

@@ -34,7 +34,10 @@ internal sealed class VolumeRunner : IVolumeGuard
     internal VolumeContext Context => volume;
 
     /// <summary>The results of the primary's jobs; null while none run.</summary>
-    internal VolumeStatus? Observed => jobs?.Volume.Observed;
+    internal VolumeStatus? Observed => Active?.Observed;
+
+    /// <summary>Null unless the node is the primary, and has the data in place.</summary>
+    internal ActiveVolume? Active => jobs?.Volume;
 
     internal ReplicaReceiver Receiver { get; }
 

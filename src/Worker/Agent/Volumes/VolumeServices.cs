@@ -40,6 +40,12 @@ internal sealed record VolumeServices(
     /// <summary>Set before the volumes' loops run, because it belongs to the node's membership in a cluster.</summary>
     internal RepositoryLock? RepositoryLock { get; set; }
 
+    /// <summary>The node is in a planned stop.</summary>
+    internal bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>No leader has stored that stop, so the standbys of the node's volumes have to keep it.</summary>
+    internal bool IsStopUnheard { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Signalled when a task may be able to start.</summary>
     internal AsyncSignal Admissions { get; } = new();
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Worker.Volumes.Owned;
@@ -45,6 +46,9 @@ internal sealed record VolumeState
 
     /// <summary>The longest lease that this node has granted as a standby. It waits that long after its own restart.</summary>
     public TimeSpan MaxGrant { get; init; }
+
+    /// <summary>See <see cref="StandbyStops"/>.</summary>
+    public IReadOnlyList<NodeId> StoppedNodes { get; init => field = value ?? []; } = [];
 
     /// <summary>The ancestors of the data that the replica receives.</summary>
     public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];

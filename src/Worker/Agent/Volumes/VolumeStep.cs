@@ -95,6 +95,9 @@ internal sealed record VolumeFacts
     /// <summary><see cref="State"/> has <see cref="Role"/>.</summary>
     public bool IsStored { get; init; }
 
+    /// <summary>The node is in a planned stop.</summary>
+    public bool IsStopping { get; init; }
+
     /// <summary>The record is from a leader that has responded lately, not only from the disk.</summary>
     public bool IsFresh { get; init; }
 

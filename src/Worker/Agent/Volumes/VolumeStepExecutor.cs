@@ -20,7 +20,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         Name = volume.Name, Role = role, Local = await store.InspectAsync(volume.Name, stop), State = volume.State.Current,
         Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored), IsFresh = services.Reporter.HasSession,
         Kept = store.KeptCopiesOf(volume.Name), Granted = receiver.Granted, HoldsLease = lease.IsHeld,
-        CannotFreeze = lease.Problem is not null, DownloadError = downloader.ErrorOf(role),
+        CannotFreeze = lease.Problem is not null, DownloadError = downloader.ErrorOf(role), IsStopping = services.IsStopping,
     };
 
     /// <summary>The caller has the receiver's lock.</summary>
@@ -119,7 +119,8 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         var damage = isFailover ? await services.Engine.FindDamageAsync(folder.Replica, stop) : null;
         var next = NewVolume(
             facts, isFailover ? mark.SnapshotTime : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
-        folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage } });
+        var until = isFailover ? receiver.FindUnchangedUntil(mark) : null;
+        folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage, UnchangedUntil = until } });
     }
 
     private static VolumeState WithRole(VolumeState state, VolumeRole role)

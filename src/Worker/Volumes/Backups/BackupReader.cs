@@ -33,10 +33,10 @@ public sealed class BackupReader(ResticClient restic, string name)
     }
 
     /// <summary>Finds the snapshot for a restore, as <see cref="SnapshotChoice.Make"/> does.</summary>
-    public async Task<(BackupSnapshot Snapshot, string? Notice)> ChooseAsync(string? wanted, string? source, CancellationToken stop)
+    public async Task<(BackupSnapshot Snapshot, string? Notice)> ChooseAsync(string? wanted, BackupLineage? own, CancellationToken stop)
     {
         var all = await ListAsync(stop) ?? throw new ResticException(DescribeMissing(restic.Location));
-        var choice = SnapshotChoice.Make(all, wanted, source);
+        var choice = SnapshotChoice.Make(all, wanted, own);
         return (
             choice.Snapshot
                 ?? throw new ResticException($"{name} cannot be restored from {restic.Location}: {choice.Notice}"), choice.Notice);

@@ -28,6 +28,7 @@ internal static class BackupStatusPlan
         if ((known.Snapshot ?? known.MissingSnapshot) is not { } expected)
             return known;
         var present = found?.FirstOrDefault(one => one.Id.StartsWith(expected, StringComparison.Ordinal))
+            ?? BackupLineage.From(source, known).FindNewest(found ?? [])
             ?? found?.LastOrDefault(one => one.Source == source && !one.IsIncomplete);
         return present is null ? known with { Snapshot = null, SnapshotTime = null, MissingSnapshot = expected }
             : known with

@@ -1,13 +1,16 @@
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Volumes.Backups;
 
 /// <summary>Proves a volume's backup: restores its newest snapshot into a scratch folder, compares it, and checks the repository.</summary>
 /// <param name="restic">Has an empty cache, which could otherwise hide damage.</param>
-/// <param name="source">The id of the volume's record.</param>
-internal sealed class BackupVerifier(ResticClient restic, BackupReader reader, string source)
+internal sealed class BackupVerifier(ResticClient restic, BackupReader reader, BackupLineage own)
 {
+    /// <summary>Opens the volume's own checksums of an instant, if it still has them. Without them only restic's hashes count.</summary>
+    internal Func<DateTimeOffset, CancellationToken, Task<VolumeChecksums?>>? OpenChecksums { get; init; }
+
     /// <param name="inScratch">Runs its argument with an empty folder on the volume's disk, and deletes that afterwards.</param>
     internal async Task<BackupResult> RunAsync(Func<Func<string, Task>, Task> inScratch, CancellationToken stop)
     {
@@ -23,9 +26,8 @@ internal sealed class BackupVerifier(ResticClient restic, BackupReader reader, s
     private async Task<BackupSnapshot> FindNewestAsync(CancellationToken stop)
     {
         var all = await reader.ListAsync(stop) ?? throw new ResticException(BackupReader.DescribeMissing(restic.Location));
-        var choice = SnapshotChoice.Make(all, SnapshotChoice.Latest, source);
-        return all.LastOrDefault(one => one.Source == source && !one.IsIncomplete) ?? choice.Snapshot
-            ?? throw new ResticException($"there is nothing to restore: {choice.Notice}");
+        var choice = SnapshotChoice.Make(all, SnapshotChoice.Latest, own);
+        return own.FindNewest(all) ?? choice.Snapshot ?? throw new ResticException($"there is nothing to restore: {choice.Notice}");
     }
 
     /// <summary>False: the retention has removed the snapshot in the meantime.</summary>
@@ -33,6 +35,7 @@ internal sealed class BackupVerifier(ResticClient restic, BackupReader reader, s
     {
         try
         {
+            using var checksums = OpenChecksums is null ? null : await OpenChecksums(snapshot.Time, stop);
             await inScratch(async folder =>
             {
                 // restic compares each file with its hashes. The size was measured on the volume, so it also shows what restic left out.
@@ -40,6 +43,11 @@ internal sealed class BackupVerifier(ResticClient restic, BackupReader reader, s
                 var size = await Task.Run(() => TreeSize.Measure(folder, stop), stop);
                 if (snapshot.SizeBytes > 0 && size != snapshot.SizeBytes)
                     throw new ResticException($"its files have {size} bytes, and the volume had {snapshot.SizeBytes}");
+                if (checksums is not null && await checksums.FindDifferenceAsync(folder, stop) is { } path)
+                {
+                    throw new ResticException(
+                        $"{ReplicationException.Printable(path)} is not as the volume had it. Check this node's disk, and make a new backup");
+                }
             });
             return true;
         }

@@ -28,6 +28,9 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal Replica Replica => replica ??= OpenReplica();
 
+    /// <summary>For a reader of its mark that does not hold the replica's lock; null until a holder has opened it.</summary>
+    internal Replica? OpenedReplica => replica;
+
     internal SpareSpace Spare { get; init; } = SpareSpace.None;
 
     /// <summary>The folders that can hold as much data as the volume, each with its kind in <see cref="VolumeCopyNames"/>.</summary>

@@ -9,6 +9,10 @@ internal sealed record VolumeOwner(string Id, ulong Epoch)
 {
     public bool BeganEmpty { get; init; }
     public DateTimeOffset? DataFrom { get; init; }
+
+    /// <summary>The former primary had written nothing from <see cref="DataFrom"/> to this time.</summary>
+    public DateTimeOffset? UnchangedUntil { get; init; }
+
     public DateTimeOffset? TakenOverAt { get; init; }
 
     /// <summary>For earlier epochs, the copy with which the next one began. The data has all writes of those copies.</summary>

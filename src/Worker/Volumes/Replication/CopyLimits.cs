@@ -19,6 +19,9 @@ internal sealed record CopyLimits
     /// <summary>The changes that one freeze may put on the local disk.</summary>
     internal long MaxSpoolBytes { get; init; } = DefaultMaxSpoolBytes;
 
+    /// <summary>The changes that one freeze may keep in memory, if the disk has less space than that.</summary>
+    internal long MaxMemorySpoolBytes { get; init; } = 64 << 20;
+
     /// <summary>From this size on, a pass before a freeze costs more than it saves if few files have changed.</summary>
     internal long LargeTreeEntries { get; init; } = 10_000;
 

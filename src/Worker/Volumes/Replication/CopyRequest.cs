@@ -1,3 +1,5 @@
+using Orchestrator.Worker.Volumes.Replication.Format;
+
 namespace Orchestrator.Worker.Volumes.Replication;
 
 /// <summary>The consistency of a copy.</summary>
@@ -42,6 +44,9 @@ public sealed record CopyResult(CopyMark Mark, long SentBytes, long TotalBytes, 
 {
     /// <summary>The replica's disk did not hold what had been written to it. This copy has replaced the damaged parts.</summary>
     public bool IsRepaired { get; init; }
+
+    /// <summary>The sender's manifest of the copy, which lasts until the replica's next one.</summary>
+    internal (ManifestFolder Folder, UInt128 Digest)? Manifest { get; init; }
 }
 
 /// <summary>The part of the volume that has been sent or found unchanged.</summary>

@@ -28,6 +28,9 @@ public sealed class Replica
     /// <summary>Null if the replica holds no complete copy. It may be read during an operation.</summary>
     public CopyMark? Mark => Folder.Record.Mark;
 
+    /// <summary>A scrub has found damage, which the next copy repairs.</summary>
+    public bool IsDamaged => Folder.Record.Damage.Length > 0;
+
     /// <summary>Also true for a part of a copy.</summary>
     public bool HasFiles => Directory.Exists(Folder.Data) && Directory.EnumerateFileSystemEntries(Folder.Data).Any();
 

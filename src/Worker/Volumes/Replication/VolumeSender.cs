@@ -1,7 +1,5 @@
-using System.IO.Pipelines;
 using System.Threading.Channels;
 using Orchestrator.Linux;
-using Orchestrator.Worker.Volumes.Replication.Format;
 using Orchestrator.Worker.Volumes.Replication.Reading;
 using Orchestrator.Worker.Volumes.Replication.Sending;
 
@@ -11,15 +9,22 @@ namespace Orchestrator.Worker.Volumes.Replication;
 public sealed class VolumeSender
 {
     private readonly SourceVolume volume;
+    private readonly BackupBase backupBase;
 
     /// <summary>Full while a snapshot exists.</summary>
     private readonly Channel<bool> snapshotLock = Channel.CreateBounded<bool>(1);
 
     /// <param name="work">The sender's own folder, on the file system of the data. It may be deleted while the sender is idle.</param>
-    internal VolumeSender(string data, string work, WriterFreeze freeze, TimeProvider time, CopyLimits limits) =>
+    internal VolumeSender(string data, string work, WriterFreeze freeze, TimeProvider time, CopyLimits limits)
+    {
         volume = new(data, work, freeze, time, limits) { Writes = freeze.Writes };
+        backupBase = new(volume, SnapshotFolder);
+    }
 
     internal WriterFreeze Freeze => volume.Freeze;
+
+    /// <summary>The disk has less space for the changes of an instant than the memory that stands in for it.</summary>
+    internal bool HasFullDisk => volume.HasFullDisk;
 
     private string SnapshotFolder => Path.Combine(volume.Work, "snapshot");
 
@@ -48,7 +53,8 @@ public sealed class VolumeSender
             var data = Path.Combine(SnapshotFolder, "data");
             if (await BlockingWork.Start(() => ClonedSnapshot.TryCreate(volume, data, shared, cancel), cancel) is { } instant)
                 return new(data, instant, () => BlockingWork.Start(DeleteClones, CancellationToken.None));
-            return new(data, await CopyLocallyAsync(shared, cancel), () => snapshotLock.Reader.ReadAsync().AsTask());
+            var (time, isRepaired) = await backupBase.UpdateAsync(shared, cancel);
+            return new(data, time, () => snapshotLock.Reader.ReadAsync().AsTask()) { IsRepaired = isRepaired };
         }
         catch (Exception e)
         {
@@ -56,6 +62,24 @@ public sealed class VolumeSender
             if (e is not ReplicationException && ReplicationException.CanExplain(e))
                 throw ReplicationException.Explain(e, volume.Work);
             throw;
+        }
+    }
+
+    /// <summary>Whether the data is still that of a replica's last copy. It freezes nothing, and must not overlap the next copy.</summary>
+    internal Task<bool> IsUnchangedAsync(CopyResult since, CancellationToken cancel) => BlockingWork.Start(
+        () => since.Manifest is var (folder, digest) && UnchangedScan.Run(volume, folder, digest, cancel), cancel);
+
+    /// <summary>Null unless the last snapshot is of this instant, and is no tree of reflinks. Those are the volume's own blocks.</summary>
+    internal async Task<VolumeChecksums?> OpenChecksumsAsync(DateTimeOffset instant, CancellationToken cancel)
+    {
+        await snapshotLock.Writer.WriteAsync(true, cancel);
+        try
+        {
+            return await BlockingWork.Start(() => backupBase.OpenChecksums(instant), cancel);
+        }
+        finally
+        {
+            snapshotLock.Reader.TryRead(out _);
         }
     }
 
@@ -69,40 +93,6 @@ public sealed class VolumeSender
         finally
         {
             snapshotLock.Reader.TryRead(out _);
-        }
-    }
-
-    private async Task<DateTimeOffset> CopyLocallyAsync(SharedFreeze? shared, CancellationToken cancel)
-    {
-        var replica = await BlockingWork.Start(() => Replica.Open(SnapshotFolder), cancel);
-        var options = new PipeOptions(
-            pauseWriterThreshold: 1 << 20, resumeWriterThreshold: 1 << 19, minimumSegmentSize: 1 << 16, useSynchronizationContext: false);
-        var (forth, back) = (new Pipe(options), new Pipe(options));
-        var receiving = ReceiveAsync();
-        try
-        {
-            var streams = (back.Reader.AsStream(), forth.Writer.AsStream());
-            var request = new CopyRequest("snapshot", 0, 0, CopyKind.Snapshot) { Freeze = shared };
-            return (await BlockingWork.Start(() => SendSession.Run(volume, streams, request, null, cancel), cancel)).Mark.SnapshotTime;
-        }
-        finally
-        {
-            // The receiver's failure is also the sender's.
-            await forth.Writer.CompleteAsync();
-            await receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        async Task ReceiveAsync()
-        {
-            try
-            {
-                var channel = new CopyChannel(forth.Reader.AsStream(), back.Writer.AsStream(), null, cancel);
-                await replica.ReceiveAsync(channel, _ => true, keepsSnapshot: false, cancel);
-            }
-            finally
-            {
-                await back.Writer.CompleteAsync();
-            }
         }
     }
 }

@@ -13,6 +13,9 @@ public sealed class VolumeSnapshot : IAsyncDisposable
 
     public DateTimeOffset SnapshotTime { get; }
 
+    /// <inheritdoc cref="CopyResult.IsRepaired"/>
+    public bool IsRepaired { get; init; }
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref release, null) is { } once)

@@ -21,10 +21,12 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     private Exception? broken;
     private int writes;
 
-    internal DatabaseLab(ulong seed, int copies)
+    /// <param name="shape">If given, the managers are such nodes too, and run the database unless there are two workers.</param>
+    internal DatabaseLab(ulong seed, int copies, (int Managers, int Workers)? shape = null)
     {
-        (Random, Lab) = (new(~seed), new(seed, managers: 1, nodes: 1));
-        foreach (var number in Enumerable.Range(2, 3))
+        var (managers, workers) = shape ?? (1, 3);
+        (Random, Lab) = (new(~seed), new(seed, managers, nodes: managers, runsAgents: shape is null));
+        foreach (var number in shape is null ? Enumerable.Range(2, workers) : Enumerable.Range(1, managers + workers))
             Nodes.Add(new(Lab, number, $"{root}/disks/{number}", (to, _, stop) => ConnectAsync(LivenessLab.Id(number), to, stop), this));
         var labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}", [VolumeLabels.Every] = "5s" };
         var mounts = SimulatedNode.Volumes.Select(name =>
@@ -34,7 +36,8 @@ internal sealed class DatabaseLab : ILogger, IDisposable
             Name = "db", Mode = new() { Replicated = new() { Replicas = 1 } },
             TaskTemplate = new()
             {
-                ContainerSpec = new() { Image = "db:1", Mounts = [.. mounts] }, Placement = new() { Constraints = ["node.role==worker"] },
+                ContainerSpec = new() { Image = "db:1", Mounts = [.. mounts] },
+                Placement = new() { Constraints = workers > 1 ? ["node.role==worker"] : [] },
             },
         });
         Lab.Time.CreateTimer(_ => Write(), null, WriteInterval, WriteInterval);
@@ -57,6 +60,12 @@ internal sealed class DatabaseLab : ILogger, IDisposable
 
     /// <summary>Nothing has failed, so the running task has every write and is never frozen.</summary>
     internal bool IsFaultless { get; set; } = true;
+
+    /// <summary>A primary may lose both sources of its lease without a warning.</summary>
+    internal bool MayFreeze { get; set; }
+
+    /// <summary>The database makes no writes.</summary>
+    internal bool IsIdle { get; set; }
 
     /// <summary>Restored managers may give a volume a second primary while its nodes are away.</summary>
     internal bool MayFork { get; set; }
@@ -124,8 +133,8 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         if (broken is not null)
             throw broken;
         Assert.True(MayFork || Nodes.Sum(node => node.Writers) <= 1, "two tasks write");
-        Assert.False(IsFaultless && Nodes.Exists(node => node.IsFrozen), "a planned step has frozen the task");
-        foreach (var node in Nodes.Where(node => node.Writers > 0))
+        Assert.False(IsFaultless && !MayFreeze && Nodes.Exists(node => node.IsFrozen), "a planned step has frozen the task");
+        foreach (var node in Nodes.Where(node => node.Writers > 0 && !IsIdle))
         {
             var rows = SimulatedNode.Volumes.Select(volume => Rows.Read(node.DataOf(volume))).Distinct().ToList();
             Assert.True(rows.Count == 1, $"the volumes on {node.Id} are of different instants");

@@ -59,6 +59,23 @@ public sealed class DatabaseTests
         Assert.All(lost, time => Assert.InRange(time, db.Volume.Status.DataFrom!.Value, db.Volume.MissingUntil()!.Value));
     }
 
+    [Fact]
+    public void An_idle_database_gets_no_copy_and_still_fails_over_with_a_span_that_begins_at_its_last_check()
+    {
+        using var db = new DatabaseLab(1, copies: 1) { IsFaultless = false };
+        db.Rest();
+        db.IsIdle = true;
+        db.Lab.RunFor(TimeSpan.FromSeconds(20));
+        var copy = db.Volume.Status.Standbys[0].Sequence;
+        db.Lab.RunFor(TimeSpan.FromMinutes(10));
+        Assert.Equal((copy, true), (db.Volume.Status.Standbys[0].Sequence, db.IsAtRest));
+
+        var cutAt = db.Lab.Now;
+        db.Primary.PowerOff();
+        db.Lab.Until(_ => db.Volume is { Epoch: 2, IsActive: true }, TimeSpan.FromMinutes(1), "the standby has taken over");
+        Assert.InRange(db.Volume.Status.DataFrom!.Value, cutAt - db.Volume.Policy.Every, cutAt);
+    }
+
     private List<string> Simulate(ulong seed, Action<DatabaseLab, SimulatedNode> step)
     {
         using var db = new DatabaseLab(seed, copies: 1 + (int)(seed % 2));

@@ -25,6 +25,10 @@ internal sealed class SimulatedCopyEngine(TimeProvider time) : ICopyEngine
             : throw new ReplicationException("the receiver has closed the connection");
     }
 
+    /// <summary>Rows are only ever added.</summary>
+    public Task<bool> IsUnchangedAsync(ActiveVolume volume, CopyResult since, CancellationToken stop) =>
+        Task.FromResult(Rows.Read(volume.Context.Services.Store.MountpointOf(volume.Context.Name)).Length == since.TotalBytes);
+
     public async Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop)
     {
         var buffer = new byte[32 << 10];

@@ -100,10 +100,16 @@ internal sealed class SimulatedNode : IContainerAccess
 
     internal void ShutDown()
     {
-        lab.Complete(() => daemon.Stop.HandOverAsync(default));
-        lab.Complete(() => daemon.Stop.StopTasksAsync(default));
-        Assert.Empty(host.Running);
+        lab.Complete(PrepareShutdownAsync);
         PowerOff();
+    }
+
+    /// <summary>The power may go when this has ended.</summary>
+    internal async Task PrepareShutdownAsync()
+    {
+        await daemon.Stop.HandOverForShutdownAsync(default);
+        await daemon.Stop.StopTasksAsync(default);
+        Assert.Empty(host.Running);
     }
 
     public ContainerSnapshot? TryFind(string id) => null;

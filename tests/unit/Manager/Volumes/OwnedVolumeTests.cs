@@ -44,7 +44,7 @@ public sealed class OwnedVolumeTests : VolumeScene
         Assert.Null(Scene.Do(new AbandonVolume("data") { At = Scene.Now }).Outcome.Refusal);
         Run();
         Assert.Equal((VolumeOriginKind.Empty, Volume.Primary), (Volume.Origin.Kind, Running.NodeId));
-        Assert.Equal(new() { Node = First, Epoch = 1, Kind = FormerCopyKind.Diverged }, Volume.FormerCopies.Single());
+        Assert.Equal([(First, 1, FormerCopyKind.Diverged)], Volume.FormerCopies.Select(copy => (copy.Node, (int)copy.Epoch, copy.Kind)));
     }
 
     [Theory]
@@ -147,9 +147,11 @@ public sealed class OwnedVolumeTests : VolumeScene
         Begin(null, copies: 1);
         var standby = Volume.Standbys.Single();
         Restore();
-        Assert.Contains(new() { Node = standby, Epoch = 1, Kind = FormerCopyKind.Replica, CoveredBy = First }, Volume.FormerCopies);
+        Assert.Contains(
+            Volume.FormerCopies,
+            copy => copy is { Epoch: 1, Kind: FormerCopyKind.Replica } && (copy.Node, copy.CoveredBy) == (standby, First));
         Lose();
-        Assert.Contains(new() { Node = standby, Epoch = 1, Kind = FormerCopyKind.Diverged }, Volume.FormerCopies);
+        Assert.Contains(Volume.FormerCopies, copy => copy.Node == standby && copy is { Kind: FormerCopyKind.Diverged, CoveredBy: null });
     }
 
     [Fact]

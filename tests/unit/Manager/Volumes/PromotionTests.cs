@@ -1,6 +1,8 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
@@ -30,7 +32,40 @@ public sealed class PromotionTests : FailoverScene
         Do(Promote(node, copy));
         Run();
         Assert.Equal(("data.diverged-1", "log.diverged-1", First), (Volume.Origin.Copy, Log.Origin.Copy, Running.NodeId));
-        Assert.Contains(new() { Node = Second, Epoch = 2, Kind = FormerCopyKind.Diverged }, Volume.FormerCopies);
+        Assert.Contains(Volume.FormerCopies, copy => (copy.Node, copy.Epoch, copy.Kind) == (Second, 2, FormerCopyKind.Diverged));
+    }
+
+    [Fact]
+    public void An_epoch_that_one_volume_has_begun_alone_does_not_mix_the_instants()
+    {
+        Deploy();
+        Lose();
+        Return();
+        Do(new CreateSecret("secret", new() { Name = "password", Data = [1] }) { At = Scene.Now });
+        Do(new RestoreVolume("log", "new", "latest", null, new() { To = "/backups", Password = "password" }) { At = Scene.Now });
+        Run();
+        Assert.Equal((2UL, 3UL), (Volume.Epoch, Log.Epoch));
+        Do(Promote(copy: "data.diverged-1"));
+        Run();
+        Assert.Equal(("data.diverged-1", "log.diverged-1"), (Volume.Origin.Copy, Log.Origin.Copy));
+    }
+
+    [Fact]
+    public void A_volume_whose_task_also_writes_a_path_of_its_node_has_its_standby_copy_and_says_why_that_does_not_take_over()
+    {
+        Deploy(log: $"orch.data=follow,{PathMounts.PlacementLabel}={PathMounts.PathPlacement},{PathMounts.PathLabel}=/srv/log");
+        Lose();
+        Assert.Equal((First, true), (Volume.Primary, Volume.CopyOn(Second) is not null));
+        Assert.Contains("/srv/log", Problems, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_recovery_restores_the_volumes_of_a_task_with_one_command()
+    {
+        const string Backup = "orch.copies=1,orch.backup.to=/backups,orch.backup.password=password";
+        Do(new CreateSecret("secret", new() { Name = "password", Data = [1] }) { At = Scene.Now });
+        Deploy(Backup, Backup);
+        Assert.Equal(KeyValuePair.Create("log", "data"), Assert.Single(BackupQuery.ListRestoredWith(Scene.State)));
     }
 
     [Theory]

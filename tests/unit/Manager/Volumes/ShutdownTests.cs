@@ -41,6 +41,19 @@ public sealed class ShutdownTests : FailoverScene
         Assert.Equal((First, 1UL), (Running.NodeId, Volume.Epoch));
     }
 
+    [Theory]
+    [InlineData("orch.copies=0", 15)]
+    [InlineData("orch.copies=1", 60)]
+    public void A_database_gets_its_signal_before_a_provider_cuts_the_power_however_long_the_handover_takes(string log, int seconds)
+    {
+        Deploy(log: log);
+        Announce(First, StopStage.Handover);
+        var status = Scene.State.Nodes[First].Status;
+        Assert.Empty(StopReplyPlan.Plan(Scene.State, First, status.Stop, status.ShutdownAt!.Value.AddSeconds(seconds - 1))!.DueTasks);
+        Assert.Equal(
+            [Running.Id], StopReplyPlan.Plan(Scene.State, First, status.Stop, status.ShutdownAt.Value.AddSeconds(seconds))!.DueTasks);
+    }
+
     [Fact]
     public void A_move_that_does_not_end_in_time_is_taken_back_when_the_node_returns()
     {

@@ -30,6 +30,9 @@ internal sealed class ManifestFolder(string folder, long key)
         return null;
     }
 
+    /// <summary>For a reader of the outline, whose cost must not grow with the files' sizes. Its chunks are still checked.</summary>
+    internal TreeManifest? FindUnchecked(UInt128 digest) => File.Exists(PathOf(digest)) ? Open(digest) : null;
+
     /// <summary>Takes a finished file, with its stamps and its outline if it has them.</summary>
     internal TreeManifest Add(string path, UInt128 digest)
     {

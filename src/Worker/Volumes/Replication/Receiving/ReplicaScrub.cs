@@ -14,16 +14,14 @@ internal sealed class ReplicaScrub(ReplicaFolder folder)
     /// <summary>Opening a file that is not cached takes as long as reading so many bytes.</summary>
     private const int OpenBytes = 64 << 10;
 
-    /// <summary>A longer hole is not compared block by block, and must be a hole in the manifest.</summary>
-    private const int MaxComparedHoleBlocks = 1 << 20;
-
-    private static readonly byte[] Zeros = new byte[BlockList.BlockBytes];
-
     private string[] pausedAt = [];
     private long pausedBlock;
 
     /// <summary>After a pause, the status of so many further entries is still compared.</summary>
     internal int StatusLookahead { get; init; }
+
+    /// <summary>The blocks of a file with an earlier ctime, in nanoseconds, are not read.</summary>
+    internal long ChangedSince { get; init; } = long.MinValue;
 
     /// <summary>Returns false after a pause, and true at the end of the tree or at the first damage.</summary>
     /// <param name="pauses">Gets the bytes that were read since its last call.</param>
@@ -68,15 +66,15 @@ internal sealed class ReplicaScrub(ReplicaFolder folder)
                 || (entry.Kind != TreeEntry.HardLink && !entry.Matches(walker.Status)))
                 return $"/{string.Join('/', path.Skip(1))}";
             var order = CollectionsMarshal.AsSpan(path).SequenceCompareTo(from, StringComparer.Ordinal);
-            if (entry.Kind != FileKind.Regular || order < 0 || pausedAt is not [])
+            if (entry.Kind != FileKind.Regular || order < 0 || pausedAt is not [] || walker.Status.Changed < ChangedSince)
                 continue;
             var first = order == 0 ? Math.Min(pausedBlock, entry.Size / BlockList.BlockBytes) : 0;
             var rest = entry.Size - (first * BlockList.BlockBytes);
             expected.Blocks.Skip(first);
-            foreach (var run in ReadEnd(walker, hasher, rest))
+            foreach (var run in ContentCheck.ReadEnd(walker, hasher, rest))
             {
                 cancel.ThrowIfCancellationRequested();
-                if (!IsIntact(run, rest, expected.Blocks))
+                if (!ContentCheck.IsIntact(run, rest, expected.Blocks, folder.Record.Key))
                     return $"/{walker.Path}";
                 if (!pauses(Math.Max(run.Data.Length, OpenBytes)))
                     continue;
@@ -88,35 +86,5 @@ internal sealed class ReplicaScrub(ReplicaFolder folder)
         }
 
         return null;
-    }
-
-    /// <summary>Reads the last bytes of the walker's file from the disk, and not from the page cache.</summary>
-    private static IEnumerable<BlockRun> ReadEnd(PrefetchingWalker walker, BlockHasher hasher, long bytes)
-    {
-        using var pinned = Inodes.Pin(walker.Directory, walker.Name) ?? throw new IOException($"/{walker.Path} has vanished");
-        using var file = Inodes.OpenPinned(pinned, FileAccess.Read);
-        FileBlocks.DropCache(file);
-        foreach (var run in hasher.Read(new(file, walker.Status.Size - bytes), bytes))
-            yield return run;
-    }
-
-    /// <summary>A hole equals zeros, because file systems turn each into the other.</summary>
-    /// <param name="size">The length of the data that the run is a part of.</param>
-    private bool IsIntact(in BlockRun run, long size, BlockList expected)
-    {
-        if (run.Hashes is null && run.Count > MaxComparedHoleBlocks)
-            return !expected.Skip(run.Count);
-        for (var i = 0; i < run.Count; i++)
-        {
-            var (found, wanted) = (run.Hashes?[i], expected.Next());
-            if (found == wanted)
-                continue;
-            var length = (int)Math.Min(BlockList.BlockBytes, size - ((run.First + i) * BlockList.BlockBytes));
-            var zeros = BlockList.Hash(Zeros.AsSpan(0, length), 0, folder.Record.Key);
-            if ((found ?? zeros) != (wanted ?? zeros))
-                return false;
-        }
-
-        return true;
     }
 }

@@ -9,13 +9,13 @@ namespace Orchestrator.Worker.Volumes.Replication.Sending;
 /// <summary>Keeps extents of a volume's files in one file without a name, so a crash leaves nothing behind.</summary>
 internal sealed class BlockSpool(SourceVolume volume) : IDisposable
 {
-    private readonly long maxBytes = volume.MaxSpoolBytes;
+    private readonly (SafeFileHandle File, long MaxBytes) spool = volume.CreateSpool();
     private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(ChangeCodec.MaxWriteBytes);
     private long written;
     private int buffered;
 
     /// <summary>It has all data after <see cref="Flush"/>.</summary>
-    internal SafeFileHandle File { get; } = UnnamedFile.Create(volume.Work);
+    internal SafeFileHandle File => spool.File;
 
     /// <summary>The extents of a file of this size after newer ones have been laid over older ones. Both lists ascend.</summary>
     internal static List<FileExtent> Overlay(List<FileExtent> older, List<FileExtent> newer, long size)
@@ -50,8 +50,8 @@ internal sealed class BlockSpool(SourceVolume volume) : IDisposable
         if (extent.Source is not { } source)
             return extent;
         var position = written + buffered;
-        if (position + extent.Length > maxBytes)
-            throw volume.SpoolFull(maxBytes);
+        if (position + extent.Length > spool.MaxBytes)
+            throw volume.SpoolFull(spool.MaxBytes);
         if (buffered + extent.Length > buffer.Length)
             Flush();
         var data = buffer.AsSpan(buffered, (int)extent.Length);

@@ -26,6 +26,12 @@ internal sealed class FreezeHistory(TimeProvider time, CopyLimits limits)
     /// <summary>The limit of a freeze without a pass before it. Another one follows, after such a pass.</summary>
     internal TimeSpan UnpreparedLimit => limits.MaxFreeze / 2;
 
+    internal void RequirePass()
+    {
+        lock (gate)
+            lastCheap = null;
+    }
+
     /// <summary>Takes the finished scan of a freeze.</summary>
     internal void Record(TreeScanner scan, TimeSpan duration)
     {

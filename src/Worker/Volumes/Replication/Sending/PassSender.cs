@@ -176,8 +176,8 @@ internal sealed class PassSender(
         if (volume.Freeze.HasOverrun || (!volume.HasHashedInTime && Bytes > volume.Limits.MaxUntriedBytes))
             FreezeTrial.Read(volume, manifest, writes, cancel);
         volume.HasHashedInTime = false;
-        using var file = UnnamedFile.Create(volume.Work);
-        var maxBytes = volume.MaxSpoolBytes;
+        var (created, maxBytes) = volume.CreateSpool();
+        using var file = created;
         var spool = new ChunkWriter((bytes, offset) =>
             FileBlocks.Write(file, offset + bytes.Length <= maxBytes ? bytes.Span : throw volume.SpoolFull(maxBytes), offset));
         using var diff = new TreeDiff(manifest, manifests, new ChangeCodec(spool), volume.Work);

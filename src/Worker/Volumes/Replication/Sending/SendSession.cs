@@ -62,7 +62,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         progress?.Invoke(new(passes.Bytes, passes.Bytes));
         return new(asked with { Kind = offer.Kind, SnapshotTime = instant }, channel.Writer.WrittenBytes, passes.Bytes, passes.Frozen)
         {
-            IsRepaired = offer.IsDamaged,
+            IsRepaired = offer.IsDamaged, Manifest = (manifests, passes.Digest),
         };
     }
 

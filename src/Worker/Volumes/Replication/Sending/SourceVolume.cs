@@ -1,3 +1,4 @@
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes.Replication.Format;
 using Orchestrator.Worker.Volumes.Replication.Reading;
@@ -37,7 +38,12 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
     /// <summary>The last freeze read and hashed the changed files, and ended in time.</summary>
     internal bool HasHashedInTime { get; set; }
 
-    internal long MaxSpoolBytes => Math.Min(Limits.MaxSpoolBytes, new SpaceGuard(work).AvailableBytes);
+    internal bool HasFullDisk => new SpaceGuard(work).AvailableBytes < Limits.MaxMemorySpoolBytes;
+
+    /// <summary>A file without a name for the changes of one instant, and the most that it may take.</summary>
+    internal (SafeFileHandle File, long MaxBytes) CreateSpool() => HasFullDisk
+        ? (CurrentProcess.MemoryFile("spool"), Math.Min(Limits.MaxSpoolBytes, Limits.MaxMemorySpoolBytes))
+        : (UnnamedFile.Create(work), Math.Min(Limits.MaxSpoolBytes, new SpaceGuard(work).AvailableBytes));
 
     internal TreeScanner Scanner(ScanMode mode, ScanWrites? writes = null, string? root = null) =>
         new(root ?? data, work, mode, Limits.Settling) { Writes = writes };

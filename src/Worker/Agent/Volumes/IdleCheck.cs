@@ -1,0 +1,55 @@
+using Orchestrator.Shared.Hosting;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>
+/// Lets a group's copy stand for a later instant if no volume has changed since. That needs no freeze, and no write to a disk of either
+/// node. The job of each volume calls it, and one check serves all. Thread-safe.
+/// </summary>
+internal sealed class IdleCheck(Func<List<VolumeCopy>> listParts, VolumeServices services)
+{
+    /// <summary>Only a copy reads the blocks that a write log has vouched for.</summary>
+    private static readonly TimeSpan MaxIdleTime = TimeSpan.FromDays(1);
+
+    /// <summary>The jobs of a group wake within this time of each other.</summary>
+    private static readonly TimeSpan SharedTime = TimeSpan.FromMilliseconds(500);
+
+    private readonly AsyncLock turn = new();
+    private readonly long copiedAt = services.Time.GetTimestamp();
+    private long? confirmedAt;
+    private bool isOutdated;
+
+    /// <summary>The time that the last look at the volumes' files took.</summary>
+    internal TimeSpan CheckTime { get; private set; }
+
+    /// <summary>False, from then on: the standby needs another copy.</summary>
+    /// <exception cref="IOException">The standby cannot be reached.</exception>
+    internal async Task<bool> TryConfirmAsync(CancellationToken stop)
+    {
+        using var held = await turn.AcquireAsync(stop);
+        if (confirmedAt is { } last && services.Time.GetElapsedTime(last) < SharedTime)
+            return !isOutdated;
+        var (parts, instant) = (listParts(), services.Time.GetUtcNow());
+        isOutdated = isOutdated || services.Time.GetElapsedTime(copiedAt) > MaxIdleTime || !await AreUnchangedAsync(parts, stop);
+        foreach (var part in parts)
+            isOutdated = isOutdated || !await part.TryConfirmAsync(instant, stop);
+        if (isOutdated)
+            return false;
+        confirmedAt = services.Time.GetTimestamp();
+        services.Reporter.ChangeAll(parts.Select(part => part.Name), name => parts.Find(part => part.Name == name)!.Report(instant));
+        return true;
+    }
+
+    private async Task<bool> AreUnchangedAsync(List<VolumeCopy> parts, CancellationToken stop)
+    {
+        var began = services.Time.GetTimestamp();
+        foreach (var part in parts)
+        {
+            if (!await services.Engine.IsUnchangedAsync(part.Volume, part.Result!, stop))
+                return false;
+        }
+
+        CheckTime = services.Time.GetElapsedTime(began);
+        return true;
+    }
+}
