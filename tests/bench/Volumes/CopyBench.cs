@@ -33,7 +33,7 @@ internal static class CopyBench
         var theirs = await rsync.CopyAsync(volume.Data(from));
 
         await volume.AddStandbyAsync(EverySeconds);
-        await volume.TimeCopyAsync(to); // the change begins just after a copy, so that the next one has all of it
+        await volume.CauseCopyAsync(from, to); // the change begins just after a copy, so that the next one has all of it
         files.Change(volume.Data(from));
         await volume.SyncAsync();
         var ours = await volume.TimeCopyAsync(to);

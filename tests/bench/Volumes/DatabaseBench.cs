@@ -13,7 +13,7 @@ internal enum StandbyStorage
 /// <summary>The costs of moves and of standby copies for PostgreSQL under pgbench. The two sides of a comparison take turns.</summary>
 internal static class DatabaseBench
 {
-    private const int DrainRounds = 3, EverySeconds = 10, RateSeconds = 3 * EverySeconds;
+    private const int DrainRounds = 3, RateSeconds = 30;
 
     /// <summary>A standby's space for the database's log, and for the redo logs of a copy.</summary>
     private const int SpareMegabytes = 4000;
@@ -49,7 +49,7 @@ internal static class DatabaseBench
         await MeasureAsync(without);
         if (storage == StandbyStorage.Memory)
             await volume.KeepReplicasInMemoryAsync(standby, megabytes + SpareMegabytes);
-        await volume.AddStandbyAsync(EverySeconds);
+        await volume.AddStandbyAsync(everySeconds: null);
         var before = await FreezeBench.ReadFreezesAsync(lab, primary);
         await MeasureAsync(with);
         await volume.UpdateAsync("--force");
@@ -59,7 +59,7 @@ internal static class DatabaseBench
         await MeasureAsync(without);
 
         Console.WriteLine($"transactions a second of pgbench with {megabytes} MB; storage of the standby: {storage}");
-        Console.WriteLine($"  with a standby copy every {EverySeconds} s {List(with, "F0")}; without {List(without, "F0")}; "
+        Console.WriteLine($"  with a standby copy at the default interval {List(with, "F0")}; without {List(without, "F0")}; "
             + $"ratio {with.Sum() / without.Sum():F2}");
         Console.WriteLine($"  {after.Count - before.Count} freezes, with a mean of {FreezeBench.MeanMilliseconds(before, after):F0} ms");
 

@@ -20,7 +20,7 @@ internal static class FreezeBench
         await using var lab = await BenchLab.UpAsync(2, managers: 1);
         var (volume, from, to) = await CopyBench.FillAsync(lab, files);
         await volume.AddStandbyAsync(EverySeconds);
-        await volume.TimeCopyAsync(to);
+        await volume.CauseCopyAsync(from, to);
         var (freezes, reads) = (new List<double>(), new List<double>());
         for (var round = 0; round < Rounds; round++)
         {

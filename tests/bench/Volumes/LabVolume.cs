@@ -55,9 +55,10 @@ internal sealed class LabVolume(BenchLab lab, string target)
     }
 
     /// <summary>Restarts the task, and returns when the other host has an instant.</summary>
-    internal async Task AddStandbyAsync(int everySeconds)
+    internal async Task AddStandbyAsync(int? everySeconds)
     {
-        await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=1,volume-label={VolumeLabels.Every}={everySeconds}s");
+        var every = everySeconds is null ? "" : $",volume-label={VolumeLabels.Every}={everySeconds}s";
+        await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=1{every}");
         await UntilAsync(volume => volume.Status.Standbys.Any(standby => standby.SnapshotTime is not null));
     }
 
@@ -72,6 +73,13 @@ internal sealed class LabVolume(BenchLab lab, string target)
     /// <summary>The mount is visible only in the host.</summary>
     internal Task KeepReplicasInMemoryAsync(string host, int megabytes) => lab.RunAsync(
         "exec", host, "--", "mount", "--mkdir", "-t", "tmpfs", "-o", $"size={megabytes}m", "replicas", Owned(host));
+
+    /// <summary>Returns at the end of the next copy. An idle volume would get none.</summary>
+    internal Task CauseCopyAsync(string primary, string standby)
+    {
+        Directory.SetLastWriteTimeUtc(Data(primary), TimeProvider.System.GetUtcNow().UtcDateTime);
+        return TimeCopyAsync(standby);
+    }
 
     /// <summary>A replica has the folder <c>update</c> from a copy's first message until the copy is durable.</summary>
     internal async Task<TimeSpan> TimeCopyAsync(string standby)

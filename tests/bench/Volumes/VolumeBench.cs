@@ -13,6 +13,7 @@ internal static class VolumeBench
         ("next-small", 200_000, files => CopyBench.MeasureNextAsync(FileSet.Small(files))),
         ("folder", 20_000, FolderBench.MeasureAsync),
         ("freeze", 20_000, FreezeBench.MeasureAsync),
+        ("idle", 50, IdleVolumeBench.MeasureAsync),
         ("drain", 1000, DatabaseBench.MeasureDrainAsync),
         ("standby", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Disk)),
         ("standby-memory", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Memory)),
