@@ -19,7 +19,7 @@ internal static class StackStopCommands
             var stack = StackDeploy.Name(call.Get(name));
             var services = call.Get(detach) ? [] : await call.ServicesAsync(FiltersFor(stack), stop);
 
-            // The last request names no service, so it also stops those that a deploy has added meanwhile.
+            // The last request names no service, so it also stops those that a deploy has just added.
             foreach (var names in StopOrderPlan.Plan([.. services.Select(service => service.Spec)]).SkipLast(1).Append([]))
             {
                 var reply = await SendAsync(call, stack, "stop", names, stop);

@@ -56,7 +56,7 @@ internal static class RouteChecks
         }
     }
 
-    /// <summary>A pruned service that returns to its file claims its routes anew, because its successor may have them too.</summary>
+    /// <summary>A pruned service that returns to its file claims its routes again, because its successor may have them too.</summary>
     private static bool HadClaim(ClusterState before, RoutedService service, HttpRoute route) =>
         before.RouteIndex.Claiming(route).Any(old => old.Id == service.Id && (service.IsPruned || !old.IsPruned));
 

@@ -24,7 +24,7 @@ internal sealed class StandbyStops(VolumeContext volume)
         volume.Wake();
     }
 
-    /// <summary>Call it when the copy has every write up to a time after the request, unless a stop has begun meanwhile.</summary>
+    /// <summary>Call it when the request has brought the copy up to date. A stop that began during the request stays.</summary>
     internal void Clear(VolumePeerRequest request, long countBefore)
     {
         if (volume.State.Current.StoppedNodes.Count == 0 || request.IsStopping)

@@ -10,8 +10,8 @@ if [ -d /run/systemd/system ]; then say systemd yes; fi
 folder=/var/lib/orch
 [ -d "$folder" ] || folder=/var/lib
 say free "$(df -Pk "$folder" | tail -n 1 | tr -s ' ' | cut -d ' ' -f 4)"
-# This comes before the facts that an installation changes.
-if [ -e /run/orch-install.lock ] && ! flock -n -s /run/orch-install.lock true; then say installing yes; fi
+# This comes before the facts that an installation changes. One that has outlived its client ends soon after the daemon's start.
+if [ -e /run/orch-install.lock ] && ! flock -w 20 -s /run/orch-install.lock true; then say installing yes; fi
 if program=$(command -v orch); then
     say version "$("$program" --version)"
     program=$(readlink -f "$program")
