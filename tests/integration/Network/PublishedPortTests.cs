@@ -269,7 +269,10 @@ public sealed class PublishedPortTests
             }
         }
 
-        Assert.Empty((await world.PublishAsync(4, 9000, 80, a)).Conflicts);
+        // A process that another test has just forked holds the socket until its exec.
+        var next = 4UL;
+        await Shell.EventuallyAsync(
+            "the conflict has ended", () => world.PublishAsync(next++, 9000, 80, a), result => !result.Conflicts.Any());
     }
 
     [Fact]

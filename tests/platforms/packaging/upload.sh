@@ -5,7 +5,7 @@
 prepare_upload() { # NAME FILE [PROGRAM]
     rm -rf "$host/var/tmp/upload"
     mkdir "$host/var/tmp/upload"
-    cp "$root"/packaging/{*.sh,*.service,daemon.json,firewall/*} "$host/var/tmp/upload/"
+    cp "$root"/packaging/{*.sh,*.service,vpn.conf,daemon.json,firewall/*} "$host/var/tmp/upload/"
     install -m 644 "$host$2" "$host/var/tmp/upload/$1"
     upload=(sh /var/tmp/upload/install-upload.sh "$1" "$(checksum "$2")" ${3:+"$(checksum "$3")"})
 }

@@ -46,7 +46,7 @@ public sealed class OrderlyStopTests
             }
 
             return [1, 3, 2];
-        }));
+        }, Gaps[^1]));
         Assert.Contains("lacks a write", failure.Message, StringComparison.Ordinal);
     }
 
@@ -87,14 +87,15 @@ public sealed class OrderlyStopTests
               from at in Enumerable.Range(0, nodes)
               select (int[])[.. rest[..at], nodes, .. rest[at..]]];
 
-    private static void Simulate(ulong seed, (int Managers, int Workers) shape, int[] stops, Func<DatabaseLab, int[]> chooseStarts)
+    private static void Simulate(
+        ulong seed, (int Managers, int Workers) shape, int[] stops, Func<DatabaseLab, int[]> chooseStarts, TimeSpan? gap = null)
     {
         using var db = new DatabaseLab(seed, copies: 1, shape) { MayFreeze = true };
         try
         {
             db.Rest();
             db.Lab.RunFor(TimeSpan.FromMilliseconds(db.Random.Below(5000)));
-            StopAll(db, stops, Gaps[db.Random.Below(Gaps.Length)]);
+            StopAll(db, stops, gap ?? Gaps[db.Random.Below(Gaps.Length)]);
             foreach (var number in chooseStarts(db))
             {
                 db.Note($"start: {number}");
