@@ -25,7 +25,9 @@ internal static class HistoryCommand
             var entries = await call.Client.GetAsync<IReadOnlyList<HistoryEntry>>(
                 $"/orch/{noun}s/{EngineClient.Name(call.Get(name))}/history", stop);
             string[] commit = entries.Any(e => e.Commit is not null) ? ["Commit"] : [];
-            string[] verdict = entries.Any(e => e.Kind is not null) ? ["Kind", "Verdict"] : [];
+
+            // Scripts read the columns of released versions from a pipe.
+            string[] verdict = call.Shell.IsTerminal && entries.Any(e => e.Kind is not null) ? ["Kind", "Verdict"] : [];
             var listing = new Listing<HistoryEntry>(
                 [
                     new("Version", "VERSION", e => e.Number.ToString(CultureInfo.InvariantCulture)),

@@ -36,6 +36,17 @@ public sealed class HistoryCommandTests
         Assert.Matches("ACTION +COMMIT +CHANGES\n1 .* create +aaaaaaaa-dirty", (await engine.RunAsync("stack", "history", "shop")).Out);
     }
 
+    [Fact]
+    public async Task Kind_and_verdict_are_columns_on_a_terminal_and_fields_for_scripts()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /orch/stacks/shop/history", """[{"Number":1,"Cause":"create","Kind":"release","Verdict":"failed"}]""");
+
+        Assert.Matches("create +release +failed", (await engine.RunOnTerminalAsync(140, "stack", "history", "shop")).Out);
+        Assert.Matches("ACTION +CHANGES\n", (await engine.RunAsync("stack", "history", "shop")).Out);
+        Assert.Equal("release failed\n", (await engine.RunAsync("stack", "history", "--format", "{{.Kind}} {{.Verdict}}", "shop")).Out);
+    }
+
     [Theory]
     [InlineData("# branch.oid HASH\n# branch.head main\n", "aaaa")]
     [InlineData("# branch.oid HASH\n# branch.head main\n? new.py\n", "aaaa-dirty")]
