@@ -55,7 +55,7 @@ internal sealed unsafe partial class PerfRing : IDisposable
     internal static PerfRing ForPrograms(int cpu) =>
         new(cpu, Math.Max(8 * MaxRecordBytes, Environment.SystemPageSize), watermark: 1, BpfEvents, "BPF programs");
 
-    /// <summary>The name of a tracepoint to which any process has attached a BPF program; null: there is none.</summary>
+    /// <summary>Finds a tracepoint that has a BPF program attached. Returns its name, or null.</summary>
     internal string? FindFiltered() => tracepoints.Find(point => CountPrograms(point.Handle) > 0).Name;
 
     /// <summary>False if the CPU has been offline, as in a suspension. That ends its events without a record.</summary>

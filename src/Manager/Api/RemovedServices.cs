@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Api;
 /// </summary>
 internal static class RemovedServices
 {
-    /// <summary>The last such service with this id or name; null if there is none.</summary>
+    /// <summary>Finds the last removed service with this id or name, or returns null.</summary>
     internal static Service? Find(ClusterState state, ApiRequest request, string reference) => state.StackHistories.Keys
         .Where(stack => request.Deployer?.Spec.HasStack(stack) != false).SelectMany(stack => List(state, stack))
         .LastOrDefault(service => (service.Id.Value == reference || service.Spec.Name == reference)

@@ -36,7 +36,7 @@ internal static class TaskVolumes
         && Used(state, task).Where(volume => volume.PinsTasks(state))
             .All(volume => volume.Primary == task.NodeId && volume is { Reset: null, Move: not { IsStopping: true } });
 
-    /// <summary>The node on which the task restarts while its data is copied away, even if that is drained; null: there is none.</summary>
+    /// <summary>During a move, the task restarts on its data's node, even a drained one. Returns that node, or null.</summary>
     internal static NodeId? FindRestartNode(ClusterState state, ServiceTask task) =>
         Used(state, task).FirstOrDefault(volume => volume.Move is { IsRestart: true, IsCancelled: false })?.Primary;
 

@@ -12,7 +12,7 @@ internal static class ContentCheck
 
     private static readonly byte[] Zeros = new byte[BlockList.BlockBytes];
 
-    /// <summary>The first regular file of the manifest that a tree lacks, or has with other bytes; null: there is none.</summary>
+    /// <summary>Compares a tree with the manifest. Returns the first regular file that is missing or differs, or null.</summary>
     internal static string? FindDifference(string tree, TreeManifest manifest, long key, CancellationToken cancel)
     {
         using var walker = new PrefetchingWalker(tree, Path.GetDirectoryName(tree)!);
