@@ -60,7 +60,7 @@ internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspens
             let active = runner.Active
             where active is not null
             from standby in active.Role.Record.Standbys
-            select agent.Services.Work.TryAsync("telling a standby of a planned stop", () => active.NotifyAsync(standby, null, stop), stop));
+            select agent.Services.Work.TryAsync("telling a standby of a planned stop", () => active.NotifyAsync(standby, stop), stop));
     }
 
     internal void BeginLastCopies(DateTimeOffset now)

@@ -107,27 +107,15 @@ internal sealed class ActiveVolume(
         return stream;
     }
 
-    /// <summary>Tells a standby of this node's stop, if there is one, and that the data is unchanged, if that is given.</summary>
+    /// <summary>Tells a standby of this node's stop, if there is one.</summary>
     /// <exception cref="IOException">The node cannot be reached in time, or refuses.</exception>
-    internal async Task<VolumePeerReply> NotifyAsync(NodeId standby, VolumeAncestor? unchanged, CancellationToken stop)
-    {
-        var role = Role;
-        var request = new VolumePeerRequest(volume.Name, role.Record.Id, role.Record.Epoch)
-        {
-            Lease = TimeSpan.Zero, IsStopping = IsStopping, Unchanged = unchanged,
-        };
-        using var deadline = new Deadline(NotifyTimeout, volume.Services.Time, stop);
-        try
-        {
-            var (stream, reply) = await VolumePeers.CallAsync(connect, role, standby, request, deadline.Token);
-            await stream.DisposeAsync();
-            return reply;
-        }
-        catch (OperationCanceledException late) when (!stop.IsCancellationRequested)
-        {
-            throw new IOException("the other node does not respond", late);
-        }
-    }
+    internal Task NotifyAsync(NodeId standby, CancellationToken stop) => CallAsync(standby, Notification(), stop);
+
+    /// <summary>Tells a standby that the data is still that of a copy. False: it needs another one.</summary>
+    /// <exception cref="IOException">The node cannot be reached in time.</exception>
+    internal Task<bool> TryConfirmAsync(NodeId standby, VolumeAncestor unchanged, CancellationToken stop) =>
+        volume.Services.Confirmations.TryConfirmAsync(
+            standby, Notification() with { Unchanged = unchanged }, batch => CallAsync(standby, batch, CancellationToken.None), stop);
 
     /// <param name="node">A standby or a move's target, or this node for the base of its backups.</param>
     internal void ReportRepair(NodeId node)
@@ -144,6 +132,27 @@ internal sealed class ActiveVolume(
             change(status.Standbys.FirstOrDefault(standby => standby.Node == node) ?? new() { Node = node }),
         ],
     });
+
+    private VolumePeerRequest Notification()
+    {
+        var record = Role.Record;
+        return new(volume.Name, record.Id, record.Epoch) { Lease = TimeSpan.Zero, IsStopping = IsStopping };
+    }
+
+    private async Task<VolumePeerReply> CallAsync(NodeId standby, VolumePeerRequest request, CancellationToken stop)
+    {
+        using var deadline = new Deadline(NotifyTimeout, volume.Services.Time, stop);
+        try
+        {
+            var (stream, reply) = await VolumePeers.CallAsync(connect, Role, standby, request, deadline.Token);
+            await stream.DisposeAsync();
+            return reply;
+        }
+        catch (OperationCanceledException late) when (!stop.IsCancellationRequested)
+        {
+            throw new IOException("the other node does not respond", late);
+        }
+    }
 
     /// <summary>Runs a job for as long as the record has its key, and again for each other key. A job that fails starts again.</summary>
     /// <param name="keyOf">Returns the settings that the job reads only at its start; null: the record needs no such job.</param>

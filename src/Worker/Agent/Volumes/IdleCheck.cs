@@ -31,8 +31,7 @@ internal sealed class IdleCheck(Func<List<VolumeCopy>> listParts, VolumeServices
             return !isOutdated;
         var (parts, instant) = (listParts(), services.Time.GetUtcNow());
         isOutdated = isOutdated || services.Time.GetElapsedTime(copiedAt) > MaxIdleTime || !await AreUnchangedAsync(parts, stop);
-        foreach (var part in parts)
-            isOutdated = isOutdated || !await part.TryConfirmAsync(instant, stop);
+        isOutdated = isOutdated || (await Task.WhenAll(parts.Select(part => part.TryConfirmAsync(instant, stop)))).Contains(false);
         if (isOutdated)
             return false;
         confirmedAt = services.Time.GetTimestamp();

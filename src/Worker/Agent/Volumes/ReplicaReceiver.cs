@@ -61,8 +61,12 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
     }
 
     /// <summary>Takes the primary's word that its data is still that of a copy. False: the replica is another one, or damaged.</summary>
-    internal bool TryConfirm(VolumePeerRequest request)
+    internal bool TryConfirm(NodeId caller, VolumePeerRequest request)
     {
+        if (Refusal(caller, request) is not null)
+            return false;
+        if (request.IsStopping)
+            Stops.Add(caller);
         var stops = Stops.Count;
         if (request.Unchanged is not { } copy || !volume.Folder.HasReplica || !Holds(request, copy))
             return false;

@@ -166,6 +166,12 @@ public sealed class VolumeAgent
     private async Task RespondAsync(NodeId caller, Stream stream, CancellationToken stop)
     {
         var request = await VolumePeers.ReadAsync<VolumePeerRequest>(stream, stop);
+        if (request.Confirmations.Count > 0)
+        {
+            await VolumePeers.WriteAsync(stream, new VolumePeerReply(null) { Confirmed = Confirm(caller, request.Confirmations) }, stop);
+            return;
+        }
+
         ReplicaReceiver? receiver = null;
         string? Refusal() => (receiver = runners.GetValueOrDefault(request.Volume ?? "")?.Receiver) is null
             ? ReceivePlan.Refusal(null, caller, request)
@@ -184,9 +190,15 @@ public sealed class VolumeAgent
         refusal ??= receiver!.Grant(caller, request, request.Lease!.Value);
         if (refusal is not null)
             services.Log.VolumeCallRefused(caller, request.Volume ?? "", refusal);
-        var reply = new VolumePeerReply(refusal) { HasCopy = refusal is null && receiver!.TryConfirm(request) };
-        await VolumePeers.WriteAsync(stream, reply, stop);
+        await VolumePeers.WriteAsync(stream, new VolumePeerReply(refusal), stop);
     }
+
+    private List<string> Confirm(NodeId caller, IEnumerable<VolumePeerRequest> requests) =>
+    [
+        .. from request in requests
+           where runners.GetValueOrDefault(request.Volume ?? "")?.Receiver.TryConfirm(caller, request) == true
+           select request.Volume,
+    ];
 
     private void Assign(IReadOnlyList<VolumeRole> roles)
     {

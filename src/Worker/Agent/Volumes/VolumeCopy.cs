@@ -36,8 +36,8 @@ internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind
     internal Task RecordAsync(DateTimeOffset instant) => volume.History.RecordAsync(node, sequence, instant);
 
     /// <summary>Tells the node that the data is still that of this copy. False: the node needs another one.</summary>
-    internal async Task<bool> TryConfirmAsync(DateTimeOffset instant, CancellationToken stop) =>
-        (await volume.NotifyAsync(node, new(Result!.Mark.Epoch, Result.Mark.Sequence, instant), stop)).HasCopy;
+    internal Task<bool> TryConfirmAsync(DateTimeOffset instant, CancellationToken stop) =>
+        volume.TryConfirmAsync(node, new(Result!.Mark.Epoch, Result.Mark.Sequence, instant), stop);
 
     /// <param name="instant">The last time at which the data is known to have been that of this copy.</param>
     internal void Report(DateTimeOffset instant)

@@ -25,8 +25,11 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
     /// <summary>The primary is in a planned stop that no leader has stored, and has yet to send its last copy.</summary>
     public bool IsStopping { get; init; }
 
-    /// <summary>Beside a lease of no length: the data was still that of the copy with this number at this later instant.</summary>
+    /// <summary>In a confirmation: the data was still that of the copy with this number at this later instant.</summary>
     public VolumeAncestor? Unchanged { get; init; }
+
+    /// <summary>Requests for idle volumes. If there are any, the node ignores the other members.</summary>
+    public IReadOnlyList<VolumePeerRequest> Confirmations { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>Asks to commit the copies of so many volumes together. Each comes in a call of its own, with the same id.</summary>
@@ -36,8 +39,8 @@ internal sealed record GroupCommitRequest(string Id, int Volumes);
 /// <param name="Refusal">Null: the lease is granted, or the node is ready for the copy.</param>
 internal sealed record VolumePeerReply(string? Refusal)
 {
-    /// <summary>The node has the copy of <see cref="VolumePeerRequest.Unchanged"/>, and knows of no damage. 0.12.0 never says so.</summary>
-    public bool HasCopy { get; init; }
+    /// <summary>The volumes whose unchanged copy the node has, without known damage. 0.12.0 names none.</summary>
+    public IReadOnlyList<string> Confirmed { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>The messages between the volume agents of two nodes: JSON after its length.</summary>

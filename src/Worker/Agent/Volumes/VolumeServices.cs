@@ -22,6 +22,8 @@ internal sealed record VolumeServices(
 
     internal VolumeGroups Groups { get; } = new(Time);
 
+    internal IdleConfirmations Confirmations { get; } = new(Time);
+
     internal BackupGroups Backups => LazyInitializer.EnsureInitialized(ref field, () => new(Groups, Time));
 
     internal VolumeWriters Writers => LazyInitializer.EnsureInitialized(ref field, () => new(Admissions));
