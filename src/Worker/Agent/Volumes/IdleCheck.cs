@@ -16,25 +16,36 @@ internal sealed class IdleCheck(Func<List<VolumeCopy>> listParts, VolumeServices
 
     private readonly AsyncLock turn = new();
     private readonly long copiedAt = services.Time.GetTimestamp();
-    private long? confirmedAt;
+    private DateTimeOffset confirmedUntil;
+    private long? checkedAt;
+    private bool wasConfirmed;
     private bool isOutdated;
 
     /// <summary>The time that the last look at the volumes' files took.</summary>
     internal TimeSpan CheckTime { get; private set; }
 
     /// <summary>False, from then on: the standby needs another copy.</summary>
+    /// <param name="period">The standby and the leader hear of it once in each such period of the clock; null: now.</param>
     /// <exception cref="IOException">The standby cannot be reached.</exception>
-    internal async Task<bool> TryConfirmAsync(CancellationToken stop)
+    internal async Task<bool> TryConfirmAsync(TimeSpan? period, CancellationToken stop)
     {
         using var held = await turn.AcquireAsync(stop);
-        if (confirmedAt is { } last && services.Time.GetElapsedTime(last) < SharedTime)
+        if (checkedAt is { } last && services.Time.GetElapsedTime(last) < SharedTime && (period is not null || wasConfirmed))
             return !isOutdated;
         var (parts, instant) = (listParts(), services.Time.GetUtcNow());
         isOutdated = isOutdated || services.Time.GetElapsedTime(copiedAt) > MaxIdleTime || !await AreUnchangedAsync(parts, stop);
-        isOutdated = isOutdated || (await Task.WhenAll(parts.Select(part => part.TryConfirmAsync(instant, stop)))).Contains(false);
-        if (isOutdated)
+        var isDue = period is not { Ticks: var ticks } || instant.UtcTicks / ticks != confirmedUntil.UtcTicks / ticks;
+        isOutdated = isOutdated || (isDue && !await TryReportAsync(parts, instant, stop));
+        checkedAt = services.Time.GetTimestamp();
+        wasConfirmed = isDue;
+        return !isOutdated;
+    }
+
+    private async Task<bool> TryReportAsync(List<VolumeCopy> parts, DateTimeOffset instant, CancellationToken stop)
+    {
+        if ((await Task.WhenAll(parts.Select(part => part.TryConfirmAsync(instant, stop)))).Contains(false))
             return false;
-        confirmedAt = services.Time.GetTimestamp();
+        confirmedUntil = instant;
         services.Reporter.ChangeAll(parts.Select(part => part.Name), name => parts.Find(part => part.Name == name)!.Report(instant));
         return true;
     }

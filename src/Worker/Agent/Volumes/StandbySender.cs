@@ -43,7 +43,7 @@ internal sealed class StandbySender(ActiveVolume volume)
                 // Volumes that have just become one group have different instants.
                 var mayBeCurrent = last?.Volumes.SequenceEqual(group, StringComparer.Ordinal) == true
                     && !services.Groups.IsAwaited(name, node, CopyKind.Snapshot);
-                (pause, last) = await UpdateAsync(node, mayBeCurrent ? last : null, stop);
+                (pause, last) = await UpdateAsync(node, mayBeCurrent ? last : null, hadStop || failures > 0, stop);
                 (failures, error) = (0, null);
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
@@ -69,11 +69,13 @@ internal sealed class StandbySender(ActiveVolume volume)
         bool HasStop() => volume.Role.Record.KnownStops.Contains(new(node, node));
     }
 
+    /// <param name="isAwaited">The standby has to hear from this node now. Otherwise an idle volume is confirmed only now and then.</param>
     /// <returns>The pause until the next update, and the copy that the standby has.</returns>
-    private async Task<(TimeSpan Pause, GroupCopy Copy)> UpdateAsync(NodeId node, GroupCopy? last, CancellationToken stop)
+    private async Task<(TimeSpan Pause, GroupCopy Copy)> UpdateAsync(NodeId node, GroupCopy? last, bool isAwaited, CancellationToken stop)
     {
         var (began, record) = (services.Time.GetTimestamp(), volume.Role.Record);
-        if (last is not null && await last.Idle.TryConfirmAsync(stop))
+        var period = CopyIntervals.Choose(record, TimeSpan.MaxValue);
+        if (last is not null && await last.Idle.TryConfirmAsync(isAwaited || period == record.Policy.Every ? null : period, stop))
         {
             // All idle volumes are checked at the same times, so that their reports share a log entry.
             var interval = CopyIntervals.Choose(record, last.Idle.CheckTime * CheckFactor);
