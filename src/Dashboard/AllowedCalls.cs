@@ -12,9 +12,9 @@ internal static class AllowedCalls
     [
         "GET /api/version", "GET /api/info", "GET /api/events", "GET /api/system/df",
         "GET /api/orch/watch", "GET /api/orch/problems", "GET /api/orch/health", "GET /api/orch/audit", "GET /api/orch/storage",
-        "GET /api/orch/usage",
+        "GET /api/orch/usage", "GET /api/orch/usage/history",
         "GET /api/orch/stacks", "GET /api/orch/stacks/{name}", "GET /api/orch/stacks/{name}/history",
-        "GET /api/orch/stacks/{name}/deploys",
+        "GET /api/orch/stacks/{name}/deploys", "GET /api/orch/stacks/{name}/env",
         "GET /api/services", "GET /api/services/{id}", "GET /api/services/{id}/logs", "GET /api/orch/services/{id}/history",
         "GET /api/tasks", "GET /api/tasks/{id}", "GET /api/tasks/{id}/logs",
         "GET /api/nodes", "GET /api/nodes/{id}",
@@ -47,10 +47,10 @@ internal static class AllowedCalls
         "POST /api/containers/{id}/start", "POST /api/containers/{id}/stop", "POST /api/containers/{id}/restart",
         "POST /api/containers/{id}/kill", "DELETE /api/containers/{id}",
         "POST /api/containers/{id}/exec", "POST /api/exec/{id}/resize",
-        "PUT /api/orch/stacks/{name}", "DELETE /api/orch/stacks/{name}",
+        "PUT /api/orch/stacks/{name}", "DELETE /api/orch/stacks/{name}", "POST /api/orch/stacks/{name}/env",
         "POST /api/networks/create", "DELETE /api/networks/{id}",
         "DELETE /api/images/{name*}", "DELETE /api/volumes/{name}", "DELETE /api/secrets/{id}", "DELETE /api/configs/{id}",
-        "POST /api/secrets/create", "POST /api/configs/create", "PUT /api/orch/secrets/{id}/data",
+        "POST /api/secrets/create", "POST /api/configs/create", "POST /api/configs/{id}/update", "PUT /api/orch/secrets/{id}/data",
         "POST /api/containers/prune", "POST /api/images/prune", "POST /api/volumes/prune", "POST /api/networks/prune",
     ];
 

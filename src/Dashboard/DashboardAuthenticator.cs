@@ -10,8 +10,11 @@ namespace Orchestrator.Dashboard;
 /// Authenticates the dashboard's users. A one-time key is exchanged for a session cookie of the browser that presents it. Keys and cookies
 /// are valid as long as the command runs.
 /// </summary>
-internal sealed class DashboardAuthenticator(string? password, TimeProvider time)
+/// <param name="sessionKey">With a key, a cookie holds its session, so that another manager can go on with it.</param>
+internal sealed class DashboardAuthenticator(string? password, TimeProvider time, Func<byte[]>? sessionKey = null)
 {
+    internal static readonly TimeSpan SealedSessionTime = TimeSpan.FromHours(12);
+
     private readonly Lock guard = new();
 
     private readonly Dictionary<string, BrowserSession> sessions = new(StringComparer.Ordinal);
@@ -56,6 +59,8 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
     /// <summary>The new cookie of a browser whose token the daemon has accepted.</summary>
     internal string LogInUser(string token)
     {
+        if (sessionKey is not null)
+            return new SealedToken(token, time.GetUtcNow() + SealedSessionTime).Seal(sessionKey());
         lock (guard)
             return CreateSession(token);
     }
@@ -63,16 +68,30 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
     internal BrowserSession? FindSession(string? cookie)
     {
         lock (guard)
-            return sessions.GetValueOrDefault(cookie ?? "");
+        {
+            var session = sessions.GetValueOrDefault(cookie ?? "") ?? OpenSealed(cookie ?? "");
+            return session is { End.Task.IsCompleted: false } && !(session.Until <= time.GetUtcNow()) ? session : null;
+        }
     }
 
     internal void EndSession(string cookie)
     {
         lock (guard)
         {
-            if (sessions.Remove(cookie, out var session))
-                session.End.SetResult();
+            // A sealed session is kept until it expires, so that its cookie does not open it again.
+            FindSession(cookie)?.End.SetResult();
+            if (sessionKey is null)
+                sessions.Remove(cookie);
         }
+    }
+
+    private BrowserSession? OpenSealed(string cookie)
+    {
+        if (sessionKey is null || SealedToken.Open(cookie, sessionKey()) is not { } opened)
+            return null;
+        foreach (var (expired, _) in sessions.Where(known => known.Value.Until <= time.GetUtcNow()).ToList())
+            sessions.Remove(expired);
+        return sessions[cookie] = new(opened.Token) { Until = opened.Until };
     }
 
     private string CreateSession(string? token = null)

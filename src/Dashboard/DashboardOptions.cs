@@ -21,5 +21,14 @@ public sealed record DashboardOptions
     /// <summary>Shows the login page even without a <see cref="Password"/>. That page always accepts a user's token.</summary>
     public bool AsksForToken { get; init; }
 
+    /// <summary>
+    /// Set if the managers serve the dashboard behind the cluster's proxies. Its cookies are then valid on all of them, and it has no
+    /// rights of its own.
+    /// </summary>
+    public Func<byte[]>? SessionKey { get; init; }
+
+    /// <summary>Browsers reach it by HTTPS.</summary>
+    public bool IsSecure => Certificate is not null || SessionKey is not null;
+
     public bool HasLogin => Password is not null || AsksForToken;
 }

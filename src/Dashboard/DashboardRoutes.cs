@@ -38,7 +38,7 @@ public sealed class DashboardRoutes
         router.Map(method, path, Permission.Basic, request =>
         {
             var headers = request.Http.Request.Headers;
-            var isSecure = request.Http.Request.IsHttps || options.Certificate is not null;
+            var isSecure = request.Http.Request.IsHttps || options.IsSecure;
             var caller = new RequestOrigin(
                 headers.Host.ToString(), isSecure, headers.Origin is [{ } origin] ? origin : null,
                 headers["Sec-Fetch-Site"] is [{ } site] ? site : null, headers["Sec-Fetch-Dest"] is ["document"]);
@@ -47,7 +47,7 @@ public sealed class DashboardRoutes
     }
 
     private BrowserSession Demand(HttpContext http) =>
-        authenticator.FindSession(SessionCookie.Read(http)) ?? throw new ApiException(401, options.HasLogin
+        authenticator.FindSession(new SessionCookie(options).Read(http)) ?? throw new ApiException(401, options.HasLogin
             ? "log in first: load this page again"
             : "this browser has no key for the dashboard: open the address that \"orch dashboard\" prints");
 }

@@ -24,6 +24,7 @@ public sealed class DashboardServer : IAsyncDisposable
     private readonly DashboardOptions options;
     private readonly DaemonClient daemon;
     private readonly DashboardAuthenticator authenticator;
+    private readonly SessionCookie cookies;
     private readonly TimeProvider time;
     private HttpHost? host;
     private IPEndPoint bound;
@@ -34,7 +35,8 @@ public sealed class DashboardServer : IAsyncDisposable
     private DashboardServer(DashboardOptions options, DaemonClient daemon, TimeProvider time)
     {
         (this.options, this.daemon, this.time) = (options, daemon, time);
-        authenticator = new DashboardAuthenticator(options.Password, time);
+        authenticator = new DashboardAuthenticator(options.Password, time, options.SessionKey);
+        cookies = new(options);
         bound = options.Listen;
     }
 
@@ -52,19 +54,25 @@ public sealed class DashboardServer : IAsyncDisposable
     {
         var server = new DashboardServer(options, daemon, time);
         server.self = await daemon.IdentifyAsync(stop) ?? server.self;
-        var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
-        server.Map(new DashboardRoutes(router, options, server.authenticator, daemon), router, more);
         ListenOptions? endpoint = null;
         server.host = await HttpHost.StartAsync(
-            kestrel => kestrel.Listen(options.Listen, own => server.Configure(endpoint = own, logs)),
-            http =>
-            {
-                PageSecurity.Protect(http.Response.Headers);
-                return router.DispatchAsync(http);
-            },
-            logs, stop);
+            kestrel => kestrel.Listen(options.Listen, own => server.Configure(endpoint = own, logs)), server.Map(more, logs), logs, stop);
         server.bound = endpoint!.IPEndPoint!; // with the port that was free
         return server;
+    }
+
+    /// <summary>
+    /// The dashboard for a server that is not its own. The daemon refuses a call of a handler that has taken no user's token.
+    /// </summary>
+    public static RequestDelegate CreateHandler(
+        DashboardOptions options, DaemonClient daemon, Action<DashboardRoutes, ApiRouter> more, TimeProvider time, ILoggerFactory logs)
+    {
+        var serve = new DashboardServer(options, daemon, time).Map(more, logs);
+        return async http =>
+        {
+            daemon.ActAs(UserToken.Prefix);
+            await serve(http);
+        };
     }
 
     public async ValueTask DisposeAsync()
@@ -76,8 +84,10 @@ public sealed class DashboardServer : IAsyncDisposable
         await host.DisposeAsync();
     }
 
-    private void Map(DashboardRoutes routes, ApiRouter router, Action<DashboardRoutes, ApiRouter> more)
+    private RequestDelegate Map(Action<DashboardRoutes, ApiRouter> more, ILoggerFactory logs)
     {
+        var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
+        var routes = new DashboardRoutes(router, options, authenticator, daemon);
         var proxy = new ApiProxy(daemon, time);
         foreach (var call in AllowedCalls.Proxied)
             routes.Map(call, proxy.ForwardAsync);
@@ -92,6 +102,11 @@ public sealed class DashboardServer : IAsyncDisposable
             routes.MapPublic($"GET /{unknown}/{{path*}}",
                 request => throw new ApiException(404, $"the dashboard does not pass on GET {request.Http.Request.Path}"));
         routes.MapPublic("GET /{page*}", PageAsync);
+        return http =>
+        {
+            PageSecurity.Protect(http.Response.Headers);
+            return router.DispatchAsync(http);
+        };
     }
 
     private void Configure(ListenOptions endpoint, ILoggerFactory logs)
@@ -116,8 +131,8 @@ public sealed class DashboardServer : IAsyncDisposable
     private async Task PageAsync(ApiRequest request)
     {
         if (request.Query("key") is { } key && authenticator.Redeem(key) is { } cookie)
-            SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
-        else if (authenticator.FindSession(SessionCookie.Read(request.Http)) is not { } session
+            cookies.Set(request.Http, cookie);
+        else if (authenticator.FindSession(cookies.Read(request.Http)) is not { } session
             || (session.Token is { } token && !await IsUserAsync(token, request.Stop)))
         {
             request.Http.Response.StatusCode = StatusCodes.Status401Unauthorized;
@@ -141,24 +156,27 @@ public sealed class DashboardServer : IAsyncDisposable
         var given = new string(typed, 0, await body.ReadBlockAsync(typed, request.Stop));
 
         // A token is random and long, so attempts to guess one need no delay.
-        var cookie = !options.HasLogin || UserToken.Parse(given.Trim()) is not { Text: var token }
-            ? authenticator.LogIn(given, request.Http.Connection.RemoteIpAddress)
-            : await IsUserAsync(token, request.Stop) ? authenticator.LogInUser(token)
-            : throw new ApiException(StatusCodes.Status403Forbidden, "This is not the token of a user of this cluster, or it has expired.");
-        SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
+        var token = options.HasLogin ? UserToken.Parse(given.Trim())?.Text : null;
+        if (token is null && options.SessionKey is null)
+            cookies.Set(request.Http, authenticator.LogIn(given, request.Http.Connection.RemoteIpAddress));
+        else if (token is not null && await IsUserAsync(token, request.Stop))
+            cookies.Set(request.Http, authenticator.LogInUser(token));
+        else
+            throw new ApiException(StatusCodes.Status403Forbidden, "This is not the token of a user of this cluster, or it has expired.");
         await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
     private Task LogOutAsync(ApiRequest request)
     {
-        authenticator.EndSession(SessionCookie.Read(request.Http) ?? "");
+        authenticator.EndSession(cookies.Read(request.Http) ?? "");
+        cookies.Delete(request.Http);
         return request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
     /// <summary>Pages hide what the role cannot do.</summary>
     private async Task SessionAsync(ApiRequest request)
     {
-        var token = authenticator.FindSession(SessionCookie.Read(request.Http))?.Token;
+        var token = authenticator.FindSession(cookies.Read(request.Http))?.Token;
         var user = (token is null ? self : await daemon.IdentifyAsync(request.Stop))
             ?? throw new ApiException(StatusCodes.Status401Unauthorized, "log in first: load this page again");
         request.Http.Response.ContentType = "application/json";

@@ -36,7 +36,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Manager;
 
 /// <summary>One manager with all of its parts: journal, Raft voter, state, and the loops that run while it leads.</summary>
-public sealed class ManagerHost : IAsyncDisposable
+public sealed partial class ManagerHost : IAsyncDisposable
 {
     private readonly ManagerOptions options;
     private readonly ILogger log;
@@ -119,9 +119,11 @@ public sealed class ManagerHost : IAsyncDisposable
         cluster.GuardBy((state, command) => command is UpdateNode or LeaveNode ? RolePlan.Refuse(state, managers.View, command) : null);
         LeaderContext For<T>() => new(cluster, options.Time, options.Logs.CreateLogger<T>());
         var canaries = new CanaryMonitor(For<Dispatcher>());
+        var requests = new RequestMonitor(For<Dispatcher>());
         var autoscale = new AutoscaleLoop(For<Dispatcher>(), () => dispatcher!.Sessions.Period);
         dispatcher = new(cluster, new(LeaderAddress, ids, () => options.Random.Fraction()), options.Time, For<Dispatcher>().Log);
         dispatcher.HeartbeatReceived += canaries.Add;
+        dispatcher.HeartbeatReceived += requests.Add;
         dispatcher.HeartbeatReceived += autoscale.Add;
         control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
         clusterVolumes = options.Csi is { } csi ? new(For<ClusterVolumeLoop>(), csi) : null;
@@ -138,6 +140,7 @@ public sealed class ManagerHost : IAsyncDisposable
             [
                 ("control plane", control.RunAsync), ("dispatcher", dispatcher.RunAsync), ("autoscaling", autoscale.RunAsync),
                 ("canaries", canaries.RunAsync), ("deploys", new DeployLoop(For<DeployLoop>(), Finder, ids).RunAsync),
+                ("failing requests", requests.RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
@@ -253,29 +256,6 @@ public sealed class ManagerHost : IAsyncDisposable
     /// The reason why the manager has failed, if its journal's server is the cause. A new manager can start when the server is back.
     /// </summary>
     public string? LostServer => JournalUnavailableException.In(failed.Task.Exception)?.Message;
-
-    /// <summary>Whether there is a manager's data under this data root, so that the daemon starts the manager again.</summary>
-    public static bool Exists(string dataRoot) => Directory.Exists(JournalDirectory(dataRoot));
-
-    /// <summary>The directory with the manager's data, which <c>swarm leave</c> deletes.</summary>
-    public static string JournalDirectory(string dataRoot) => Path.Combine(dataRoot, "manager");
-
-    /// <summary>Deletes the journal's rows on a server; see <see cref="Journals.Erase"/>.</summary>
-    public static string? EraseJournal(string dataRoot, string? server) => Journals.Erase(JournalDirectory(dataRoot), server);
-
-    /// <summary>The journal of a manager with these options.</summary>
-    public static JournalOptions JournalOf(ManagerOptions options) => new()
-    {
-        Directory = JournalDirectory(options.DataRoot),
-        PersistenceId = options.Member is { } member ? $"{options.NodeId}-{member:x16}" : options.NodeId.Value,
-        Time = options.Time,
-        Server = options.Journal,
-        UnlockKey = options.UnlockKey,
-        SyncDirectory = options.SyncDirectory,
-        Commits = options.Commits,
-        Outage = options.Outage,
-        Log = options.Logs.CreateLogger("Orchestrator.Manager.Raft.Storage.Journal"),
-    };
 
     /// <summary>
     /// Restores the state, and starts the voter and the loops. If this manager is the only voter, it leads when this completes. With others

@@ -50,9 +50,8 @@ internal static class ManagerMetrics
         problems.GroupBy(problem => $"{problem.Code}/{problem.Severity}/{problem.Subject}", StringComparer.Ordinal).Select(same =>
         {
             var first = same.First();
-            var severity = first.SilencedUntil is null ? first.Severity.ToWireName() : "silenced";
             return new MetricPoint(
-                [("code", first.Code), ("kind", first.Kind), ("subject", first.Subject), ("severity", severity)], same.Count());
+                [("code", first.Code), ("kind", first.Kind), ("subject", first.Subject), ("severity", first.SeverityWord)], same.Count());
         }));
 
     internal static void Raft(MetricList to, RaftNode raft, Histogram commits, Cluster cluster)

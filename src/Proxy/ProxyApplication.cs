@@ -24,7 +24,7 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
     public void DisposeContext(Exchange context, Exception? exception)
     {
         var (now, request, status) = (clock.Now, context.Http.Request, context.Http.Response.StatusCode);
-        var isBroken = exception is not null || context.Failure is { Kind: not FailureKind.Client, IsExcused: false };
+        var isBroken = exception is not null || context.Failure is { IsRouteError: true };
         context.Route?.Counters.Add(status, isBroken, (context.Responded ?? now) - context.Began);
         var path = context.Target.Path ?? context.RawTarget.Split('?')[0];
         log.Add(new(

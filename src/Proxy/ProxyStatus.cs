@@ -23,11 +23,14 @@ public sealed record ProxyStatus
 
     public int Connections { get; init; }
 
-    /// <summary>Sentences for the operator: ports that are taken, routes and certificates that cannot be used, failing tasks.</summary>
+    /// <summary>Sentences for the operator: ports that are taken, and routes and certificates that cannot be used.</summary>
     public IReadOnlyList<string> Problems { get; init => field = value ?? []; } = [];
 
     /// <summary>Only the routes that have had a request.</summary>
     public IReadOnlyList<RouteTraffic> Traffic { get; init => field = value ?? []; } = [];
+
+    /// <summary>The services of which a task has been ejected for some time, each with the reason and without counts.</summary>
+    public IReadOnlyList<RequestSample> Ejections { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<CanaryTraffic> Canaries { get; init => field = value ?? []; } = [];
 }

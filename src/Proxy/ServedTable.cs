@@ -71,7 +71,7 @@ internal sealed class ServedTable(ProxyOptions options)
     internal IEnumerable<string> FindProblems(MonotonicClock clock) =>
     [
         .. Routes.All.Where(route => route.Problem is not null).Select(route => $"route {route}: {route.Problem}"),
-        .. Certificates.FindProblems(clock.Time.GetUtcNow()), .. Backends.FindProblems(clock.Now),
+        .. Certificates.FindProblems(clock.Time.GetUtcNow()),
     ];
 }
 

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Worker.Agent.Tasks;
 using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Containers.Usage;
 using Orchestrator.Worker.Metrics;
@@ -11,6 +12,8 @@ public sealed partial class WorkerHost
 {
     /// <summary>The counters of the tasks that run.</summary>
     public IReadOnlyDictionary<TaskId, TaskCounters> ReadTaskCounters() => Containers.Usage.ReadTaskCounters(static _ => true);
+
+    public TaskIncidents Incidents { get; } = new();
 
     /// <summary>Writes the metrics of this host's engine.</summary>
     public async Task WriteMetricsAsync(MetricList to, CancellationToken stop)

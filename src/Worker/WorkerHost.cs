@@ -255,7 +255,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
                 Proxy = proxy,
                 Stop = Stop,
-                TaskCounters = Containers.Usage.ReadTaskCounters,
+                TaskCounters = Containers.Usage.ReadTaskCounters, Incidents = Incidents,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
                 Conditions = Conditions,

@@ -1,11 +1,18 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker;
 
 internal static partial class WorkerLog
 {
     [LoggerMessage(1, LogLevel.Warning, "Could not recover everything that the previous daemon left: {Failure}")]
-    public static partial void NotRecovered(this ILogger log, string failure);
+    private static partial void LogNotRecovered(ILogger log, string failure);
+
+    public static void NotRecovered(this ILogger log, string failure)
+    {
+        LogNotRecovered(log, failure);
+        log.Failures()?.FailRecovery(failure, $"could not recover everything that the previous daemon left: {failure}");
+    }
 
     [LoggerMessage(2, LogLevel.Information, "Removed {Bytes} bytes of the build cache to keep it within its limits")]
     public static partial void BuildCacheTrimmed(this ILogger log, long bytes);

@@ -38,7 +38,7 @@ internal static class LogDemultiplexer
         }
     }
 
-    /// <summary>Passes on every frame with its kind: 2 is stderr, and <see cref="LogFrames.NoticeKind"/> comes only on request.</summary>
+    /// <summary>Passes on every frame with its kind: 2 is stderr, and those of <see cref="LogFrames"/> come only on request.</summary>
     internal static async Task CopyAsync(Stream from, Func<int, ReadOnlyMemory<byte>, Task> take, CancellationToken stop)
     {
         var header = new byte[8];
@@ -66,7 +66,7 @@ internal static class LogDemultiplexer
     private static int Length(ReadOnlySpan<byte> header)
     {
         var length = BinaryPrimitives.ReadInt32BigEndian(header[4..]);
-        return header[0] > LogFrames.NoticeKind || length is < 0 or > MaxFrameLength
+        return header[0] > LogFrames.ScopeKind || length is < 0 or > MaxFrameLength
             ? throw new InvalidDataException("the log stream is not framed as stdout and stderr")
             : length;
     }

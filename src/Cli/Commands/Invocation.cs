@@ -27,6 +27,11 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
     /// <summary>The same run with another API client.</summary>
     internal Invocation With(EngineClient other) => new(parsed, shell, other);
 
+    /// <summary>The same run with a client of a socket, and without the user's variables and registry logins.</summary>
+    internal Invocation Anonymous(string socket) => new(
+        parsed, shell with { Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["DOCKER_CONFIG"] = "/nonexistent" } },
+        new(new(socket, "default"), shell.Time));
+
     internal DateTimeOffset Now => shell.Time.GetUtcNow();
 
     internal T? Get<T>(Option<T> option) => parsed.GetValue(option);

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -16,11 +17,13 @@ internal sealed class ClusterTaskLogs(NodeId self, WorkerHost own, NodeLinks lin
 
     public IAsyncEnumerable<LogRecord> ReadAsync(ServiceTask task, LogQuery query, CancellationToken stop) => task.NodeId == self
         ? own.TaskLogs.ReadAsync(task, query, stop)
-        : ReadRemoteAsync(task.NodeId, rpc => TaskLogsRpc.Client(rpc).ReadAsync(task, query, stop), stop);
+        : SearchAsync(task.NodeId, query, record => record, asked =>
+            ReadRemoteAsync(task.NodeId, rpc => TaskLogsRpc.Client(rpc).ReadAsync(task, asked, stop), stop));
 
     public IAsyncEnumerable<ArchivedLine> ReadAsync(ArchiveQuery query, CancellationToken stop) => query.Node == self
         ? own.ArchivedLogs.ReadAsync(query, stop)
-        : ReadRemoteAsync(query.Node, rpc => ArchivedLogsRpc.Client(rpc).ReadAsync(query, stop), stop);
+        : SearchAsync(query.Node, query.Lines, line => line.Record, asked =>
+            ReadRemoteAsync(query.Node, rpc => ArchivedLogsRpc.Client(rpc).ReadAsync(query with { Lines = asked }, stop), stop));
 
     public async Task<ArchiveSummary> DescribeAsync(ArchiveQuery query, CancellationToken stop)
     {
@@ -34,6 +37,23 @@ internal sealed class ClusterTaskLogs(NodeId self, WorkerHost own, NodeLinks lin
         catch (RpcException failure)
         {
             throw Explain(failure, query.Node);
+        }
+    }
+
+    /// <summary>An older node ignores the text. It sends all lines then, and all that have the text are passed on.</summary>
+    private IAsyncEnumerable<T> SearchAsync<T>(
+        NodeId node, LogQuery query, Func<T, LogRecord> recordOf, Func<LogQuery, IAsyncEnumerable<T>> read)
+    {
+        var isOlder = cluster.Current.Nodes.TryGetValue(node, out var known) && !ClusterCapabilities.LogSearch.IsSupportedBy(known);
+        return isOlder && query.Grep is { } text ? FilterAsync(new(text)) : read(query);
+
+        async IAsyncEnumerable<T> FilterAsync(LogSearch search)
+        {
+            await foreach (var line in read(query with { Tail = query.Tail == 0 ? 0 : null }))
+            {
+                if (search.IsIn(recordOf(line).Line.Span))
+                    yield return line;
+            }
         }
     }
 

@@ -12,7 +12,7 @@ using Orchestrator.Shared.Model.Problems;
 namespace Orchestrator.Daemon.Conditions;
 
 /// <summary>Raises and clears the conditions that no event announces, by polling the disks and the state of the daemon's parts.</summary>
-internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership membership, LoggedFaults logged, string dataRoot)
+internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership membership, WorkFailures failures, string dataRoot)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
@@ -65,8 +65,8 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
             conditions.Set(
                 ConditionTypes.AddressNotLocal, "",
                 member?.Manager.Host?.Cluster.Current.Nodes.Count == 1 ? null : member?.AddressProblem);
-            conditions.SetAll(ConditionTypes.RepeatedFailure, logged.Current(ConditionTypes.RepeatedFailure));
-            conditions.SetAll(ConditionTypes.RecoveryIncomplete, logged.Current(ConditionTypes.RecoveryIncomplete));
+            conditions.SetAll(ConditionTypes.RepeatedFailure, failures.ListRepeated());
+            conditions.SetAll(ConditionTypes.RecoveryIncomplete, failures.ListUnrecovered());
         }
     }
 
@@ -78,10 +78,14 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
         // The journal's folder may be a mount or a link to a disk of its own.
         var journal = ManagerHost.JournalDirectory(dataRoot);
         var own = Directory.Exists(journal) ? FileSystemUsage.Read(journal) : root;
-        if (own.Id == root.Id && own.Bytes == root.Bytes)
-            conditions.Set(ConditionTypes.DiskPressure, journal, null);
-        else
+        if (own.Id != root.Id || own.Bytes != root.Bytes)
+        {
             CheckDisk("the journal", journal, own);
+            return;
+        }
+
+        conditions.Set(ConditionTypes.DiskPressure, journal, null);
+        conditions.Set(ConditionTypes.DiskFull, journal, null);
     }
 
     private void CheckDisk(string what, string path, FileSystemUsage usage)
@@ -90,6 +94,8 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
         conditions.Set(
             ConditionTypes.DiskPressure, path,
             DiskPressurePlan.Evaluate($"{what} {path}", (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes), before));
+        conditions.Set(
+            ConditionTypes.DiskFull, path, DiskPressurePlan.FindFull($"{what} {path}", usage.AvailableBytes, (usage.Inodes, usage.AvailableInodes)));
     }
 
     private void CheckRecords()

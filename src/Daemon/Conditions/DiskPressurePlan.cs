@@ -6,6 +6,16 @@ internal static class DiskPressurePlan
     /// <summary>A large disk is not nearly full at a tenth of its size.</summary>
     private const long MaxReserve = 10L << 30;
 
+    private const long FullBytes = 4 << 20, FullInodes = 16;
+
+    /// <summary>The message of a disk on which writes fail; null while they work.</summary>
+    internal static string? FindFull(string location, long freeBytes, (long Total, long Free) inodes)
+    {
+        if (freeBytes < FullBytes)
+            return $"the disk of {location} is full: free some space";
+        return inodes.Total > 0 && inodes.Free < FullInodes ? $"the disk of {location} has no free inodes: delete files" : null;
+    }
+
     /// <summary>
     /// The condition's message; null while there is enough free space. It names the limit and not the free space, which always moves.
     /// </summary>

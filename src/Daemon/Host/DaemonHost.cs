@@ -46,12 +46,12 @@ public sealed class DaemonHost
     private readonly DaemonOptions options;
     private readonly TimeProvider time;
     private readonly LogFilter filter;
-    private readonly LoggedFaults logs;
+    private readonly DaemonLoggers logs;
     private readonly ILogger log;
     private readonly StartedParts parts;
     private CancellationToken shutdown; // cancels the API's changes that are still in progress when its listeners have stopped
 
-    private DaemonHost(DaemonStartup startup, LoadedSettings settings, TimeProvider time, LogFilter filter, LoggedFaults logs)
+    private DaemonHost(DaemonStartup startup, LoadedSettings settings, TimeProvider time, LogFilter filter, DaemonLoggers logs)
     {
         this.startup = startup;
         this.settings = settings;
@@ -100,7 +100,7 @@ public sealed class DaemonHost
         LogLineFormat format = loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text;
         var isJournal = LogLine.IsJournal(Environment.GetEnvironmentVariable("JOURNAL_STREAM"), new FileInfo("/proc/self/fd/2").LinkTarget);
         var console = new ConsoleLog(Console.Error, TimeProvider.System, isJournal ? LogLine.WithPriority(format) : format);
-        using var factory = new LoggedFaults(console.Factory(levels), TimeProvider.System);
+        using var factory = new DaemonLoggers(console.Factory(levels), new(TimeProvider.System));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var signals = new StopSignals(ending);
         try
@@ -210,7 +210,7 @@ public sealed class DaemonHost
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
         worker.Volumes.OnlyCopies = new OnlyCopyClient(membership).CheckVolumesAsync;
-        var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
+        var monitor = new ConditionMonitor(worker.Conditions, membership, logs.Failures, options.DataRoot);
         var changes = new CancellationTokenSource(); // not disposed, because calls may outlive the listeners
         shutdown = changes.Token;
         var (node, router, users) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));
@@ -246,14 +246,6 @@ public sealed class DaemonHost
         var backups = new BackupLoop(wanted, () => membership.Manager, time, log);
         membership.Backups = () => backups.Report;
         StartLoop("backups", backups.RunAsync);
-    }
-
-    private UsageSampler StartSampling(WorkerHost worker, NodeMembership membership)
-    {
-        var counters = new UsageCounterReader(worker.ReadTaskCounters, options.DataRoot);
-        var sampler = new UsageSampler(() => membership.Node is not null, counters.Read, time);
-        StartLoop("usage", token => sampler.RunAsync(log, token));
-        return sampler;
     }
 
     private void StartExport(DaemonReport report, NodeConditions conditions)
@@ -325,7 +317,7 @@ public sealed class DaemonHost
         new ProxyApi(proxy, time).Map(router);
         StackPathApi.MapNode(router, new(worker.Containers, worker.Volumes, options.DataRoot));
         new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
-        new UsageApi(membership, StartSampling(worker, membership), time).Map(router);
+        new UsageParts(worker, proxy, membership, options.DataRoot, new(time, log)).Start(router, StartLoop);
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
         var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log);
@@ -336,7 +328,8 @@ public sealed class DaemonHost
                 Local = local,
                 ApiForwardingServer = new ApiForwardingServer(router, new SharedImages(worker.Images), time, log),
                 RouteProxy = proxy,
-                ServeUser = users.ServeUserAsync,
+                ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, logs)
+                    .Before(users.ServeUserAsync),
                 Options = options,
                 Time = time,
                 Logs = logs,

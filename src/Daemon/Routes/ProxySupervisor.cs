@@ -34,6 +34,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     private readonly Lock guard = new();
     private readonly PendingChanges pending = new();
     private readonly CanarySampler canaries = new();
+    private readonly RequestSampler requests = new(loop.Time);
     private readonly Wakeup wakeup = new();
     private readonly CancellationTokenSource stopping = new();
     private volatile Task? running;
@@ -115,6 +116,8 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     }
 
     public IReadOnlyList<CanarySample>? TakeCanarySamples() => running is null ? null : canaries.Take();
+
+    public IReadOnlyList<RequestSample>? TakeRequestSamples() => requests.Take();
 
     /// <summary>The proxy goes on serving.</summary>
     public async ValueTask DisposeAsync()
@@ -236,6 +239,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     {
         lastStatus = loop.Time.GetTimestamp();
         canaries.Count(status);
+        requests.Count(status);
         ports.Admit(ProxyConditionPlan.OpenPorts(status));
         var holders = new List<(int, string)>();
         foreach (var port in ProxyConditionPlan.ClosedPorts(status, pending.Config))

@@ -1,9 +1,17 @@
 using System.Collections.Immutable;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Daemon.Settings;
+
+/// <summary>
+/// Makes the handler of the dashboard's requests. It reads stack files as the command line does, which the daemon does not know.
+/// </summary>
+/// <param name="socket">The path of the daemon's own socket.</param>
+public delegate RequestDelegate DashboardFactory(string socket, Func<byte[]> sessionKey, ILoggerFactory logs);
 
 /// <summary>The command line of <c>orch daemon</c>: its flags, and the configuration file, which is read again at SIGHUP.</summary>
 public sealed record DaemonStartup
@@ -15,6 +23,9 @@ public sealed record DaemonStartup
 
     /// <summary>The values of the flags that were given, by the keys of their settings.</summary>
     public ImmutableSortedDictionary<string, ImmutableArray<string>> Flags { get; init; } = SettingsPlan.Nothing;
+
+    /// <summary>Null: this daemon serves no dashboard.</summary>
+    public DashboardFactory? Dashboard { get; init; }
 
     /// <summary>Only check the settings.</summary>
     public bool Validate { get; init; }

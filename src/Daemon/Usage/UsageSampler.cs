@@ -21,6 +21,9 @@ internal sealed class UsageSampler(Func<bool> isInCluster, Func<TimeSpan, UsageC
     /// <summary>The oldest first.</summary>
     internal IReadOnlyList<UsageSample> Samples => samples;
 
+    /// <summary>The reading of the newest sample.</summary>
+    internal UsageCounters? Latest => Volatile.Read(ref previous);
+
     /// <summary>The present on the clock of the samples.</summary>
     internal TimeSpan Now => time.GetElapsedTime(started);
 

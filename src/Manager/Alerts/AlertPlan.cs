@@ -41,7 +41,7 @@ internal static class AlertPlan
             found[Overflow] =
                 ProblemTypes.TooManyProblems.On(new(ProblemSubject.Cluster, "", "cluster"), ("count", count), ("limit", MaxAlerts));
 
-        // A notice or a silenced problem fires no alert, and resolves none.
+        // A notice, an effect or a silenced problem fires no alert, and resolves none.
         var pending = found.Values
             .Where(problem => problem.NeedsPerson && AlertSteps.IsNew(
                 state.Alerts.GetValueOrDefault(problem.Key), problem.Code, problem.Severity == ProblemSeverity.Critical))

@@ -29,7 +29,8 @@ internal static class ProblemRecordPlan
         return removed.Count + added.Count == 0 ? null : new()
         {
             At = report.At, Removed = removed,
-            Added = added.ConvertAll(problem => new ProblemRecord(problem.Key) { Problem = problem with { SilencedUntil = null } }),
+            Added = added.ConvertAll(problem =>
+                new ProblemRecord(problem.Key) { Problem = problem with { SilencedUntil = null, CausedBy = null, Effects = null } }),
             Events =
             [
                 .. from problem in added

@@ -1,3 +1,6 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Manager.Api;
@@ -25,9 +28,23 @@ internal static class LogNoticePlan
         return notices;
     }
 
+    /// <summary>The logs that a search reads. The notices say which of their lines are missing.</summary>
+    internal static string DescribeScope(LogSelection logs, ClusterState state)
+    {
+        var nodes = logs.Recorded.Select(task => state.Nodes.GetValueOrDefault(task.NodeId)).OfType<Node>()
+            .Concat(logs.Archives.Where(archive => archive.Summary.Sample is not null).Select(archive => archive.Node))
+            .DistinctBy(node => node.Id).ToList();
+        var subject = logs.Scope.Task is { } one ? $"task {one}" : $"all running and ended tasks of {logs.Service.Spec.Name}";
+        var from = Decision.Later(logs.Query.Since ?? default, logs.Service.CreatedAt);
+        return $"searched {subject} on {(nodes.Count == 0 ? "no node" : Names(nodes))}, "
+            + $"from {(from == default ? "the start" : Time(from))} until {(logs.Query.Until is { } until ? Time(until) : "now")}";
+    }
+
     private static string Time(DateTimeOffset time) => FormattableString.Invariant($"{time.UtcDateTime:yyyy-MM-ddTHH:mm:ss}Z");
 
-    private static string Names(List<NodeArchive> nodes) =>
-        string.Join(", ", nodes.Select(one => NodeFaults.NameOf(one.Node)).Order(StringComparer.Ordinal).Take(MaxNames))
+    private static string Names(List<NodeArchive> nodes) => Names(nodes.ConvertAll(one => one.Node));
+
+    private static string Names(List<Node> nodes) =>
+        string.Join(", ", nodes.Select(NodeFaults.NameOf).Order(StringComparer.Ordinal).Take(MaxNames))
         + (nodes.Count > MaxNames ? FormattableString.Invariant($" and {nodes.Count - MaxNames} more nodes") : "");
 }

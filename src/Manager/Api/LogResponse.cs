@@ -25,6 +25,8 @@ internal sealed class LogResponse(ApiRequest request, RunningManager manager, Lo
     internal async Task WriteAsync()
     {
         var frames = await request.LogAsync(IsFramed ? LogFraming.Multiplexed : LogFraming.Raw, request.Flag("timestamps"));
+        if (hasNoticeFrames && logs.Query.Grep is not null)
+            await frames.WriteScopeAsync(LogNoticePlan.DescribeScope(logs, manager.Cluster.Current), request.Stop);
         foreach (var notice in logs.Query.HasPeriod() ? LogNoticePlan.Describe(logs.Service.Spec.Name, logs.Archives) : [])
             await WriteNoticeAsync(frames, notice);
         var search = new ArchiveSearch(manager);

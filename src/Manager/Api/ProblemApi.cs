@@ -22,11 +22,14 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
     /// The problems as the caller may see them. They were found in the whole state. A deployer gets those of its stacks, and those of
     /// nodes without what they say about other stacks.
     /// </summary>
-    internal static IEnumerable<ClusterProblem> Visible(IEnumerable<ClusterProblem> problems, ApiRequest request) =>
-        from problem in problems
-        let isShared = problem.Kind is ProblemSubject.Cluster or ProblemSubject.Node
-        where request.Deployer is not { } deployer || isShared || (problem.Stack is { } stack && deployer.Spec.HasStack(stack))
-        select request.IsRedacted || (request.Deployer is not null && isShared) ? Confidential.Redact(problem) : problem;
+    internal static List<ClusterProblem> Visible(IEnumerable<ClusterProblem> problems, ApiRequest request) => ProblemEffects.Describe(
+    [
+        .. from problem in problems
+           let isShared = problem.Kind is ProblemSubject.Cluster or ProblemSubject.Node
+           where request.Deployer is not { } deployer || isShared || (problem.Stack is { } stack && deployer.Spec.HasStack(stack))
+           let shown = request.Deployer is not null && isShared ? WithoutVolume(problem) : problem
+           select request.IsRedacted || (request.Deployer is not null && isShared) ? Confidential.Redact(shown) : shown,
+    ]);
 
     /// <summary>The lines that the volumes' own responses have, by the volume's name.</summary>
     internal static ILookup<string, string> VolumeLines(RunningManager manager, ApiRequest request) =>
@@ -45,22 +48,31 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
         routes.Map("POST", "/orch/problems/silence", Permission.Admin, SilenceAsync);
     }
 
+    private static ClusterProblem WithoutVolume(ClusterProblem problem) => problem with
+    {
+        Arguments = problem.Arguments.Where(argument => argument.Key is not ("volume" or "size")).ToDictionary(StringComparer.Ordinal),
+    };
+
     private async Task ListAsync(ApiRequest request)
     {
         var manager = node.Manager;
         var incomplete = manager is null ? "no manager runs on this node, so it knows only its own problems"
             : await IsFreshAsync(request) ? null
             : "this manager reaches no leader, so the problems of other nodes and of services are those that it last knew";
-        IEnumerable<ClusterProblem> found = manager?.Problems.Report().Problems ?? [];
+        var report = manager?.Problems.Report();
+        IEnumerable<ClusterProblem> found = report?.Problems ?? [];
 
         // Without a leader, the node's conditions do not reach the state.
         if (incomplete is not null)
             found = found.UnionBy(node.Conditions.Select(condition => NodeProblems.From(node.Subject, condition)), problem => problem.Key);
-        var visible = Visible(found, request).ToList();
+        else if (report is { MayHideOld: true })
+            incomplete = "this manager has just started, and lists some problems only when it has seen them last";
+        var visible = Visible(found, request);
         var listed = request.Flag("all") ? visible : visible.FindAll(problem => problem.NeedsPerson);
+        var omitted = request.Flag("all") ? 0 : visible.Count(problem => problem is { NeedsPerson: false, CausedBy: null });
         await request.ReplyAsync(new ProblemOverview
         {
-            Problems = listed.ConvertAll(problem => problem.Rendered()), Omitted = visible.Count - listed.Count, Incomplete = incomplete,
+            Problems = listed.ConvertAll(problem => problem.Rendered()), Omitted = omitted, Incomplete = incomplete,
         });
     }
 
@@ -82,7 +94,9 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
     {
         var wanted = await ReadAsync(request);
         var report = access.Manager.Problems.Report();
-        var past = report.Past.Where(Matches)
+        var causes = report.Past.Where(Matches).Select(problem => problem.Key).ToList();
+        var effects = report.Problems.Where(problem => causes.Contains(problem.CausedBy ?? "")).Select(problem => problem.Key).ToList();
+        var past = report.Past.Where(problem => Matches(problem) || effects.Contains(problem.Key))
             .Select(problem => new ProblemRecord(problem.Key) { Problem = problem, IsAcknowledged = true });
         if (past.ToList() is not [_, ..] records)
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model.Formats;
@@ -24,6 +25,13 @@ public static class UserIssuer
 
     /// <summary>Differs for each CA that the users have had; null without users.</summary>
     public static string? FindPin(ClusterState state) => state.UserAuthority?.Id;
+
+    /// <summary>The key of the dashboard's cookies, which is the same on every manager. The cluster must have users.</summary>
+    public static byte[] DeriveSessionKey(ClusterState state) =>
+        HMACSHA256.HashData(Encoding.UTF8.GetBytes(state.UserAuthority!.Key), "sessions of the dashboard"u8);
+
+    /// <summary>The host name of the dashboard; null if the managers serve none.</summary>
+    public static string? FindDashboard(ClusterState state) => state.UserAuthority is null ? null : state.Swarm?.Spec.Proxy?.Dashboard;
 
     /// <summary>A manager's certificate with its key. The cluster must have users.</summary>
     public static X509Certificate2 IssueServer(ClusterState state, IReadOnlyList<string> hosts, DateTimeOffset now)

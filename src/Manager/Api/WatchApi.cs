@@ -92,7 +92,7 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
             if (request.Deployer is not null && update is { Nodes.Count: > 0 })
                 update = update with { Nodes = [.. update.Nodes.Select(Confidential.Redact)] };
             var found = filters.WithProblems ? manager.Problems.Report(sent is null ? default : ProblemInterval).Problems : null;
-            if (found is not null && ProblemApi.Visible(found, request).ToList() is var shown && sent?.SequenceEqual(shown) != true)
+            if (found is not null && ProblemApi.Visible(found, request) is var shown && sent?.SequenceEqual(shown) != true)
             {
                 update = (update ?? new() { Index = visible.Index }) with { Problems = shown.ConvertAll(problem => problem.Rendered()) };
                 sent = shown;

@@ -15,10 +15,11 @@ internal static partial class AlertText
     {
         var texts = problem.Rendered();
         var reason = problem.Argument("givenUp") is { } why ? $"{texts.Message}; not tried again: {why}" : texts.Message;
+        var effects = problem.Effects is { } lines ? $". As a result, {string.Join("; ", lines)}" : "";
         return new()
         {
             Key = problem.Key, Code = problem.Code, Name = OneLine(problem.Subject, MaxSummaryLength), Since = since,
-            Summary = OneLine(texts.Summary ?? "", MaxSummaryLength), Reason = OneLine(reason ?? "", MaxReasonLength),
+            Summary = OneLine(texts.Summary ?? "", MaxSummaryLength), Reason = OneLine(reason ?? "", MaxReasonLength) + OneLine(effects, MaxReasonLength),
             Advice = texts.Advice is { } advice ? OneLine(advice, MaxReasonLength) : null,
             Command = texts.Command is { } command ? OneLine(command, MaxReasonLength) : null,
             IsCritical = problem.Severity == ProblemSeverity.Critical, IsConfidential = problem.IsConfidential,

@@ -9,9 +9,14 @@ namespace Orchestrator.Manager.Problems;
 /// <summary>Finds the problems of nodes and of the managers' quorum.</summary>
 internal static class NodeProblems
 {
+    /// <summary>The time that a reboot may take.</summary>
+    private static readonly TimeSpan PlannedStopTime = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan CatchUpTime = TimeSpan.FromMinutes(1);
+
     /// <summary>Passes over all nodes only while one of them is neither ready nor down.</summary>
     /// <param name="unknown">Gets the keys of the problems that a worse one hides, such as the conditions of a node that is down.</param>
-    internal static List<ClusterProblem> List(ClusterState state, ManagersView view, ISet<string> unknown)
+    internal static List<ClusterProblem> List(ClusterState state, ManagersView view, DateTimeOffset now, ISet<string> unknown)
     {
         var index = state.NodeIndex;
         var nodes = index.ByState.GetValueOrDefault((int)NodeState.Ready) + index.Down.Count < state.Nodes.Count
@@ -22,10 +27,10 @@ internal static class NodeProblems
             unknown.Add($"{ProblemSubject.Cluster}/{QuorumAtRisk.Aspect}");
         foreach (var node in nodes)
         {
-            if (FindAbsence(node, view) is { } absence)
+            if (FindAbsence(node, view, now) is { } absence)
                 problems.Add(absence);
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
-                .Select(condition => From(ProblemSubject.For(node), condition));
+                .Select(condition => WithLargestVolume(state, node, From(ProblemSubject.For(node), condition)));
             if (node.Status.State == NodeState.Down)
                 unknown.UnionWith(conditions.Select(problem => problem.Key)
                     .Where(key => !key.StartsWith(ProblemSubject.Cluster, StringComparison.Ordinal)));
@@ -33,7 +38,18 @@ internal static class NodeProblems
                 problems.AddRange(conditions);
         }
 
+        BlameLeadersClock(state, view, problems);
         return problems;
+    }
+
+    /// <summary>The notice of a node that is in a planned stop, or has just come back from one.</summary>
+    internal static ClusterProblem? FindRestart(Node node, DateTimeOffset now)
+    {
+        if (StoppedAt(node) is { } stopped && now - stopped < PlannedStopTime)
+            return NodeRestarting.On(ProblemSubject.For(node), ("until", stopped + PlannedStopTime)) with { Since = stopped };
+        return node.Status is { State: NodeState.Ready, LastShutdown: { } last } && now - last.Until < CatchUpTime
+            ? NodeRestarting.On(ProblemSubject.For(node), ("back", last.Until)) with { Since = last.From }
+            : null;
     }
 
     internal static ClusterProblem From(ProblemSubject node, NodeCondition condition)
@@ -55,13 +71,42 @@ internal static class NodeProblems
         new(ProblemSubject.Cluster, "", VolumeReasons.Hostname(state, manager)), ("part", manager.Value),
         ("reachable", view.Connected().Count), ("managers", view.Voters));
 
-    private static ClusterProblem? FindAbsence(Node node, ManagersView view) => node switch
+    private static ClusterProblem? FindAbsence(Node node, ManagersView view, DateTimeOffset now) => node switch
     {
         { Status: { State: NodeState.Down, SilentSince: null } } => NodeLeft.On(ProblemSubject.For(node)),
         { Status.State: NodeState.Ready } when node.ManagerStatus is null || view.ReachabilityOf(node.Id) != Reachability.Unreachable =>
             null,
-        _ => NodeDown.On(ProblemSubject.For(node), (node.Status.State.ToWireName(), true)) with { Since = node.Status.SilentSince },
+        _ => FindRestart(node, now)
+            ?? NodeDown.On(ProblemSubject.For(node), (node.Status.State.ToWireName(), true), ("stopped", StoppedAt(node)))
+                with { Since = node.Status.SilentSince },
     };
+
+    private static DateTimeOffset? StoppedAt(Node node) =>
+        node.Status.ShutdownAt ?? (node.Status.Stop is { Stage: not StopStage.None } ? node.Status.SilentSince ?? node.UpdatedAt : null);
+
+    private static ClusterProblem WithLargestVolume(ClusterState state, Node node, ClusterProblem problem)
+    {
+        if (problem.Code is not (ConditionTypes.DiskPressure or ConditionTypes.DiskFull))
+            return problem;
+        var biggest = state.VolumeIndex.OnNode(node.Id).Select(name => state.Volumes[name]).MaxBy(volume => volume.Status.SizeBytes);
+        if (biggest?.Status.SizeBytes is not (>= 1 << 20 and var size))
+            return problem;
+        var arguments = problem.Arguments.ToDictionary(StringComparer.Ordinal);
+        arguments["volume"] = biggest.Name;
+        arguments["size"] = FormattableString.Invariant($"{size >> 20} MiB");
+        return problem with { Arguments = arguments };
+    }
+
+    /// <summary>Each node compares its clock with the leader's. If most of them differ, they are right.</summary>
+    private static void BlameLeadersClock(ClusterState state, ManagersView view, List<ClusterProblem> problems)
+    {
+        var differing = problems.Count(problem => problem.Code == ConditionTypes.ClockSkew);
+        if (differing <= (state.Nodes.Count - state.NodeIndex.Down.Count) / 2
+            || view.Leader is not { } id || !state.Nodes.TryGetValue(id, out var leader))
+            return;
+        problems.RemoveAll(problem => problem.Code == ConditionTypes.ClockSkew);
+        problems.Add(LeaderClockSkew.On(ProblemSubject.For(leader), ("count", differing)));
+    }
 
     /// <summary>One or two managers never have one to spare. That is the operator's choice, and no problem.</summary>
     internal static ClusterProblem? FindQuorum(ClusterState state, ManagersView view)

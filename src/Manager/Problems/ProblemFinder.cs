@@ -21,7 +21,11 @@ namespace Orchestrator.Manager.Problems;
 /// </param>
 internal sealed record ProblemReport(
     ClusterState State, DateTimeOffset At, IReadOnlyList<ClusterProblem> Problems, IReadOnlyList<ClusterProblem> Past,
-    IReadOnlySet<string> Unknown);
+    IReadOnlySet<string> Unknown)
+{
+    /// <inheritdoc cref="ProblemDelays.MayHideOld"/>
+    internal bool MayHideOld { get; init; }
+}
 
 /// <summary>
 /// The one judge of what is wrong. Every manager has one, which the API, the metrics and the alerts ask. It always reads the whole, newest
@@ -31,6 +35,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
 {
     private readonly Lock guard = new();
     private readonly VolumeDeadlines deadlines = new();
+    private readonly ProblemDelays delays = new();
     private readonly TableSweep<string, OwnedVolume> volumes = new();
     private readonly TableSweep<string, StoredDeploy> deploys = new();
     private readonly TableSweep<ServiceId, RoutedService> routes = new();
@@ -53,6 +58,9 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             return last;
         }
     }
+
+    /// <summary>The problems that "orch problems --all" lists, at most a few seconds old.</summary>
+    public IReadOnlyList<ClusterProblem> ListRecent() => Report(TimeSpan.FromSeconds(5)).Problems;
 
     /// <summary>The verdicts of those services that still exist, in the newest state.</summary>
     /// <param name="scope">Null for each service's last change.</param>
@@ -91,7 +99,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             : state.Nodes.ChangesSince((last?.State ?? state).Nodes).SelectMany(change => state.VolumeIndex.OnNode(change.Key));
         List<ClusterProblem> found =
         [
-            .. NodeProblems.List(state, managers(), unknown),
+            .. NodeProblems.List(state, managers(), now, unknown),
             .. FindSharedPassword(state) is { } sharer
                 ? [ProblemTypes.BackupPasswordShared.On(new(ProblemSubject.Cluster, "", "backups"), ("user", sharer))]
                 : Array.Empty<ClusterProblem>(),
@@ -121,18 +129,22 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 known.TryAdd(kept.Key, kept);
         }
 
-        // The delay of a task's wait has passed already: it counts for each task.
-        var early = known.Values.Where(problem => problem.Tasks.Count == 0 && !problem.IsPast && now - problem.Since < problem.Type.Delay
-            && problem.Type.Delay > TimeSpan.Zero).Select(problem => problem.Key).ToHashSet(StringComparer.Ordinal);
+        var open = known.Values
+            .Where(problem => !(state.ProblemRecords.GetValueOrDefault(problem.Key) is { IsAcknowledged: true } record
+                && record.IsAbout(problem)))
+            .Select(problem => Silenced(state, problem, now));
+        var linked = ProblemEffects.Link(state, InOrder(open), now);
+        var early = delays.FindEarly(linked, now);
         unknown.UnionWith(early);
-        var shown = known.Values
-            .Where(problem => !early.Contains(problem.Key)
-                && !(state.ProblemRecords.GetValueOrDefault(problem.Key) is { IsAcknowledged: true } record && record.IsAbout(problem)))
-            .Select(problem => Silenced(state, problem, now))
-            .OrderBy(problem => ProblemSubject.Rank(problem.Kind)).ThenBy(problem => (int)problem.Severity)
-            .ThenBy(problem => problem.Subject, StringComparer.Ordinal).ThenBy(problem => problem.Key, StringComparer.Ordinal);
-        return new(state, now, [.. shown], [.. known.Values.Where(problem => problem.IsPast)], unknown);
+        var shown = ProblemEffects.Describe(InOrder(linked.Where(problem => !early.Contains(problem.Key))));
+        return new(state, now, shown, [.. known.Values.Where(problem => problem.IsPast)], unknown) { MayHideOld = delays.MayHideOld };
     }
+
+    private static List<ClusterProblem> InOrder(IEnumerable<ClusterProblem> problems) =>
+    [
+        .. problems.OrderBy(problem => ProblemSubject.Rank(problem.Kind)).ThenBy(problem => (int)problem.Severity)
+            .ThenBy(problem => problem.Subject, StringComparer.Ordinal).ThenBy(problem => problem.Key, StringComparer.Ordinal),
+    ];
 
     /// <summary>The search passes over several tables, so it is repeated only after a change that can alter its result.</summary>
     private string? FindSharedPassword(ClusterState state)

@@ -70,8 +70,10 @@ internal static class RouteProblems
                 yield return new(route, [], Found(RouteInMaintenance, state, service, route, ("owner", service.Stack)));
             else if (route.Redirect is not null)
                 yield return new(route, []);
-            else if (service.Id == RoutedService.RegistryId)
-                yield return new(route, [FormattableString.Invariant($"{RouteTargets.Loopback}:{route.Port}")]);
+            else if (service.Id == DashboardRoute.Id && state.Users.Count == 0)
+                yield return new(route, [], Found(DashboardWithoutUsers, state, service, route, ("error", null)));
+            else if (service.OwnBackends is { } own)
+                yield return new(route, [.. own.Select(daemon => FormattableString.Invariant($"{daemon.Address}:{daemon.Port ?? route.Port}"))]);
             else
                 yield return Forwarding(route, BackendRule.MovesPort(service) ? null : route.Port);
         }

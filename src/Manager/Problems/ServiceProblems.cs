@@ -89,8 +89,8 @@ internal sealed class ServiceProblems(VolumeDeadlines volumes)
             if (state.Services.TryGetValue(task.ServiceId, out var service)
                 && TaskFaults.IsSuspect(task, service.Spec, state.NodeIndex.Down))
                 Suspect(task.ServiceId).Slots.Add(SlotId.For(task));
-            else if (task.Spec.ContainerSpec is { Mounts.Count: > 0 } || (task.Slot == 0 && !task.IsLive))
-                Suspect(task.ServiceId); // its data may be on another node, or it was a global service's last task
+            else if (task.Spec.ContainerSpec is { Mounts.Count: > 0 } || !task.IsServing)
+                Suspect(task.ServiceId); // its data may be on another node, or it was the service's last task that served
         }
 
         // A paused update changes which task of a slot counts.

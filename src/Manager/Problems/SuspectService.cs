@@ -17,6 +17,7 @@ internal sealed class SuspectService
     private ClusterProblem? last;
     private DateTimeOffset failedAt;
     private DateTimeOffset? blockedSince;
+    private bool isUnserved;
 
     /// <summary>The slots to look at. One that is found to be in order is removed, and its next failure adds it again.</summary>
     internal HashSet<SlotId> Slots { get; } = [];
@@ -27,7 +28,7 @@ internal sealed class SuspectService
         state.ServiceHistories.GetValueOrDefault(service.Id)?.Newest.Stamp.Cause == RevisionCause.AutomaticRollback;
 
     internal bool HasNothingToRemember(DateTimeOffset now) =>
-        Slots.Count == 0 && last is null && now - failedAt >= SlotJudge.CrashLoopWindow
+        Slots.Count == 0 && last is null && !isUnserved && now - failedAt >= SlotJudge.CrashLoopWindow
         && !(now - Deadline.SeenAt < SlotJudge.CrashLoopWindow);
 
     /// <inheritdoc cref="ServiceProblems.List"/>
@@ -40,6 +41,9 @@ internal sealed class SuspectService
         List<ClusterProblem> ofTasks = ServiceProblemPlan.FindFailedRun(service) is { } run ? [run]
             : service.ScheduleStatus is { Running: null } || service.Migration?.Hold is not null ? []
             : [.. ServiceProblemPlan.ListTasks(service, failures)];
+        isUnserved = OutageProblems.HasNoServingTask(service);
+        if (ofTasks.Count == 0 && OutageProblems.FindLateStart(state, service, now) is { } late)
+            ofTasks.Add(late);
         if (service.UpdateStatus is { IsInProgress: true } or { IsPaused: true })
             unknown.Add($"{key}/{ProblemTypes.UpdateFailed.Aspect}");
         ClusterProblem?[] others =
@@ -50,6 +54,7 @@ internal sealed class SuspectService
             ServiceProblemPlan.FindStoppedMigration(service), ServiceProblemPlan.FindOutdatedMigration(service),
             service.IsPruned ? ProblemTypes.ServiceAwaitsRemoval.On(ProblemSubject.For(service)) : null,
             ServiceDataPlan.FindSplitVolume(state, service), ServiceDataPlan.FindLeftPath(state, service),
+            OutageProblems.FindFailingRequests(service),
             service.AutoscaleStatus?.Problem is { } error
                 ? ProblemTypes.AutoscalingBlocked.On(ProblemSubject.For(service), ("error", error))
                 : null,

@@ -35,7 +35,7 @@ internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers
         {
             await new RequestRetry(Pause, time, new PredicateBuilder().Handle<RpcException>()).RunAsync(
                 token => Votes ? Task.CompletedTask : AskAsync(TimeSpan.FromSeconds(10), token),
-                refused => log.NotAdmitted(((RpcException)refused).Detail),
+                refused => ReportRefusal(((RpcException)refused).Detail),
                 stop);
             log.IsAdmitted();
         }
@@ -100,5 +100,11 @@ internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers
             await Renew(stop);
             await leader.CallAsync((control, token) => control.AdmitAsync(request, token), timeout, stop);
         }
+    }
+
+    private void ReportRefusal(string reason)
+    {
+        log.NotAdmitted(reason);
+        log.Failures()?.Fail("admission", $"this manager is not admitted to the Raft group: {reason}");
     }
 }

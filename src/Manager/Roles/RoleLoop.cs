@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Roles;
 
@@ -19,7 +20,11 @@ internal sealed class RoleLoop(LeaderContext leader, IManagers managers)
             var (view, at) = (managers.View, leader.Time.GetUtcNow());
             var decision = state.Swarm is null ? new([], null, []) : RolePlan.Plan(state, view, at);
             foreach (var wait in decision.Waits.Except(reported))
+            {
                 leader.Log.RoleWaits(wait);
+                leader.Log.Failures()?.Fail("roles", $"a change of role has to wait: {wait}");
+            }
+
             reported = decision.Waits;
             if (!decision.Commands.IsEmpty)
                 return new([new Turn(decision.Commands) { At = at }]);

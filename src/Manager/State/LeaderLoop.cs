@@ -13,7 +13,7 @@ internal sealed record LeaderContext(Cluster Cluster, TimeProvider Time, ILogger
 /// </summary>
 /// <remarks>
 /// If a proposal is refused or the cluster is unavailable, the loop backs off and asks the plan again, whether or not the state has
-/// changed. Its log line becomes a condition of the node if it lasts. An exception of the plan ends the loop, because the plan's own state
+/// changed. The failure becomes a condition of the node if it lasts. An exception of the plan ends the loop, because the plan's own state
 /// may be broken.
 /// </remarks>
 /// <param name="name">A noun for the log, and the subject of the condition.</param>
@@ -65,10 +65,13 @@ internal sealed class LeaderLoop(string name, StateParts parts, LeaderContext le
                 failure = unavailable.Message;
             }
 
+            if (failure is null && failures > 0)
+                leader.Log.Failures()?.Succeed(name);
             failures = failure is null ? 0 : failures + 1;
             if (failure is null)
                 continue;
             leader.Log.ChangesNotStored(name, failure);
+            leader.Log.Failures()?.Fail(name, $"the changes for {name} are not stored: {failure}");
             await Task.Delay(Retry.Delay(failures, 0), leader.Time, stop);
         }
     }

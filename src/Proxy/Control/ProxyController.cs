@@ -200,6 +200,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
             Routes = table.Routes.All.Count(), Connections = parts.Connections.Count,
             Problems = [.. problems.Take(MaxProblems).Select(ControlCharacters.Escape)],
             Traffic = [.. table.ReadTraffic()], Canaries = [.. table.Backends.Canaries],
+            Ejections = [.. table.Backends.ListEjections(parts.Clock.Now).DistinctBy(ejection => ejection.ServiceId)],
         };
         return new() { Status = status, MissingPorts = ports.Missing };
     }

@@ -18,7 +18,8 @@ internal sealed class BackendHealth
     /// <summary>Shorter failures are a task's normal end, which the cluster learns by itself.</summary>
     private static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan ReportFor = TimeSpan.FromMinutes(5);
+    /// <summary>Longer than an ejection. Without requests, nobody knows whether the task has recovered.</summary>
+    private static readonly TimeSpan ReportFor = TimeSpan.FromSeconds(30);
 
     private readonly Lock guard = new();
     private volatile int failures;

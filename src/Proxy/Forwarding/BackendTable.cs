@@ -88,7 +88,7 @@ internal sealed class BackendTable(ProxyOptions options)
     }
 
     /// <summary>The daemon asks every few seconds, so this allocates nothing for a backend that works.</summary>
-    internal IEnumerable<string> FindProblems(TimeSpan now)
+    internal IEnumerable<RequestSample> ListEjections(TimeSpan now)
     {
         foreach (var balancer in balancers.Values)
         {
@@ -97,7 +97,7 @@ internal sealed class BackendTable(ProxyOptions options)
                 foreach (var target in backend.Targets)
                 {
                     if (target.Health.FindProblem(now) is { } reason)
-                        yield return $"requests for service {balancer.ServiceName} fail at {target.Name}: {reason}";
+                        yield return new(balancer.ServiceId, 0, 0, reason);
                 }
             }
         }

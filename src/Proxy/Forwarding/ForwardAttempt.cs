@@ -21,6 +21,8 @@ internal sealed partial class ForwardAttempt(
     /// </summary>
     private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(8);
+
     private readonly Lock guard = new();
     private TimeSpan silence = silence;
     private ForwardFailure? interruption;
@@ -77,6 +79,11 @@ internal sealed partial class ForwardAttempt(
         : ForwardFailure.BeforeResponse(cause) is var failure && failure is { Kind: FailureKind.Dropped, Status: 502 } && IsUploadOpen
             ? failure with { Reason = "the task closed the connection during the upload, without a response", IsExcused = true }
         : failure;
+
+    /// <summary>Visitors give up on a task that hangs long before the route's timeout.</summary>
+    private ForwardFailure DescribeAbort() => !hasHead && call.Body?.IsComplete != false && exchange.Clock.Now - exchange.Began >= LongWait
+        ? exchange.DescribeAbort() with { HasWaitedInVain = true }
+        : exchange.DescribeAbort();
 
     private void ReadInformational(int status)
     {
@@ -166,7 +173,7 @@ internal sealed partial class ForwardAttempt(
         {
             if (isOver || interruption is not null)
                 return;
-            interruption = ReferenceEquals(reason, ForwardFailure.ClientLeft) ? exchange.DescribeAbort() : reason;
+            interruption = ReferenceEquals(reason, ForwardFailure.ClientLeft) ? DescribeAbort() : reason;
             channel.Abort();
             if (isWritingToClient)
                 exchange.Http.Abort();

@@ -33,6 +33,12 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
     /// <summary>The client may have caused it, so it does not count against the task.</summary>
     internal bool IsExcused { get; init; }
 
+    /// <summary>The client has left because no task responded. That is an error of the route, but says nothing about one task.</summary>
+    internal bool HasWaitedInVain { get; init; }
+
+    /// <summary>It counts among the errors of the route, whatever status the client has got.</summary>
+    internal bool IsRouteError => HasWaitedInVain || this is { Kind: not FailureKind.Client, IsExcused: false };
+
     /// <summary>A failure of the task before the head of its response.</summary>
     internal static ForwardFailure BeforeResponse(Exception cause) => cause switch
     {

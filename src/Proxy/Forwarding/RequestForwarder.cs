@@ -12,6 +12,9 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
     /// </summary>
     internal const int MaxResends = 2;
 
+    /// <summary>A client that leaves sooner, while no task accepts its request, may have left anyway.</summary>
+    private static readonly TimeSpan MinOutageWait = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Returns the failure for which the client still needs a response, or the end of one.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     internal async ValueTask<ForwardFailure?> ForwardAsync(Exchange exchange, ServiceCall call)
@@ -61,7 +64,8 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
                 http.Response.Clear();
             }
 
-            return exchange.DescribeAbort();
+            var isOutage = clock.Now - began >= MinOutageWait && !balancer.ScalesToZero;
+            return isOutage ? exchange.DescribeAbort() with { HasWaitedInVain = true } : exchange.DescribeAbort();
         }
         finally
         {

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
-using System.Numerics;
 using Orchestrator.Linux;
 using Orchestrator.Proxy.Control;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Proxy.Storage;
 
@@ -141,7 +141,7 @@ internal sealed class TableFiles : IDisposable
         byte[] record = [.. new byte[HeaderBytes], .. ControlJson.Write(change)];
         BinaryPrimitives.WriteInt32LittleEndian(record.AsSpan(4), record.Length - HeaderBytes);
         BinaryPrimitives.WriteInt64LittleEndian(record.AsSpan(8), generation);
-        BinaryPrimitives.WriteUInt32LittleEndian(record, Checksum(record.AsSpan(4)));
+        BinaryPrimitives.WriteUInt32LittleEndian(record, Crc32C.Compute(record.AsSpan(4)));
         RandomAccess.Write(file.SafeFileHandle, record, offset);
         return record.Length;
     }
@@ -158,22 +158,12 @@ internal sealed class TableFiles : IDisposable
         {
             var size = BinaryPrimitives.ReadInt32LittleEndian(rest.Span[4..]);
             if (size <= 0 || size > rest.Length - HeaderBytes || BinaryPrimitives.ReadInt64LittleEndian(rest.Span[8..]) != generation
-                || BinaryPrimitives.ReadUInt32LittleEndian(rest.Span) != Checksum(rest.Span[4..(HeaderBytes + size)]))
+                || BinaryPrimitives.ReadUInt32LittleEndian(rest.Span) != Crc32C.Compute(rest.Span[4..(HeaderBytes + size)]))
                 break;
             records.Add(rest.Slice(HeaderBytes, size));
             rest = rest[(HeaderBytes + size)..];
         }
 
         return records;
-    }
-
-    private static uint Checksum(ReadOnlySpan<byte> bytes)
-    {
-        var crc = uint.MaxValue;
-        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-        foreach (var value in bytes)
-            crc = BitOperations.Crc32C(crc, value);
-        return ~crc;
     }
 }

@@ -2,6 +2,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Runtime.Client;
 
@@ -50,6 +51,7 @@ public sealed partial class ShimProcess
             if (await RequestUpgradeAsync(other.Connection, other.Shim, stop) is { } refusal)
             {
                 log.NotUpgraded(other.Shim.Pid, refusal.Message);
+                log.Failures()?.FailRecovery("shim", $"the shim keeps running its old build, because its upgrade has failed: {refusal.Message}");
             }
             else
             {

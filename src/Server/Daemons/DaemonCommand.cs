@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Orchestrator.Cli.Commands;
+using Orchestrator.Cli.Commands.Dashboards;
 using Orchestrator.Daemon.Host;
 using Orchestrator.Daemon.Settings;
 
@@ -20,6 +21,7 @@ internal static class DaemonCommand
                 {
                     ConfigFile = call.Get(file) is { } path ? Path.GetFullPath(path, shell.Folder) : null,
                     Validate = call.Get(validate),
+                    Dashboard = (socket, sessionKey, logs) => DashboardCommand.Host(call, socket, sessionKey, logs),
                     Flags = flags.Where(f => call.Has(f.Option))
                         .ToImmutableSortedDictionary(f => f.Setting.Key, f => ValuesOf(call, f.Option), StringComparer.Ordinal),
                 },

@@ -31,6 +31,7 @@ public sealed class CorruptRecordStore(string directory, ILogger log)
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             log.RecordStays(what, reason, path, failure.Message);
+            log.Failures()?.FailRecovery(path, $"the daemon runs without the record of {what} at {path}, which it cannot read: {reason}");
             return false;
         }
     }

@@ -88,6 +88,7 @@ public sealed class LoopSupervisor(TimeProvider time, ILogger log, Func<double> 
                     attempt = 1; // it ran well for a long time: earlier failures no longer count
                 var delay = Backoff.Delay(attempt, jitter());
                 log.LoopRestarts(failure, name, delay);
+                log.Failures()?.Fail(name, $"loop {name} keeps failing: {failure.Message}");
                 await Task.Delay(delay, time, stop)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }

@@ -41,6 +41,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
         try
         {
             work();
+            ReportSuccess(operation);
             return true;
         }
         catch (Exception failure) when (!EndsProcess(failure))
@@ -58,6 +59,7 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
         try
         {
             await work();
+            ReportSuccess(operation);
             return true;
         }
         catch (Exception failure) when (!stop.IsCancellationRequested && !EndsProcess(failure))
@@ -119,12 +121,19 @@ public sealed class LoopWork(string loop, TimeProvider time, ILogger log)
             failure = new AggregateException(failure, reportError);
         }
 
+        log.Failures()?.Fail($"{loop}: {operation}", $"{loop}: {operation} keeps failing: {failure.Message}");
         if (!ShouldLog(operation, failure, out var repetitions))
             return;
         if (repetitions == 0)
             log.OperationFailed(failure, loop, operation);
         else
             log.OperationStillFails(failure, loop, operation, repetitions);
+    }
+
+    private void ReportSuccess(string operation)
+    {
+        if (Failures > 0)
+            log.Failures()?.Succeed($"{loop}: {operation}");
     }
 
     private bool ShouldLog(string operation, Exception failure, out int repetitions)

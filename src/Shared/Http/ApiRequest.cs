@@ -122,7 +122,10 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
             Until = Timestamp("until", now),
             // Any other text means all.
             Tail = int.TryParse(Query("tail"), NumberStyles.None, CultureInfo.InvariantCulture, out var lines) ? lines : null,
+            Grep = Query("grep") is { Length: > 0 } text ? text : null,
         };
+        if (query.Grep is { } grep && (grep.Length > LogSearch.MaxLength || grep.Contains('\n', StringComparison.Ordinal)))
+            throw new ApiException(400, $"query parameter 'grep': expected one line of at most {LogSearch.MaxLength} characters");
         return query.Stdout || query.Stderr
             ? query
             : throw new ApiException(400, "Bad parameters: you must choose at least one stream");

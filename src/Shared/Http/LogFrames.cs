@@ -15,6 +15,9 @@ public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timest
     /// <summary>The kind of a frame with a sentence about missing lines. A client asks for these with <c>notices=1</c>.</summary>
     public const byte NoticeKind = 4;
 
+    /// <summary>The kind of the first frame of a search with <c>notices=1</c>. Its sentence says what is searched.</summary>
+    public const byte ScopeKind = 5;
+
     private const byte ErrorKind = 3;
     private const int FlushThreshold = 32 << 10;
 
@@ -44,6 +47,8 @@ public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timest
     public Task WriteErrorAsync(string sentence, CancellationToken stop) => WriteSentenceAsync(ErrorKind, sentence, stop);
 
     public Task WriteNoticeAsync(string sentence, CancellationToken stop) => WriteSentenceAsync(NoticeKind, sentence, stop);
+
+    public Task WriteScopeAsync(string sentence, CancellationToken stop) => WriteSentenceAsync(ScopeKind, sentence, stop);
 
     private async Task WriteSentenceAsync(byte kind, string sentence, CancellationToken stop)
     {

@@ -48,6 +48,9 @@ public static class ConditionTypes
     /// <summary>A file system that the node writes to is nearly full.</summary>
     public const string DiskPressure = "DiskPressure";
 
+    /// <summary>Such a file system is so full that writes fail.</summary>
+    public const string DiskFull = "DiskFull";
+
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 

@@ -45,6 +45,9 @@ public sealed record Service
     /// <summary>The replicas that the stack's file gave it, while it is scaled to another number by hand. Not in Docker's API.</summary>
     public ulong? ScaledFrom { get; init; }
 
+    /// <summary>Set while the proxies see its requests fail. Not in Docker's API.</summary>
+    public Routes.RequestFailure? FailingRequests { get; init; }
+
     /// <summary>The services that have to stop writing its data before its tasks start. Null instead of an empty list.</summary>
     public IReadOnlyList<FormerWriter>? FormerWriters { get; init; }
 

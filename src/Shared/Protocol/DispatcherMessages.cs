@@ -246,6 +246,8 @@ public sealed record HeartbeatRequest : IWritesEmpty
     public IReadOnlyList<NodeCondition>? Conditions { get; init; }
     /// <summary>Null unless the node's proxy has sent requests to a canary. Releases before 0.11.0 do not read it.</summary>
     public IReadOnlyList<CanarySample>? Canaries { get; init; }
+    /// <summary>Null unless requests have failed at the node's proxy lately. Releases before 0.13.0 do not read it.</summary>
+    public IReadOnlyList<Model.Routes.RequestSample>? Requests { get; init; }
     /// <summary>Null unless the node has tasks or routes of autoscaled services. Releases before 0.11.0 do not read it.</summary>
     public LoadReport? Load { get; init; }
 

@@ -59,6 +59,9 @@ internal sealed record AgentOptions
     /// <summary>Reads the counters of the running tasks that the predicate chooses. Null: the node sends no samples of tasks.</summary>
     public Func<Func<TaskId, bool>, IReadOnlyDictionary<TaskId, TaskCounters>>? TaskCounters { get; init; }
 
+    /// <summary>Null: the node keeps no history (the simulation).</summary>
+    public Tasks.TaskIncidents? Incidents { get; init; }
+
     /// <summary>Null: the node makes no planned stop (most simulations).</summary>
     public StopSequence? Stop { get; init; }
 

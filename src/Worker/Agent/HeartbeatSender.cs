@@ -63,7 +63,7 @@ internal sealed class HeartbeatSender(
                 {
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
                     Conditions = ReferenceEquals(current, reported) ? null : current, Canaries = options.Proxy?.TakeCanarySamples(),
-                    Load = Load.Take(),
+                    Load = Load.Take(), Requests = options.Proxy?.TakeRequestSamples(),
                     Stop = announcer?.Current,
                 };
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();

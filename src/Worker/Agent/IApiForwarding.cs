@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Agent;
@@ -17,6 +18,9 @@ public interface IApiForwarding
 
     /// <summary>The requests to canaries since the last call; null if there were none.</summary>
     IReadOnlyList<CanarySample>? TakeCanarySamples();
+
+    /// <summary>The requests of services with recent errors since the last call; null if there are none.</summary>
+    IReadOnlyList<RequestSample>? TakeRequestSamples();
 
     /// <summary>The requests of autoscaled services since the last call; null if the proxy does not respond.</summary>
     Task<IReadOnlyList<RequestCount>?> TakeRequestCountsAsync(CancellationToken stop);

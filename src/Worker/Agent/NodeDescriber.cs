@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes.Csi;
@@ -56,6 +57,7 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
                 log.RangesNotListed(failure.Message);
+                log.Failures()?.Fail("routes", $"the host's routes cannot be listed, so subnets may overlap with them: {failure.Message}");
             }
 
             await Task.Delay(PollInterval, time, stop);

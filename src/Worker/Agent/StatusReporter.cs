@@ -126,6 +126,7 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
                 if (!IsRefusal(failure))
                     return;
                 log.ReportRefused(one.Key, one.Value.State, failure.Message);
+                log.Failures()?.Fail("reports", $"the manager rejects the report on task {one.Key}: {failure.Message}");
             }
         }
     }

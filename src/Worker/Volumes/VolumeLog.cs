@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Volumes;
 
@@ -9,7 +10,13 @@ internal static partial class VolumeLog
     public static partial void RecordMissing(this ILogger log, string name);
 
     [LoggerMessage(2, LogLevel.Error, "Volume {Name}: {Work} failed")]
-    public static partial void VolumeWorkFailed(this ILogger log, Exception failure, string name, string work);
+    private static partial void LogVolumeWorkFailed(ILogger log, Exception failure, string name, string work);
+
+    public static void VolumeWorkFailed(this ILogger log, Exception failure, string name, string work)
+    {
+        LogVolumeWorkFailed(log, failure, name, work);
+        log.Failures()?.Fail(work, $"volume {name}: {work} keeps failing: {failure.Message}");
+    }
 
     [LoggerMessage(3, LogLevel.Information, "Volume {Name} was taken over: its folder came from another host")]
     public static partial void Adopted(this ILogger log, string name);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Volumes.Plan;
 
@@ -57,6 +58,7 @@ internal sealed class VolumeRecovery(string root, ILogger log)
         {
             // Without a record nobody knows whose data this is, so it is never deleted.
             log.RecordMissing(name);
+            log.Failures()?.FailRecovery(name, $"volume {name} is not available: its record volume.json is missing or unreadable. Its data is kept in its folder _data");
             return null;
         }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent;
@@ -53,6 +54,11 @@ internal sealed class SimulatedProxy(VirtualTime time) : IApiForwarding
         if (busyUntil.GetValueOrDefault(address) - time.GetUtcNow() is { Ticks: > 0 } left)
             await Task.Delay(left, time, stop);
     }
+
+    /// <summary>Each heartbeat has these.</summary>
+    internal IReadOnlyList<RequestSample>? Requests { get; set; }
+
+    public IReadOnlyList<RequestSample>? TakeRequestSamples() => Requests;
 
     public IReadOnlyList<CanarySample>? TakeCanarySamples()
     {

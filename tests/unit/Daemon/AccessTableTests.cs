@@ -80,6 +80,7 @@ public sealed class AccessTableTests
                 "GET /orch/containers/{id}/files",
                 "GET /orch/proxy/logs",
                 "GET /orch/proxy/traffic",
+                "GET /orch/usage/history/node",
                 "GET /orch/usage/node",
                 "GET /orch/volumes/{name}/archive",
                 "GET /orch/volumes/{name}/stat",

@@ -28,6 +28,30 @@ public sealed class DashboardAuthenticatorTests
     }
 
     [Fact]
+    public void A_session_of_one_manager_is_valid_on_another_until_it_expires()
+    {
+        var cookie = OfManager(key: 1).LogInUser("token");
+
+        Assert.Equal("token", OfManager(key: 1).FindSession(cookie)?.Token);
+        Assert.Null(OfManager(key: 2).FindSession(cookie));
+        Assert.Null(OfManager(key: 1).FindSession(cookie[..^2]));
+        clock.Advance(DashboardAuthenticator.SealedSessionTime);
+        Assert.Null(OfManager(key: 1).FindSession(cookie));
+    }
+
+    [Fact]
+    public void A_cookie_does_not_open_a_managers_session_again_after_its_logout()
+    {
+        var manager = OfManager(key: 1);
+        var cookie = manager.LogInUser("token");
+
+        manager.EndSession(cookie);
+
+        Assert.Null(manager.FindSession(cookie));
+        Assert.Null(manager.FindSession(cookie.ToUpperInvariant()));
+    }
+
+    [Fact]
     public void A_new_key_voids_the_one_before_it_and_keeps_the_browsers()
     {
         var admission = new DashboardAuthenticator(null, clock);
@@ -79,6 +103,8 @@ public sealed class DashboardAuthenticatorTests
 
     [Fact]
     public void Without_a_password_nobody_can_log_in() => Refusal(new(null, clock), "", User);
+
+    private DashboardAuthenticator OfManager(byte key) => new(null, clock, () => [key, .. new byte[31]]);
 
     private static string Refusal(DashboardAuthenticator admission, string password, IPAddress from) =>
         Assert.Throws<ApiException>(() => admission.LogIn(password, from)).Message;

@@ -103,13 +103,12 @@ public sealed class BackendBalancerTests
     public void A_failure_that_lasts_is_a_problem()
     {
         Set(1);
-        Balancer.ServiceName = "web";
         Health(0).ReportFailure(Refused, TimeSpan.Zero);
-        Assert.Empty(table.FindProblems(TimeSpan.FromSeconds(11)));
+        Assert.Empty(table.ListEjections(TimeSpan.FromSeconds(11)));
 
         Health(0).ReportFailure(Refused, TimeSpan.FromSeconds(11));
 
-        Assert.Equal(["requests for service web fail at 10.0.0.1:1: refused"], table.FindProblems(TimeSpan.FromSeconds(11)));
+        Assert.Equal("refused", Assert.Single(table.ListEjections(TimeSpan.FromSeconds(11))).Reason);
     }
 
     [Fact]

@@ -3,6 +3,8 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using Orchestrator.Cli.Client;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Hosting;
@@ -15,8 +17,7 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Cli.Commands.Dashboards;
 
 /// <summary>
-/// <c>orch dashboard</c>: shows the cluster in a browser. The command speaks to the daemon with the user's own credentials, so no daemon
-/// listens for browsers.
+/// <c>orch dashboard</c>: shows the cluster in a browser. The command speaks to the daemon with the user's own credentials.
 /// </summary>
 internal static class DashboardCommand
 {
@@ -48,13 +49,9 @@ internal static class DashboardCommand
             call.Client.IsRedacted = options.ReadOnly;
             await call.Client.SendAsync(HttpMethod.Get, "/_ping", stop); // reports a wrong address here, not in the browser
             using var log = new ConsoleLog(shell.Error, shell.Time);
-            using var logs = log.Factory(new LogFilter(Microsoft.Extensions.Logging.LogLevel.Error));
-            await using var server = await DashboardServer.StartAsync(options, CreateDaemonClient(call.Client), (routes, router) =>
-            {
-                router.MapFault(Translate);
-                new DashboardFileRoutes(call.Client, shell.Time).Map(routes);
-                new DashboardStackRoutes(call).Map(routes);
-            }, shell.Time, logs, stop);
+            using var logs = log.Factory(new LogFilter(LogLevel.Error));
+            await using var server =
+                await DashboardServer.StartAsync(options, CreateDaemonClient(call.Client), OwnRoutes(call), shell.Time, logs, stop);
             if (!options.HasLogin)
                 await PrintLoginUrlsAsync(shell, server).WaitAsync(stop); // a read of stdin that is still pending ends with this process
             else
@@ -63,6 +60,21 @@ internal static class DashboardCommand
             return 0;
         });
     }
+
+    /// <summary>The same dashboard inside a manager's daemon, for as long as that runs.</summary>
+    internal static RequestDelegate Host(Invocation daemon, string socket, Func<byte[]> sessionKey, ILoggerFactory logs)
+    {
+        var call = daemon.Anonymous(socket);
+        var options = new DashboardOptions { AsksForToken = true, SessionKey = sessionKey };
+        return DashboardServer.CreateHandler(options, CreateDaemonClient(call.Client), OwnRoutes(call), call.Shell.Time, logs);
+    }
+
+    private static Action<DashboardRoutes, ApiRouter> OwnRoutes(Invocation call) => (routes, router) =>
+    {
+        router.MapFault(Translate);
+        new DashboardFileRoutes(call.Client, call.Shell.Time).Map(routes);
+        new DashboardStackRoutes(call).Map(routes);
+    };
 
     /// <summary>Prints an address with a key, and another one whenever the user presses Enter.</summary>
     private static async Task PrintLoginUrlsAsync(Shell shell, DashboardServer server)
@@ -95,7 +107,7 @@ internal static class DashboardCommand
     {
         try
         {
-            return await client.GetAsync<UserSpec>("/orch/whoami", stop);
+            return await client.GetConcurrentlyAsync<UserSpec>("/orch/whoami", stop);
         }
         catch (EngineException refused) when (refused.Status is 401 or 404)
         {

@@ -50,7 +50,7 @@ internal static class ServiceLogs
     {
         var names = job.Spec.Mode.ReplicatedJob is { TotalCompletions: null or 1 } ? null : new LogNames(call) { NoTaskIds = true };
         var (path, tty) = Source(job, (ulong)run);
-        return CopyAsync(call, ($"{path}&stdout=1&stderr=1&follow=1{(names is null ? "" : "&details=1")}", tty), names, false, stop);
+        return CopyAsync(call, ($"{path}&stdout=1&stderr=1&follow=1{(names is null ? "" : "&details=1")}", tty), names, false, null, stop);
     }
 
     /// <summary>Prints the logs of the service or stack that a name means, and returns the exit code. Null if it means neither.</summary>
@@ -66,23 +66,30 @@ internal static class ServiceLogs
         Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
     {
         var path = flags.Path(call, source.Path);
-        await CopyAsync(call, (path, source.Tty), flags.IsRaw(call) ? null : flags.Names(call), flags.Common.Timestamps(call), stop);
+        var search = flags.BeginSearch(call);
+        var names = flags.IsRaw(call) ? null : flags.Names(call);
+        await CopyAsync(call, (path, source.Tty), names, flags.Common.Timestamps(call), search, stop);
+        await call.WarnAsync(search is null ? [] : [search.Describe()]);
         return 0;
     }
 
     /// <param name="names">Null: the lines are printed as they come.</param>
     private static async Task CopyAsync(
-        Invocation call, (string Path, bool Tty) source, LogNames? names, bool timestamps, CancellationToken stop)
+        Invocation call, (string Path, bool Tty) source, LogNames? names, bool timestamps, SearchResult? search, CancellationToken stop)
     {
         using var response = await call.Client.OpenAsync(HttpMethod.Get, source.Path, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
         if (!LogLines.IsFramed(response, source.Tty))
         {
+            if (search is not null)
+                throw SearchResult.NotSearched();
             await stream.CopyToAsync(call.Shell.RawOut, stop);
             return;
         }
         await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
         {
+            if (search?.Take(kind, text) == false)
+                return;
             if (kind == LogFrames.NoticeKind)
             {
                 await LogLines.WriteNoticeAsync(call, text);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Text;
 using System.Threading.Channels;
@@ -17,6 +18,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
 
     private readonly LogNames names = flags.Names(call);
     private readonly List<Task> producers = [];
+    private readonly ConcurrentQueue<string> results = [];
     private int exitCode;
 
     internal static Command Create(Shell shell)
@@ -42,6 +44,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
                 : [.. services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal).Select(s => Start(to => ReadAsync(s, to, ends.Token)))];
             await MergeAsync(sources, stop);
             await Task.WhenAll(producers);
+            await call.WarnAsync([.. results.OrderDescending(StringComparer.Ordinal)]);
             return exitCode;
         }
         finally
@@ -105,11 +108,17 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
     private async Task ReadAsync(Service service, ChannelWriter<Line> lines, CancellationToken stop)
     {
         var path = flags.Path(call, $"/services/{service.Id}/logs", flags.Common with { NeedsTimes = true });
+        var search = flags.BeginSearch(call);
         try
         {
             await LogLines.ReadAsync(
                 call.Client, path, service.Spec.TaskTemplate,
-                (kind, text) => lines.WriteAsync(new(kind, text.ToArray()), stop).AsTask(), stop);
+                (kind, text) => search?.Take(kind, text) == false
+                    ? Task.CompletedTask
+                    : lines.WriteAsync(new(kind, text.ToArray()), stop).AsTask(),
+                stop);
+            if (search is not null)
+                results.Enqueue(search.Describe());
         }
         catch (EngineException e) when (e.Status == 404 && service.PendingDelete)
         {

@@ -14,7 +14,7 @@ internal static class ProblemCommands
 
     internal static Command Create(Shell shell)
     {
-        var (format, all) = (Flags.Format(), Flags.Switch("--all", "Also show notices and silenced problems", "-a"));
+        var (format, all) = (Flags.Format(), Flags.Switch("--all", "Also show notices, silenced problems, and each effect by itself", "-a"));
         var command = new Command("problems", "Show what is wrong, and exit with 1 if something needs a person")
             .WithAction(shell, [format, all], (call, stop) => ListAsync(call, call.Get(format), call.Get(all), stop));
         command.Subcommands.Add(Acknowledge(shell));
@@ -47,7 +47,7 @@ internal static class ProblemCommands
     }
 
     /// <summary>
-    /// A heading with the words for <c>ack</c> and <c>silence</c>; then the cause, one sentence of advice and one command.
+    /// A heading with the words for <c>ack</c> and <c>silence</c>; then the cause, its effects, one sentence of advice and one command.
     /// </summary>
     private static async Task WriteAsync(Invocation call, ProblemOverview list)
     {
@@ -56,10 +56,13 @@ internal static class ProblemCommands
         {
             var since = problem.Since is { } start ? $", {Humanized.Ago(start, call.Now).ToLowerInvariant()}" : "";
             var heading =
-                DisplayText.Clean($"{ProblemText.SeverityWord(problem)}: {problem.Summary} ({problem.Code} {problem.Subject}{since})");
+                DisplayText.Clean($"{problem.SeverityWord}: {problem.Summary} ({problem.Code} {problem.Subject}{since})");
             await output.Raw.WriteLineAsync(screen?.Paint(heading, ProblemText.Colour(problem)) ?? heading);
             string?[] lines =
-                [ProblemText.Cause(problem, call.Now, screen), problem.Advice, problem.Command is { } command ? $"$ {command}" : null];
+            [
+                ProblemText.Cause(problem, call.Now, screen), .. (problem.Effects ?? []).Select(effect => $"- {effect}"), problem.Advice,
+                problem.Command is { } command ? $"$ {command}" : null,
+            ];
             foreach (var line in lines.OfType<string>())
                 await output.WriteLineAsync($"  {DisplayText.Clean(line)}");
         }
@@ -78,7 +81,7 @@ internal static class ProblemCommands
             new("Subject", "SUBJECT", problem => problem.Subject),
             new("Severity", "SEVERITY", problem => problem.Severity.ToWireName())
             {
-                InTable = ProblemText.SeverityWord, Severity = ProblemText.Colour,
+                InTable = problem => problem.SeverityWord, Severity = ProblemText.Colour,
             },
             new("Since", "SINCE", problem => Time(problem.Since)) { InTable = problem => Humanized.Ago(problem.Since ?? now, now) },
             new("SilencedUntil", "SILENCED UNTIL", problem => Time(problem.SilencedUntil)),
@@ -86,6 +89,8 @@ internal static class ProblemCommands
             new("Message", "MESSAGE", problem => problem.Message ?? ""),
             new("Advice", "ADVICE", problem => problem.Advice ?? ""),
             new("Command", "COMMAND", problem => problem.Command ?? ""),
+            new("Effects", "EFFECTS", problem => string.Join("; ", problem.Effects ?? [])),
+            new("CausedBy", "CAUSED BY", problem => problem.CausedBy ?? ""),
         ],
         ["Severity", "Code", "Subject", "Since", "Message"]);
 

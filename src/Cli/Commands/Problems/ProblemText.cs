@@ -41,10 +41,8 @@ internal static class ProblemText
     internal static string Cell(ClusterProblem problem, DateTimeOffset now, Screen? screen) => DisplayText.Clean(
         problem.Kind == ProblemSubject.Node && problem.Argument("error") is not null ? $"{problem.Code}: {Cause(problem, now, screen)}"
         : problem.Tasks.Count > 0 || problem.Kind is ProblemSubject.Node or ProblemSubject.Volume ? Cause(problem, now, screen)
-        : $"{problem.Summary}: {Cause(problem, now, screen)}");
-
-    internal static string SeverityWord(ClusterProblem problem) =>
-        problem.SilencedUntil is null ? problem.Severity.ToWireName() : "silenced";
+        : $"{problem.Summary}: {Cause(problem, now, screen)}")
+        + DisplayText.Clean(string.Concat((problem.Effects ?? []).Select(effect => $"; {effect}")));
 
     internal static Severity Colour(ClusterProblem problem) =>
         !problem.NeedsPerson ? Severity.Faint : problem.Severity == ProblemSeverity.Critical ? Severity.Bad : Severity.Busy;

@@ -47,6 +47,8 @@ internal sealed class ProxyFlags
         Description = "Append requests to log/proxy/access.log in each node's data root (true|false)", Arity = ArgumentArity.ZeroOrOne,
         HelpName = "bool",
     };
+    private readonly Option<string?> dashboard = Flags.Text(
+        "--dashboard", $"Serve the dashboard at this host name, with the users' tokens as logins; or {Off}", "host");
     private readonly TraefikFlags traefikFlags = new();
 
     internal IEnumerable<Option> All => [.. ForAcme, .. ForProxy];
@@ -57,7 +59,7 @@ internal sealed class ProxyFlags
     private IEnumerable<Option> ForAcme => [.. ForAuthority, provider, login, binding];
 
     private IEnumerable<Option> ForProxy =>
-        [httpPort, httpsPort, nodeLabel, trusted, protocolFrom, fallback, accessLog, traefik, .. traefikFlags.All];
+        [httpPort, httpsPort, nodeLabel, trusted, protocolFrom, fallback, accessLog, dashboard, traefik, .. traefikFlags.All];
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec) => spec with
     {
@@ -76,8 +78,19 @@ internal sealed class ProxyFlags
             throw new CommandException($"{given.Name} had no effect: it needs orch 0.11.0 on every manager");
         if (FindDropped(call, spec) is { } dropped)
             throw new CommandException($"{dropped.Name} had no effect: it needs orch 0.12.0 on every manager");
+        if (call.Get(dashboard) is not (null or "" or Off))
+            await DescribeDashboardAsync(call, spec.Proxy!, stop);
         if (call.Has(traefik) || traefikFlags.All.Any(call.Has))
             await call.WarnAsync(await call.Client.LabelWarningsAsync(spec.Proxy, stop));
+    }
+
+    private async Task DescribeDashboardAsync(Invocation call, ProxyConfig proxy, CancellationToken stop)
+    {
+        if (proxy.Dashboard is null)
+            throw new CommandException($"{dashboard.Name} had no effect: it needs orch 0.13.0 on every manager");
+        var route = (await call.Client.GetAsync<IReadOnlyList<RouteOverview>>("/orch/routes", stop))
+            .First(one => one.Route is { Path: null, Port: null } && one.Route.Host == proxy.Dashboard);
+        await call.WarnAsync([$"The dashboard is at {route.Url}. Log in with a user's token.", .. route.Problems.Select(line => $"WARNING: {line}")]);
     }
 
     private Option? FindDropped(Invocation call, SwarmSpec spec) =>
@@ -106,6 +119,7 @@ internal sealed class ProxyFlags
         Traefik = traefikFlags.Read(call, old.Traefik),
         DefaultCertificate = call.Has(fallback) ? Change(call.Get(fallback) ?? ProxyConfig.SelfSigned) : null,
         AccessLog = ReadAccessLog(call),
+        Dashboard = call.Get(dashboard) is { } host and not Off ? HostNames.Normalize(host) ?? host : Change(call.Get(dashboard)),
     };
 
     private AcmeConfig? Acme(Invocation call, AcmeConfig? old)

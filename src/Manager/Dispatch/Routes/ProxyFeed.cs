@@ -1,6 +1,4 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
-using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -12,9 +10,6 @@ namespace Orchestrator.Manager.Dispatch.Routes;
 /// </summary>
 internal sealed class ProxyFeed(EndpointMap map, NodeEntry node)
 {
-    private static readonly RouteBackends OwnRegistry =
-        new() { ServiceId = RoutedService.RegistryId, Backends = [new() { Address = RouteTargets.Loopback }] };
-
     private ProxyTable sent = ProxyTable.Empty;
     private Dictionary<ServiceId, RouteBackends>? backends;
 
@@ -39,11 +34,13 @@ internal sealed class ProxyFeed(EndpointMap map, NodeEntry node)
         };
     }
 
+    private RouteBackends? FindBackends(ServiceId id) => map.State.RouteIndex.ByService.GetValueOrDefault(id)?.OwnBackends is { } own
+        ? new() { ServiceId = id, Backends = own }
+        : map.FindEndpoints(id)?.PortPool?.SubsetFor(node, map.State, map.Nodes.IsLarge).Routed;
+
     private BackendChanges? Compare(ServiceId id)
     {
-        var now = !sent.Routes.ContainsKey(id) ? null
-            : id == RoutedService.RegistryId ? OwnRegistry
-            : map.FindEndpoints(id)?.PortPool?.SubsetFor(node, map.State, map.Nodes.IsLarge).Routed;
+        var now = sent.Routes.ContainsKey(id) ? FindBackends(id) : null;
         (backends ??= []).Remove(id, out var before);
         if (now is not null)
             backends[id] = now;

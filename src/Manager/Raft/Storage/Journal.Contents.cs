@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage.Keys;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Raft.Storage;
 
@@ -182,6 +183,7 @@ internal sealed partial class Journal
         catch (JournalException e)
         {
             options.Log.KeysKept(e, store.Name, needed);
+            options.Log.Failures()?.Fail("keys", $"the former keys of the journal {store.Name} cannot be deleted: {e.Message}");
         }
     }
 

@@ -130,6 +130,7 @@ internal static class CommandApplier
             case UpdateService update: ServiceSteps.Update(draft, update); break;
             case ControlUpdate control: UpdateSteps.Control(draft, control); break;
             case FailCanary fail: UpdateSteps.FailCanary(draft, fail); break;
+            case SetFailingRequests requests: RouteSteps.SetFailingRequests(draft, requests); break;
             case RemoveService remove: ServiceSteps.Remove(draft, remove); break;
             case SetUpdateStatus set: ServiceSteps.SetUpdateStatus(draft, set); break;
             case RollBackService back: ServiceSteps.RollBack(draft, back); break;

@@ -51,6 +51,13 @@ internal static class RouteSteps
         draft.RecordChange(new ClientAction("stack", command.IsOn ? "maintenance-on" : "maintenance-off", stack, stack));
     }
 
+    /// <summary>An observation is no update, so the service keeps its version and its time.</summary>
+    internal static void SetFailingRequests(Draft draft, SetFailingRequests command)
+    {
+        if (draft.Services.TryGetValue(command.Id, out var service))
+            draft.Put(StoredKinds.Services, service with { FailingRequests = command.Failure });
+    }
+
     /// <summary>The names of the services whose routes need this secret.</summary>
     internal static IEnumerable<string> Users(Draft draft, StoredPayload stored) =>
         draft.Has(ClusterCapabilities.Routes) && draft.Secrets.ContainsKey(stored.Id)
@@ -64,6 +71,7 @@ internal static class RouteSteps
             ?? (wanted.TraefikLabels && !old.TraefikLabels && draft.Has(ClusterCapabilities.TraefikOptions) ? new() : null),
         DefaultCertificate = Keep(wanted.DefaultCertificate, old.DefaultCertificate),
         AccessLog = (wanted.AccessLog ?? old.AccessLog) == true ? true : null,
+        Dashboard = Keep(wanted.Dashboard, old.Dashboard),
     };
 
     /// <summary>A hook replaces a provider, and a binding belongs to one authority.</summary>

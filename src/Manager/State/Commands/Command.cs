@@ -97,6 +97,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(ReportTasks), "tasks-report")]
 [JsonDerivedType(typeof(SetUpdateStatus), "service-update-status")]
 [JsonDerivedType(typeof(FailCanary), "service-fail-canary")]
+[JsonDerivedType(typeof(SetFailingRequests), "service-requests")]
 [JsonDerivedType(typeof(RollBackService), "service-rollback")]
 [JsonDerivedType(typeof(SetAutoscaleStatus), "service-autoscale")]
 [JsonDerivedType(typeof(SetServicePorts), "service-ports")]

@@ -11,6 +11,9 @@ internal sealed record ControlUpdate(ServiceId Id, UpdateAction Action) : Comman
 /// <param name="ResumedAt">That of the update's status when the requests were counted.</param>
 internal sealed record FailCanary(ServiceId Id, ulong SpecVersion, DateTimeOffset? ResumedAt, string Reason) : LeaderCommand;
 
+/// <summary>The leader's finding about a service's requests. Null: they no longer fail.</summary>
+internal sealed record SetFailingRequests(ServiceId Id, Shared.Model.Routes.RequestFailure? Failure) : LeaderCommand;
+
 /// <summary>The request of a <see cref="ControlUpdate"/>.</summary>
 [JsonNames]
 internal enum UpdateAction

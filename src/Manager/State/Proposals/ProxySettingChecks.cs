@@ -19,6 +19,7 @@ internal static class ProxySettingChecks
         [
             .. When(old?.Proxy is null && spec.Proxy is not null, ClusterCapabilities.Routes, "Proxy"),
             .. When(old?.Acme is null && spec.Acme is not null, ClusterCapabilities.Routes, "Acme"),
+            .. When(spec.Proxy?.Dashboard is not null, ClusterCapabilities.HostedDashboard, "Proxy.Dashboard"),
             .. When(spec.Proxy?.Traefik is not null, ClusterCapabilities.TraefikOptions, "Proxy.Traefik"),
             .. When(
                 (spec.Proxy?.AccessLog == true && old?.Proxy?.AccessLog != true)

@@ -37,7 +37,7 @@ internal sealed class BackendRule
             : null;
 
     /// <summary>Whether the backends have the port of the service's routes, although these name it.</summary>
-    internal static bool MovesPort(RoutedService service) => service.Id != RoutedService.RegistryId && OnlyPort(service.Ports) is not null;
+    internal static bool MovesPort(RoutedService service) => service.OwnBackends is null && OnlyPort(service.Ports) is not null;
 
     internal RoutePorts PortsOf(ServiceTask task) => former is { } old && ReferenceEquals(task.Spec, old.Template) ? old.Ports : ports;
 

@@ -35,7 +35,7 @@ internal static class RouteChecks
         var changed = after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService).Select(change => change.After);
         foreach (var service in changed.OfType<RoutedService>())
         {
-            var name = service.Id == RoutedService.RegistryId ? null : service.Name;
+            var name = service.OwnBackends is null ? service.Name : null;
             foreach (var route in service.All.Where(route => !HadClaim(before, service, route)))
             {
                 var address = RouteClaim.From(route).ToString();

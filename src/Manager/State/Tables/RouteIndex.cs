@@ -1,11 +1,13 @@
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.State.Tables;
 
 /// <summary>
-/// The index of all routes. It follows the services, the proxies' settings, the managers' releases and the registry's route. An entry keeps
+/// The index of all routes. It follows the services, the proxies' settings, the managers and the registry's route. An entry keeps
 /// its instance while its content stays the same, so <c>ChangesSince</c> lists only the services and host names whose routes have changed.
 /// </summary>
 internal sealed record RouteIndex
@@ -39,6 +41,8 @@ internal sealed record RouteIndex
 
     /// <summary>A manager runs a release that understands fewer of Traefik's labels.</summary>
     private bool HasOlderManager { get; init; }
+
+    private IReadOnlyList<RouteBackend> DashboardBackends { get; init; } = [];
 
     internal bool IsEmpty => ByService.Count == 0;
 
@@ -102,10 +106,10 @@ internal sealed record RouteIndex
         if (ReferenceEquals(config ??= Empty.Config, Config))
             return this;
         if (config.TraefikLabels == Config.TraefikLabels && ReferenceEquals(config.Traefik, Config.Traefik))
-            return this with { Config = config };
+            return (this with { Config = config }).WithDashboard();
         var middlewares = (config.TraefikLabels ? services.Values : [])
             .Aggregate(MiddlewareIndex.Empty, (rest, service) => rest.WithDefinitions(service.Id, null, service, out _));
-        return (this with { Config = config, Middlewares = middlewares }).WithAll(services);
+        return (this with { Config = config, Middlewares = middlewares }).WithDashboard().WithAll(services);
     }
 
     /// <summary>A manager that is joining has not reported its release yet. It reads the present log, so it is not an older one.</summary>
@@ -113,8 +117,12 @@ internal sealed record RouteIndex
     {
         var hasOlder = nodes.Outdated.Count > 0
             && nodes.Managers.Values.Any(node => node.Description is not null && !ClusterCapabilities.TraefikOptions.IsSupportedBy(node));
-        return hasOlder == HasOlderManager ? this : (this with { HasOlderManager = hasOlder }).WithAll(services);
+        var backends = DashboardRoute.ListBackends(nodes.Managers.Values);
+        var index = backends.SequenceEqual(DashboardBackends) ? this : (this with { DashboardBackends = backends }).WithDashboard();
+        return hasOlder == HasOlderManager ? index : (index with { HasOlderManager = hasOlder }).WithAll(services);
     }
+
+    private RouteIndex WithDashboard() => With(DashboardRoute.Id, DashboardRoute.Build(Config.Dashboard, DashboardBackends));
 
     private static bool HasSameNames(EntryChange<ServiceId, Service> change) =>
         change is { Before: { } before, After: { } after } && AuthServerNames.StackOf(before) == AuthServerNames.StackOf(after)

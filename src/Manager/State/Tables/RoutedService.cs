@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
@@ -6,7 +7,9 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.State.Tables;
 
-/// <summary>The routes of one service, or that of the cluster's registry, as an entry of the <see cref="RouteIndex"/>.</summary>
+/// <summary>
+/// The routes of one service, or that of the cluster's registry or dashboard, as an entry of the <see cref="RouteIndex"/>.
+/// </summary>
 /// <param name="Withheld">Routes that hold their host and path, and are not served.</param>
 /// <param name="Problems">The labels that were not understood.</param>
 internal sealed record RoutedService(
@@ -24,6 +27,9 @@ internal sealed record RoutedService(
     internal RoutePorts? Ports { get => field ?? (Authenticates ? AnyPort : null); } = RoutePorts.From(Routes);
 
     internal bool Forwards => Ports is not null;
+
+    /// <summary>The backends of the registry or of the dashboard, which are daemons and no tasks. Null for a service.</summary>
+    internal IReadOnlyList<RouteBackend>? OwnBackends { get; init; }
 
     internal AutoscaleConfig? Autoscale { get; init; }
 
@@ -46,7 +52,7 @@ internal sealed record RoutedService(
     internal IEnumerable<ServiceId> AuthServerIds => AuthServers?.Values.Select(server => server.Id) ?? [];
 
     /// <summary>The subject of messages.</summary>
-    internal string Owner => Id == RegistryId ? "the cluster's registry" : $"service '{Name}'";
+    internal string Owner => OwnBackends is null ? $"service '{Name}'" : $"the cluster's {Id}";
 
     /// <summary>Null for a service that the proxies need not know.</summary>
     internal static RoutedService? From(Service? service, EffectiveRoutes found, bool authenticates) =>
@@ -62,6 +68,9 @@ internal sealed record RoutedService(
     /// <summary>Each proxy forwards the requests to the registry's port on its own node.</summary>
     internal static RoutedService? From(RegistrySpec? registry) => registry is { Route: { Length: > 0 } host }
         ? new(RegistryId, "(registry)", [new() { Host = host, Port = registry.Port, Protocol = BackendProtocol.Https }], [], [])
+        {
+            OwnBackends = [new() { Address = RouteTargets.Loopback }],
+        }
         : null;
 
     /// <summary>The names of the secrets that a route needs.</summary>
@@ -72,6 +81,7 @@ internal sealed record RoutedService(
     internal bool HasSameContent(RoutedService other) =>
         (Stack, IsPruned, IsStopped) == (other.Stack, other.IsPruned, other.IsStopped)
         && Problems.SequenceEqual(other.Problems, StringComparer.Ordinal)
+        && (OwnBackends ?? []).SequenceEqual(other.OwnBackends ?? [])
         && AuthServerIds.SequenceEqual(other.AuthServerIds) && Json().AsSpan().SequenceEqual(other.Json());
 
     internal ServiceRoutes ToTable() => new()

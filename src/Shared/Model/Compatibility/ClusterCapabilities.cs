@@ -291,6 +291,20 @@ public static partial class ClusterCapabilities
         StoredProperties = ["KnownStops", "StoppedNodes", "LastTaskStart", "Move.IsRestart"],
     });
 
+    /// <summary>The leader records that a service's requests fail. The links between problems are only in responses.</summary>
+    public static ClusterCapability RequestFailures { get; } = Add(new("the record of failing requests", Release13, Managers)
+    {
+        StoredProperties = ["Service.FailingRequests", "(kind=service-requests)", "CausedBy", "Problem.Effects"],
+    });
+
+    public static ClusterCapability HostedDashboard { get; } = Add(new("the dashboard on a route", Release13, Managers)
+    {
+        StoredProperties = ["Proxy.Dashboard"],
+    });
+
+    /// <summary>A node selects the lines of a log that have a text.</summary>
+    public static ClusterCapability LogSearch { get; } = Add(new("a search in logs", Release13, OneNode));
+
     /// <summary>A node sends and receives the files of its volumes.</summary>
     public static ClusterCapability VolumeArchives { get; } = Add(new("a copy of a volume's files", Release13, OneNode));
 

@@ -11,8 +11,11 @@ public sealed record LogQuery
     public DateTimeOffset? Since { get; init; }
     public DateTimeOffset? Until { get; init; }
 
+    /// <summary>Only the lines with this text (<see cref="LogSearch"/>); <see cref="Tail"/> counts these. Not in Docker's API.</summary>
+    public string? Grep { get; init; }
+
     /// <summary>Whether the query asks for a period. The last lines of a log have no gap that a reader would miss.</summary>
-    public bool HasPeriod() => Tail is null || Since is not null;
+    public bool HasPeriod() => Tail is null || Since is not null || Grep is not null;
 
     public bool Overlaps(DateTimeOffset from, DateTimeOffset to) => !(to < Since) && !(from > Until);
 }

@@ -10,6 +10,12 @@ public static class TaskFaults
             ? $"out of memory: {kills} {(kills == 1 ? "process" : "processes")} killed; the task runs on"
         : null;
 
+    /// <summary>The lost processes of a task that runs on, with the limit that they have met.</summary>
+    public static string DescribeKills(ServiceTask task) => FormattableString.Invariant($"out of memory: {task.Status.OomKills} processes ")
+        + (task.Spec.Resources?.Limits?.MemoryBytes is > 0 and var limit
+            ? FormattableString.Invariant($"were killed at the limit of {limit >> 20} MiB")
+            : "were killed because the node's memory was used up");
+
     /// <summary>The reason of a task for which <see cref="HasFailed"/> holds.</summary>
     public static string FailureReason(ServiceTask task) => task.Status.Err is { Length: > 0 } error ? error
         : task.Status.State == TaskState.Complete ? "the program ends by itself, but the service must keep running"

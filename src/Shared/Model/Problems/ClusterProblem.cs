@@ -42,6 +42,12 @@ public sealed record ClusterProblem
 
     public DateTimeOffset? SilencedUntil { get; init; }
 
+    /// <summary>The key of the problem that has caused this one. That one is listed and announced for both. Never stored.</summary>
+    public string? CausedBy { get; init; }
+
+    /// <summary>A line for each problem that this one has caused, up to a limit. Null instead of an empty list; never stored.</summary>
+    public IReadOnlyList<string>? Effects { get; init; }
+
     /// <summary>The effect in a few words. This member and those below are filled in by <see cref="Rendered"/>, and never stored.</summary>
     public string? Summary { get; init; }
 
@@ -56,7 +62,15 @@ public sealed record ClusterProblem
     /// <summary>The actions that a user interface offers, the most likely one first.</summary>
     public IReadOnlyList<string> Remedies { get; init => field = value ?? []; } = [];
 
-    [JsonIgnore] public bool NeedsPerson => Severity != ProblemSeverity.Notice && SilencedUntil is null;
+    [JsonIgnore] public bool NeedsPerson => Severity != ProblemSeverity.Notice && SilencedUntil is null && CausedBy is null;
+
+    /// <summary>Its severity, or the reason why that does not count.</summary>
+    [JsonIgnore] public string SeverityWord => this switch
+    {
+        { SilencedUntil: not null } => "silenced",
+        { CausedBy: not null } => "effect",
+        _ => Severity.ToWireName(),
+    };
 
     [JsonIgnore] public ProblemType Type => ProblemTypes.Find(Code);
 
@@ -65,11 +79,21 @@ public sealed record ClusterProblem
         ? $"{Type.Fill(Type.Message, this)?.TrimEnd('.')}: {advice}"
         : Type.Fill(Type.Message, this) ?? "";
 
+    /// <summary>The line that stands for it among the <see cref="Effects"/> of its cause.</summary>
+    [JsonIgnore]
+    public string EffectLine => (Type.Fill(Type.Advice, this), Type.FillCommand(this)) switch
+    {
+        ({ } advice, { } command) when Type.KeepsAdvice => $"{Type.Fill(Type.Summary, this)}: {advice} ({command})",
+        ({ } advice, null) when Type.KeepsAdvice => $"{Type.Fill(Type.Summary, this)}: {advice}",
+        _ => Type.Fill(Type.Summary, this) ?? "",
+    };
+
     public string? Argument(string name) => Arguments.GetValueOrDefault(name);
 
     /// <summary>The texts follow from the members that are compared.</summary>
     public bool Equals(ClusterProblem? other) => other is not null && Key == other.Key && Code == other.Code && Subject == other.Subject
         && Severity == other.Severity && Since == other.Since && SilencedUntil == other.SilencedUntil && Tasks.SequenceEqual(other.Tasks)
+        && CausedBy == other.CausedBy && (Effects ?? []).SequenceEqual(other.Effects ?? [], StringComparer.Ordinal)
         && Arguments.Count == other.Arguments.Count && Arguments.All(argument => other.Argument(argument.Key) == argument.Value);
 
     public override int GetHashCode() => HashCode.Combine(Key, Code);
@@ -91,7 +115,7 @@ public enum ProblemSeverity
     /// <summary>They may be soon.</summary>
     [JsonStringEnumMemberName("warning")] Warning,
 
-    /// <summary>A person has asked for this state.</summary>
+    /// <summary>A person has asked for this state, or it is expected to end by itself.</summary>
     [JsonStringEnumMemberName("notice")] Notice,
 }
 

@@ -35,6 +35,9 @@ public sealed record ProblemType(ProblemSeverity Severity, string Summary, strin
     /// <summary>A node with this problem does not serve its tasks' traffic.</summary>
     public bool ImpairsNode { get; init; }
 
+    /// <summary>Its advice helps also while the cause lasts, so the cause's list of effects has it.</summary>
+    public bool KeepsAdvice { get; init; }
+
     /// <summary>The state is a normal step for this long, and only then a problem.</summary>
     public TimeSpan Delay { get; init; }
 

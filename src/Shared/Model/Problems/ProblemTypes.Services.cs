@@ -32,6 +32,18 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskNotListening { get; } = OfTasks("the program has not opened its port yet", "log ports", Logs, 10);
 
+    /// <summary>No task reports an error, and none serves.</summary>
+    public static ProblemType TaskNotStarted { get; } = OfTasks("", "log restart", Logs);
+
+    public static ProblemType RequestsFailing { get; } = Add(new(
+        Warning, "[percent?requests to service {name} fail][percent!a replica of service {name} takes no requests]",
+        "[percent?{percent}% of its requests have failed][both?; ]{error}[program?, with a status of 500 or more, or without a response]")
+    {
+        Advice = "[error?its container runs, but the program has ended or hangs. A health check would replace such a task]"
+            + "[program?its log may say why, and \"orch route logs {name}\" shows the requests]",
+        Command = "orch service logs {name}", Remedies = "log [error?restart healthCheck] versions",
+    });
+
     public static ProblemType TaskWrongPort { get; } =
         OfTasks("a published port or a route leads to a port on which the program does not listen", "routePort ports log", Logs);
 
@@ -103,7 +115,7 @@ public static partial class ProblemTypes
     {
         Advice = "roll it back, or resume it if the cause is fixed",
         Command = "[alone?orch service rollback {name}][stack?orch stack rollback {stack}][rollback?" + Ps + "]",
-        Remedies = "[alone?rollBack] resume", Aspect = "update",
+        Remedies = "[alone?rollBack] resume", Aspect = "update", KeepsAdvice = true,
     });
 
     public static ProblemType DeployFailed { get; } = Add(new(
@@ -151,6 +163,9 @@ public static partial class ProblemTypes
 
     public static ProblemType RouteWithoutUsers { get; } =
         Route("it is not served, because secret {secret} has no line of the form NAME:HASH", "", "secrets");
+
+    public static ProblemType DashboardWithoutUsers { get; } = Route(
+        "the dashboard's logins are the tokens of users, and the cluster has none", "run \"orch user create --role admin NAME\"", "");
 
     public static ProblemType RouteWithheld { get; } =
         Route("it is not served, because a label that may protect it is not understood", "", "file");

@@ -167,7 +167,10 @@ public static partial class ProblemTypes
         Add(new(Warning, $"volume {{name}} {effect}", message) { Advice = advice, Remedies = $"{remedies} volume" }, code);
 
     private static ProblemType Unavailable(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
-        new(Critical, "volume {name} is not available", message) { Advice = advice, Remedies = $"{remedies} volume", Aspect = "data" },
+        new(Critical, "volume {name} is not available", message)
+        {
+            Advice = advice, Remedies = $"{remedies} volume", Aspect = "data", KeepsAdvice = true,
+        },
         code);
 
     private static ProblemType Backup(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(

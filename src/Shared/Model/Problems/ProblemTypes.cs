@@ -11,6 +11,9 @@ public static partial class ProblemTypes
     // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
     private static Dictionary<string, ProblemType>? rows;
 
+    /// <summary>After a change of leader, all nodes and managers are out of touch for some seconds.</summary>
+    private static TimeSpan ElectionTime => TimeSpan.FromSeconds(15);
+
     public static ProblemType NoLeader { get; } = Add(new(
         Critical, "manager {name} finds no leader", "it reaches {reachable} of {managers} managers")
     {
@@ -23,6 +26,7 @@ public static partial class ProblemTypes
         Critical, "the quorum has no manager to spare", "{reachable} of {managers} managers remain")
     {
         Advice = "the loss of another one stops all changes", Command = "orch node ls", Remedies = "nodes", Aspect = "quorum",
+        Delay = ElectionTime,
     });
 
     public static ProblemType BackupPasswordShared { get; } = Add(new(
@@ -55,11 +59,25 @@ public static partial class ProblemTypes
     /// </summary>
     public static ProblemType NodeDown { get; } = Add(new(
         Warning, "node {name} is [down?down][down!unreachable]",
-        "[down?the node is down: the managers no longer hear from it][disconnected?the node has lost its connection to the managers]"
+        "[stopped?it was stopped on purpose at {stopped}, and ][down?the node is down: the managers no longer hear from it][disconnected?the node has lost its connection to the managers]"
         + "[unknown?the node has not connected to the leader yet][ready?the other managers do not reach this manager]")
     {
         Advice = "[down?start the host or its daemon, or remove the node if it is gone for good][down!check its daemon and the network]",
-        Command = "orch node ps {name}", Remedies = "[down?removeNode] node", Aspect = "",
+        Command = "orch node ps {name}", Remedies = "[down?removeNode] node", Aspect = "", Delay = ElectionTime,
+    });
+
+    /// <summary>It has the key of <see cref="NodeDown"/>, which it becomes if the node stays away.</summary>
+    public static ProblemType NodeRestarting { get; } = Add(new(
+        Notice, "node {name} [back?has restarted][back!was stopped on purpose]",
+        "[back?it is back since {back}, and its tasks and copies are catching up][back!it counts as down if it is not back by {until}]")
+    {
+        Remedies = "node", Aspect = "",
+    });
+
+    public static ProblemType LeaderClockSkew { get; } = Add(new(
+        Warning, "node {name} has a wrong clock", "it is the leader, and {count} other nodes differ from it")
+    {
+        Advice = "synchronize its clock, for example with chrony or systemd-timesyncd", Command = "orch node ls", Remedies = "node",
     });
 
     public static ProblemType NodeLeft { get; } = Add(new(Notice, "node {name} has left", "the node has left the cluster")
@@ -80,7 +98,8 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.CleanupBlocked, "cannot free its disk"),
         Condition(ConditionTypes.ClockSkew, "has a wrong clock"),
         Condition(ConditionTypes.CsiPluginDown, "has a CSI plugin that does not respond"),
-        Condition(ConditionTypes.DiskPressure, "is running out of disk space", "images"),
+        Disk(ConditionTypes.DiskFull, "has a full disk"),
+        Disk(ConditionTypes.DiskPressure, "is running out of disk space"),
         Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain"),
         Condition(ConditionTypes.ExportFailing, "cannot export metrics or logs"),
         Condition(ConditionTypes.FilesNotApplied, "runs a task without the files of its version"),
@@ -204,6 +223,14 @@ public static partial class ProblemTypes
             Remedies = $"{remedy} node",
             ImpairsNode = type is ConditionTypes.TunnelDown or ConditionTypes.NetworkBroken or ConditionTypes.EncryptionFailing
                 or ConditionTypes.PortConflict or ConditionTypes.ProxyFailing or ConditionTypes.RecoveryIncomplete,
+        },
+        type);
+
+    private static ProblemType Disk(string type, string effect) => Add(
+        new(Warning, $"node {{name}} {effect}", "{error}")
+        {
+            Advice = "[volume?its largest volume is {volume}, with {size}; \"orch volume move\" takes a volume to another node]",
+            Command = "orch system df --cluster", Remedies = "images node",
         },
         type);
 

@@ -16,13 +16,14 @@ public sealed record SlotFailure(
 /// </summary>
 public sealed class SlotJudge(string slot)
 {
-    /// <summary>A task that runs still counts as failing if its slot failed <see cref="CrashLoop"/> times within this time.</summary>
+    /// <summary>Two failures within this time are a crash loop.</summary>
     public static readonly TimeSpan CrashLoopWindow = TimeSpan.FromMinutes(5);
 
-    private const int CrashLoop = 2, MaxFailures = 10;
+    private const int MaxFailures = 10;
 
     private List<ServiceTask> failures = [];
     private SlotFailure? wait;
+    private KillCount kills = new(default, 0, default, before: null);
 
     /// <summary>The newest task waits, and that becomes a failure with time alone.</summary>
     public bool IsWaiting { get; private set; }
@@ -60,15 +61,12 @@ public sealed class SlotJudge(string slot)
                 return wait;
         }
 
-        var recent = newest.Status.State == TaskState.Running
-            ? failures.FindAll(t => now - t.Status.Timestamp < CrashLoopWindow)
-            : failures;
+        if (newest.Status.State == TaskState.Running)
+            return FindCrashLoop(newest, now) ?? FindLostProcesses(newest, now);
 
         // A newest task that has ended without a failure was stopped on purpose, or has done its work.
-        return recent is [var last, ..] && (newest.Status.State == TaskState.Running ? recent.Count >= CrashLoop
-            : !newest.Status.State.IsTerminal() || recent.Exists(t => t.Id == newest.Id))
-            ? new(CauseOf(last.Status), TaskFaults.FailureReason(last), slot, newest, last.Status.Timestamp, recent)
-            : null;
+        var hasFailed = !newest.Status.State.IsTerminal() || failures.Exists(t => t.Id == newest.Id);
+        return hasFailed && failures.Count > 0 ? DescribeFailures(newest) : null;
     }
 
     /// <summary>The time for which the failing check is expected to fail.</summary>
@@ -76,6 +74,28 @@ public sealed class SlotJudge(string slot)
         (wait.Type == TaskNotReady ? wait.Newest.Spec.ContainerSpec?.Orch?.Readiness
             : wait.Type == TaskUnhealthy ? wait.Newest.Spec.ContainerSpec?.Healthcheck
             : null)?.StartPeriod ?? TimeSpan.Zero;
+
+    private SlotFailure DescribeFailures(ServiceTask newest) =>
+        new(CauseOf(failures[0].Status), TaskFaults.FailureReason(failures[0]), slot, newest, failures[0].Status.Timestamp, failures);
+
+    private SlotFailure? FindCrashLoop(ServiceTask running, DateTimeOffset now) =>
+        Recurrence.FindInterval(failures.ConvertAll(t => t.Status.Timestamp)) is { } interval
+        && now - (running.RunningSince ?? running.Status.Timestamp) < Recurrence.QuietTime(interval)
+            ? DescribeFailures(running)
+            : null;
+
+    /// <summary>Each kill is reported at once, and little else changes a task that runs.</summary>
+    private SlotFailure? FindLostProcesses(ServiceTask running, DateTimeOffset now)
+    {
+        var count = running.Status.OomKills;
+        if (count > kills.Count || running.Id != kills.Task)
+            kills = new(running.Id, count, running.UpdatedAt, running.Id == kills.Task && kills.Count > 0 ? kills : null);
+        var interval = kills.Interval ?? Recurrence.FindInterval(count, kills.At - (running.RunningSince ?? running.CreatedAt));
+        IsWaiting |= count > 0 && now - kills.At < CrashLoopWindow;
+        return interval is { } usual && now - kills.At < Recurrence.QuietTime(usual)
+            ? new(TaskOutOfMemory, TaskFaults.DescribeKills(running), slot, running, kills.At, [])
+            : null;
+    }
 
     /// <summary>Failures of an older spec say nothing about the present one, nor those before a periodic task's last success.</summary>
     private void Remember(IReadOnlyList<ServiceTask> tasks, ServiceTask newest, Service service)
@@ -103,5 +123,18 @@ public sealed class SlotJudge(string slot)
             _ => ((ProblemType?)null, (string?)null),
         };
         return type is null ? null : new(type, error!, slot, task, task.UpdatedAt < now ? task.UpdatedAt : now, failures);
+    }
+
+    /// <summary>The processes that a task had lost at a time.</summary>
+    private sealed class KillCount(TaskId task, int count, DateTimeOffset at, KillCount? before)
+    {
+        internal TaskId Task => task;
+
+        internal int Count => count;
+
+        internal DateTimeOffset At => at;
+
+        /// <summary>Null unless an earlier count was seen.</summary>
+        internal TimeSpan? Interval { get; } = at - before?.At;
     }
 }

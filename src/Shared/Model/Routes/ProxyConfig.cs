@@ -41,6 +41,11 @@ public sealed record ProxyConfig
     /// <summary>Each proxy appends its requests to a file.</summary>
     public bool? AccessLog { get; init; }
 
+    /// <summary>
+    /// The host name at which the managers serve the dashboard. In an update, null keeps it, and an empty text removes it.
+    /// </summary>
+    public string? Dashboard { get; init; }
+
     /// <summary>The name of the default certificate's secret; null if that certificate is off or self-signed.</summary>
     public string? FindCertificateSecret() => DefaultCertificate is null or "" or SelfSigned ? null : DefaultCertificate;
 

@@ -22,7 +22,7 @@ public sealed record RouteTraffic
     /// <summary>Responses with a status of 400 to 499.</summary>
     public long ClientErrors { get; init; }
 
-    /// <summary>Responses with a status of 500 or more, and responses that a task broke off.</summary>
+    /// <summary>Responses with a status of 500 or more or that a task broke off, and requests whose client gave up waiting.</summary>
     public long Errors { get; init; }
 
     /// <summary>The requests by the time until the response's headers, not cumulative. The last bucket is above all limits.</summary>
@@ -41,6 +41,18 @@ public sealed record RouteTraffic
 /// <param name="Errors">Attempts that failed or had a status of 500 or more.</param>
 public sealed record CanaryTraffic(
     [property: JsonPropertyName("ServiceID")] ServiceId ServiceId, string Address, long Requests, long Errors);
+
+/// <summary>The requests of a service that one proxy has served since its last sample. Only services with recent errors have one.</summary>
+/// <param name="Reason">The reason why the proxy has ejected one of the tasks for some time.</param>
+public sealed record RequestSample([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, long Requests, long Errors, string? Reason);
+
+/// <summary>The leader's finding that a service's requests fail.</summary>
+/// <param name="Percent">The share that had failed when the finding last changed. Zero: other tasks take the requests of one.</param>
+/// <param name="Reason">See <see cref="RequestSample"/>.</param>
+public sealed record RequestFailure(DateTimeOffset Since, int Percent, string? Reason)
+{
+    [JsonIgnore] public bool AffectsMost => Percent >= 50;
+}
 
 /// <summary>One request in the access log. Its texts are printable ASCII, and it has neither the query nor credentials.</summary>
 public sealed record AccessLogEntry

@@ -34,6 +34,10 @@ public static class ProxyValidation
             "Proxy.NodeLabel", $"'{proxy.NodeLabel}' is not a label of nodes: write KEY or KEY=VALUE");
         RouteValidation.Addresses(found, "Proxy.TrustedProxies", proxy.TrustedProxies);
         RouteValidation.Addresses(found, "Proxy.ProxyProtocolFrom", proxy.ProxyProtocolFrom);
+        found.When(
+            proxy.Dashboard is { Length: > 0 } host
+                && !(HostNames.IsValid(host) && HostNames.AllowsTls(host) && !HostNames.IsWildcard(host)),
+            "Proxy.Dashboard", $"'{proxy.Dashboard}' is not a host name in lower case, such as orch.shop.example");
         Secret(found, "Proxy.DefaultCertificate", proxy.DefaultCertificate);
         if (proxy.Traefik?.Options.Sum(option => (long)option.Key.Length + (option.Value?.Length ?? 0)) > MaxTraefikLength)
             found.Add("Proxy.Traefik", $"Traefik's options are longer than {MaxTraefikLength} characters");

@@ -64,7 +64,11 @@ internal sealed class ContainerTaskExecutor(
     {
         var converted = endpoints = endpoints.After(table);
         foreach (var odd in converted.Unreadable)
+        {
             log.AddressUnreadable(odd);
+            log.Failures()?.Fail("addresses", $"the managers' list of ports and names has the invalid address '{odd}'");
+        }
+
         await networks.ApplyServicesAsync(converted.ToServiceTable(epoch.Value), stop);
     }
 

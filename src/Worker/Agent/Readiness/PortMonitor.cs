@@ -26,6 +26,8 @@ internal static class PortMonitor
         var (published, isAsked) = (ReadinessPlan.Published(task.Task, table, task.RoutePorts), task.RoutePorts is { HasUnnamed: true });
         if ((published.IsEmpty && !isAsked) || await services.Executor.ReadListeningPortsAsync(task, stop) is not { } open)
             return new(null, []);
+        if (published.IsEmpty && ReadinessPlan.LacksRoutePort(task.RoutePorts, open))
+            return new(await FindLocalOnlyAsync(services, task, stop), ReadinessPlan.Reported(open));
         var closed = published.Except(open);
         var mismatch = closed.IsEmpty ? await FindIpv4OnlyAsync(services, task, table, stop) : new PortMismatch
         {
@@ -48,8 +50,9 @@ internal static class PortMonitor
         var earlier = ReadinessPlan.Read(task.OthersListen);
         var targets = services.Targets.For(task.Task.ServiceId)
             .Concat((task.RoutePorts?.Named ?? []).Select(p => (Protocol: "tcp", Port: p)));
-        return targets.Any(p => earlier.Contains(new(NetworkTables.From(p.Protocol), p.Port)))
-            && await ScanAsync(services, task, stop) is { Mismatch: { IsWrongPort: true } mismatch }
+        var wasReached = targets.Any(p => earlier.Contains(new(NetworkTables.From(p.Protocol), p.Port)))
+            || (task.RoutePorts is { HasUnnamed: true } && !earlier.IsEmpty);
+        return wasReached && await ScanAsync(services, task, stop) is { Mismatch: { IsWrongPort: true } mismatch }
             && (mismatch.LocalOnly.Count > 0 || mismatch.Open.Except(task.OthersListen, StringComparer.Ordinal).Any())
             ? mismatch
             : null;
@@ -87,6 +90,14 @@ internal static class PortMonitor
                 () => !services.Targets.For(service).SequenceEqual(targets) || current().RoutePorts != task.RoutePorts,
                 delay, services.Time, stop);
         }
+    }
+
+    /// <summary>A route that names no port means the one that the program opens, so it is the one on localhost.</summary>
+    private static async Task<PortMismatch?> FindLocalOnlyAsync(TaskRunnerServices services, TaskAssignment task, CancellationToken stop)
+    {
+        var local = ReadinessPlan.StablePorts(await services.Executor.ReadLocalOnlyPortsAsync(task, stop));
+        var names = ReadinessPlan.Names(local.Where(port => port.Protocol == Runtime.Network.PortProtocol.Tcp));
+        return names.Count == 0 ? null : new() { Closed = names, LocalOnly = names, IsTotal = true };
     }
 
     /// <summary>A published port takes IPv6 clients to a task with both families, also if its program listens on 0.0.0.0.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Engine.Containers;
 
@@ -14,7 +15,13 @@ internal static partial class ContainerLog
     public static partial void ContainerWarning(this ILogger log, string id, string warning);
 
     [LoggerMessage(4, LogLevel.Error, "Container {Id}: {Work} failed")]
-    public static partial void ContainerWorkFailed(this ILogger log, Exception failure, string id, string work);
+    private static partial void LogContainerWorkFailed(ILogger log, Exception failure, string id, string work);
+
+    public static void ContainerWorkFailed(this ILogger log, Exception failure, string id, string work)
+    {
+        LogContainerWorkFailed(log, failure, id, work);
+        log.Failures()?.Fail(work, $"container {id}: {work} keeps failing: {failure.Message}");
+    }
 
     [LoggerMessage(5, LogLevel.Warning, "Container {Id} ended unseen; its exit code is unknown and counts as a failure")]
     public static partial void ExitUnknown(this ILogger log, string id);
@@ -32,7 +39,13 @@ internal static partial class ContainerLog
     public static partial void ContainerUnhealthy(this ILogger log, string name, string id, int failures, string output);
 
     [LoggerMessage(10, LogLevel.Error, "The state of container {Id} could not be written to disk and will be written later: {Reason}")]
-    public static partial void NotRecorded(this ILogger log, string id, string reason);
+    private static partial void LogNotRecorded(ILogger log, string id, string reason);
+
+    public static void NotRecorded(this ILogger log, string id, string reason)
+    {
+        LogNotRecorded(log, id, reason);
+        log.Failures()?.Fail("records of containers", $"the state of container {id} cannot be written to disk: {reason}");
+    }
 
     [LoggerMessage(
         11, LogLevel.Warning, "Container {Name} runs on without network {Network}, which belongs to the cluster that this host leaves")]

@@ -83,6 +83,7 @@ internal sealed class ReplicationLoop(ReplicaStore content, BlobReplicator copie
             catch (Exception failure) when (failure is RegistryFault or IOException)
             {
                 parts.Log.FetchFailed(blob.Digest, failure.Message);
+                parts.Log.Failures()?.Fail("registry", $"this node cannot copy {blob.Digest} for the cluster's registry: {failure.Message}");
             }
         }
     }

@@ -31,35 +31,32 @@ public sealed class DaemonConditionTests
         Assert.Contains("out of inodes", DiskPressurePlan.Evaluate("/d", (GiB, GiB), (1000, 49), null), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Work_that_keeps_failing_is_a_condition_until_it_is_quiet_whatever_the_log_level()
+    [Theory]
+    [InlineData(5L << 20, 100, false)]
+    [InlineData(1L << 20, 100, true)]
+    [InlineData(GiB, 3, true)]
+    public void A_disk_is_full_without_space_or_inodes(long freeBytes, long freeInodes, bool isFull) =>
+        Assert.Equal(isFull, DiskPressurePlan.FindFull("/d", freeBytes, (1000, freeInodes)) is not null);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Work_that_keeps_failing_is_a_condition_until_it_succeeds_or_is_quiet(bool succeeds)
     {
         var clock = new FakeTimeProvider();
-        using var logs = new LoggedFaults(NullLoggerFactory.Instance, clock);
+        using var logs = new DaemonLoggers(NullLoggerFactory.Instance, new(clock));
         var work = new LoopWork("agent", clock, logs.CreateLogger("test"));
+        for (var attempt = 0; attempt < 3; attempt++)
+            work.ReportFailure("making networks", new IOException("no memory"));
+        Assert.Empty(logs.Failures.ListRepeated());
+        clock.Advance(WorkFailures.MinDuration);
         work.ReportFailure("making networks", new IOException("no memory"));
-        work.ReportFailure("making networks", new IOException("no memory"));
-        Assert.Empty(logs.Current(ConditionTypes.RepeatedFailure));
-        clock.Advance(TimeSpan.FromMinutes(1));
-        work.ReportFailure("making networks", new IOException("no memory"));
-        var (subject, message) = Assert.Single(logs.Current(ConditionTypes.RepeatedFailure));
-        Assert.Equal("agent: making networks", subject);
-        Assert.EndsWith("no memory", message, StringComparison.Ordinal);
-        clock.Advance(LoggedFaults.QuietTime);
-        Assert.Empty(logs.Current(ConditionTypes.RepeatedFailure));
-    }
-
-    [Fact]
-    public void Every_event_that_makes_a_condition_is_a_warning_or_error_with_these_keys()
-    {
-        var declared = OwnTypes.All.SelectMany(t => t.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
-            .Where(m => LoggedFaults.Events.ContainsKey(m.Name)).ToLookup(m => m.Name, m => m.GetCustomAttribute<LoggerMessageAttribute>());
-        Assert.All(LoggedFaults.Events, known =>
-        {
-            var line = Assert.Single(declared[known.Key].OfType<LoggerMessageAttribute>());
-            Assert.InRange(line.Level, LogLevel.Warning, LogLevel.Error);
-            Assert.All(known.Value.Keys, key => Assert.Contains($"{{{key}}}", line.Message, StringComparison.Ordinal));
-        });
+        Assert.Equal([("agent: making networks", "agent: making networks keeps failing: no memory")], logs.Failures.ListRepeated());
+        if (succeeds)
+            Assert.True(work.Try("making networks", () => { }));
+        else
+            clock.Advance(WorkFailures.QuietTime);
+        Assert.Empty(logs.Failures.ListRepeated());
     }
 
     [Fact]

@@ -49,14 +49,14 @@ public sealed class ConsumerTests
 
         var metrics = new MetricList();
         ManagerMetrics.Problems(metrics, scene.Node.Problems.Report().Problems);
-        AssertSame("the metrics", metrics.All.SelectMany(m => m.Points)
+        AssertSame("the metrics", metrics.All.SelectMany(m => m.Points).Where(point => point.Labels.All(label => label.Value != "effect"))
             .Select(point => $"{point.Labels[0].Value} {point.Labels[2].Value}"));
 
         // The wait ends with the verdict. Only a problem of the service's own change fails it.
         var services = ModelJson.Read<IReadOnlyList<Service>>((await scene.SendAsync("GET", "/services?status=true")).Bytes);
         Assert.All(services.Select(service => service.ServiceStatus!.Verdict!), found => Assert.Equal(
             (verdict is null ? VerdictState.Running : VerdictState.Failed, verdict?.Code), (found.State, found.Problem?.Code)));
-        Assert.True(verdict is null || expected.Contains($"{verdict.Code} web"));
+        Assert.True(verdict is null || scene.Node.Problems.Report().Problems.Any(problem => problem.Type == verdict));
 
         void AssertSame(string consumer, IEnumerable<string> shown) =>
             Assert.Equal(

@@ -9,7 +9,7 @@ using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 namespace Orchestrator.Tests.Unit.Manager.Problems;
 
 /// <summary>A fault in a cluster of three nodes.</summary>
-/// <param name="Problems">The problems that it causes, as <c>CODE SUBJECT</c>.</param>
+/// <param name="Problems">The problems that it causes and that have no other as their cause, as <c>CODE SUBJECT</c>.</param>
 /// <param name="Verdict">The problem that fails the last change of the service <c>web</c>; null if none does.</param>
 /// <param name="Begin">Causes it, and returns its repair.</param>
 internal sealed record Fault(string[] Problems, ProblemType? Verdict, Func<ProblemScene, Action> Begin);
@@ -44,10 +44,17 @@ internal static class Faults
             scene.RunFor(200, scene.Failing(task => task.Slot == 2, "killed", TaskOutOfMemory) + scene.Failing(_ => true));
             return () => scene.Update(Web, spec => Scene.WithImage(spec, "web:2"));
         }),
-        ["a paused update"] = OfUpdate("pause", UpdateFailed, "TaskExited web", "UpdateFailed web"),
+        ["a paused update"] = OfUpdate("pause", UpdateFailed, "TaskExited web"),
         ["an update that was rolled back"] = OfUpdate("rollback", UpdateRolledBack, "UpdateRolledBack web"),
         ["a failed run"] = OfJob("JobRunFailed", scene => scene.Failing(_ => true)),
         ["a run that hangs"] = OfJob("JobRunsOverlap", scene => () => scene.Scene.Obey()),
+        ["requests that fail"] = new(["RequestsFailing web"], null, scene =>
+        {
+            scene.Create(Scene.Spec("web"));
+            scene.Obey();
+            scene.Do(new SetFailingRequests(Web, new(scene.Scene.Now, 100, null)) { At = scene.Scene.Now });
+            return () => scene.Do(new SetFailingRequests(Web, null) { At = scene.Scene.Now });
+        }),
         ["a lost node"] = new(["NodeDown host-3"], null, scene =>
         {
             scene.Lose(new("node-3"));
@@ -58,8 +65,7 @@ internal static class Faults
             scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskPressure, Subject = "/data", Message = "the disk is full" });
             return () => scene.Register(2);
         }),
-        ["a port that is held on every node"] = new(
-            ["PortConflict host-1", "PortConflict host-2", "PortConflict host-3", "PortsBlocked web"], PortsBlocked, scene =>
+        ["a port that is held on every node"] = new(["PortConflict host-1"], PortsBlocked, scene =>
         {
             scene.Create(Scene.Publishing(Scene.Spec("web"), Port));
             int[] nodes = [1, 2, 3];
@@ -80,8 +86,7 @@ internal static class Faults
             "RouteWithoutUsers",
             new() { Host = "shop.example", Redirect = "www.example", Schemes = RouteSchemes.Http,
                 BasicAuth = new() { Secret = "password" } }),
-        ["a volume on a lost node"] =
-            new(["NodeDown host-1", "TaskVolumeUnavailable web", "VolumeNodeLost data"], TaskVolumeUnavailable, scene =>
+        ["a volume on a lost node"] = new(["NodeDown host-1"], TaskVolumeUnavailable, scene =>
         {
             Deploy(scene, "orch.copies=0");
             scene.Lose(new("node-1"));

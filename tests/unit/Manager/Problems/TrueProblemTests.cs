@@ -22,7 +22,7 @@ public sealed class TrueProblemTests
 
         scene.Lose(scene.Scene.State.Volumes["data"].Standbys.Single());
         scene.Obey(70);
-        Assert.Contains(scene.Scene.State.Alerts.Values, alert => alert.Code == "StandbyStale");
+        Assert.Contains(scene.Node.Problems.Report().Problems, problem => problem is { Code: "StandbyStale", CausedBy: not null });
 
         scene.Scene.Advance(30 * 86_400);
         scene.ChangeLeader();

@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Shared.Hosting;
 using SQLitePCL;
 
 namespace Orchestrator.Manager.Raft.Storage.Sqlite;
@@ -86,6 +87,7 @@ internal sealed class SqliteCheckpointer : IDisposable
             catch (Exception e) when (e is SqliteException or IOException)
             {
                 log.CheckpointFailed(e, path);
+                log.Failures()?.Fail("checkpoint", $"the write-ahead log of {path} cannot be copied into the database: {e.Message}");
                 pin?.Dispose(); // together with its open transaction, if any
                 pin = null;
             }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Model.Engine;
@@ -19,8 +20,27 @@ internal abstract class LogCodec
     /// <summary>Whether this record ends a line of the container's output. If not, the next record continues the line.</summary>
     internal abstract bool EndsLine(ReadOnlySpan<byte> line);
 
+    /// <summary>The longest part of a text that a record with this text has unchanged.</summary>
+    internal virtual ReadOnlySpan<byte> FindLiteral(ReadOnlySpan<byte> text) => text;
+
     private sealed class JsonCodec : LogCodec
     {
+        /// <summary>The bytes that the driver may escape. 0xe2 begins the line separator, and 0xef the replacement character.</summary>
+        private static readonly SearchValues<byte> Escaped =
+            SearchValues.Create([.. Enumerable.Range(0, ' ').Select(control => (byte)control), .. "\"\\<>&"u8, 0xe2, 0xef]);
+
+        internal override ReadOnlySpan<byte> FindLiteral(ReadOnlySpan<byte> text)
+        {
+            ReadOnlySpan<byte> best = [];
+            foreach (var range in text.SplitAny(Escaped))
+            {
+                var part = range.Start.Value > 0 && text[range.Start.Value - 1] > 0x7f ? text[range][2..] : text[range];
+                best = part.Length > best.Length ? part : best;
+            }
+
+            return best;
+        }
+
         internal override LogRecord? Parse(ReadOnlySpan<byte> line) => JsonLogLine.Parse(line);
 
         // A record that ends a line of the container's has an escaped line end as its text's last character.

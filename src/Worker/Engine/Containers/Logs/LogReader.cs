@@ -12,10 +12,39 @@ internal static class LogReader
     /// <param name="watch">Needed only to follow the log.</param>
     /// <param name="ended">Completes when nothing more will be written; a follower then reads to the end and stops.</param>
     /// <param name="codec">The log's format; json-file's by default.</param>
-    internal static async IAsyncEnumerable<LogRecord> ReadAsync(
-        string path, LogQuery query, LogWatch? watch, Task ended, [EnumeratorCancellation] CancellationToken stop, LogCodec? codec = null)
+    internal static IAsyncEnumerable<LogRecord> ReadAsync(
+        string path, LogQuery query, LogWatch? watch, Task ended, CancellationToken stop, LogCodec? codec = null) =>
+        query is { Grep: not null, Tail: { } tail }
+            ? ReadLastMatchesAsync(from => ReadLinesAsync(path, from, watch, ended, codec ?? LogCodec.Json, stop), query, tail)
+            : ReadLinesAsync(path, query, watch, ended, codec ?? LogCodec.Json, stop);
+
+    /// <summary>Searches twice, which takes no memory for the lines. Times and not counts join the two, because files may rotate.</summary>
+    private static async IAsyncEnumerable<LogRecord> ReadLastMatchesAsync(
+        Func<LogQuery, IAsyncEnumerable<LogRecord>> read, LogQuery query, int tail)
     {
-        codec ??= LogCodec.Json;
+        var (kept, dropped, droppedAtSameTime) = (new Queue<DateTimeOffset>(), (DateTimeOffset?)null, 0);
+        await foreach (var line in read(query with { Tail = null, Follow = false }))
+        {
+            kept.Enqueue(line.Time);
+            if (kept.Count <= tail)
+                continue;
+            droppedAtSameTime = kept.Peek() == dropped ? droppedAtSameTime + 1 : 1;
+            dropped = kept.Dequeue();
+        }
+
+        if (kept.Count == 0 && !query.Follow)
+            yield break;
+        await foreach (var line in read(query with { Tail = null, Since = dropped ?? query.Since }))
+        {
+            if (line.Time != dropped || droppedAtSameTime-- <= 0)
+                yield return line;
+        }
+    }
+
+    private static async IAsyncEnumerable<LogRecord> ReadLinesAsync(
+        string path, LogQuery query, LogWatch? watch, Task ended, LogCodec codec, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var search = query.Grep is { } text ? new LogSearch(text) : null;
         // Subscribe before the first read, so that no later change is missed.
         using var changes = query.Follow ? watch!.Subscribe(Path.GetDirectoryName(path)!) : null;
         var files = new Queue<LogSegment>(LogFiles.OpenAll(path));
@@ -25,14 +54,14 @@ internal static class LogReader
         var newest = query.Follow ? null : files.LastOrDefault();
         var end = newest?.Lines.Length ?? 0;
         var isInNewest = false;
-        await using var trail = new RotatingLogReader(path, codec, files);
+        await using var trail = new RotatingLogReader(path, codec, files, search is null ? null : new(codec, search));
         var assembler = new LogAssembler();
         while (true)
         {
             var isOver = ended.IsCompleted;
             while (await trail.NextAsync(stop) is { } record && !IsLater())
             {
-                if (assembler.Add(record) is not { } line || !IsWanted(line, query))
+                if (assembler.Add(record) is not { } line || !IsWanted(line, query, search))
                     continue;
                 if (line.Time > query.Until)
                     yield break;
@@ -44,7 +73,7 @@ internal static class LogReader
             await WaitAsync(changes!, ended, stop);
         }
 
-        foreach (var line in assembler.Rest().Where(line => IsWanted(line, query)))
+        foreach (var line in assembler.Rest().Where(line => IsWanted(line, query, search)))
         {
             if (!(line.Time > query.Until))
                 yield return line;
@@ -59,8 +88,8 @@ internal static class LogReader
         }
     }
 
-    private static bool IsWanted(LogRecord line, LogQuery query) =>
-        (line.Stream == "stdout" ? query.Stdout : query.Stderr) && !(line.Time < query.Since);
+    private static bool IsWanted(LogRecord line, LogQuery query, LogSearch? search) =>
+        (line.Stream == "stdout" ? query.Stdout : query.Stderr) && !(line.Time < query.Since) && search?.IsIn(line.Line.Span) != false;
 
     internal static async Task WaitAsync(LogSubscription changes, Task ended, CancellationToken stop)
     {

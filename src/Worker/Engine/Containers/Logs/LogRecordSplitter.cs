@@ -3,9 +3,10 @@ using Orchestrator.Shared.Model.Engine;
 namespace Orchestrator.Worker.Engine.Containers.Logs;
 
 /// <summary>Splits a file's bytes into records. An incomplete line is kept until the rest has been written.</summary>
-internal sealed class LogRecordSplitter(LogCodec codec)
+/// <param name="filter">Null: every record is returned.</param>
+internal sealed class LogRecordSplitter(LogCodec codec, RecordFilter? filter = null)
 {
-    private byte[] buffer = new byte[64 << 10];
+    private byte[] buffer = new byte[filter is null ? 64 << 10 : 256 << 10];
     private int begin;
     private int end;
 
@@ -26,6 +27,7 @@ internal sealed class LogRecordSplitter(LogCodec codec)
             Array.Resize(ref buffer, buffer.Length * 2);
         var read = await file.ReadAsync(buffer.AsMemory(end), stop);
         end += read;
+        filter?.UseBlock(buffer.AsSpan(0, end));
         return read > 0;
     }
 
@@ -35,10 +37,13 @@ internal sealed class LogRecordSplitter(LogCodec codec)
         while (buffer.AsSpan(begin, end - begin).IndexOf((byte)'\n') is >= 0 and var length)
         {
             var line = buffer.AsSpan(begin, length);
+            var isSkipped = filter?.CanSkip(line, begin) == true;
             begin += length + 1;
             Taken += length + 1;
-            if (codec.Parse(line) is { } record)
-                return record;
+            if (isSkipped || codec.Parse(line) is not { } record)
+                continue;
+            filter?.Follow(record);
+            return record;
         }
 
         return null;

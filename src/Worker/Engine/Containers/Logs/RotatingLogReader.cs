@@ -20,12 +20,13 @@ internal sealed class RotatingLogReader : IAsyncDisposable
 
     /// <param name="path">The newest file of the log.</param>
     /// <param name="files">Those to read, the oldest first, each at the position from which it is read.</param>
-    internal RotatingLogReader(string path, LogCodec codec, IEnumerable<LogSegment> files)
+    /// <param name="filter">With one, <see cref="Cursor"/> cannot be stored.</param>
+    internal RotatingLogReader(string path, LogCodec codec, IEnumerable<LogSegment> files, RecordFilter? filter = null)
     {
         this.path = path;
         this.codec = codec;
         this.files = new Queue<LogSegment>(files);
-        lines = new LogRecordSplitter(codec);
+        lines = new LogRecordSplitter(codec, filter);
         if (this.files.TryPeek(out var first) && !first.IsCompressed)
             before = first.Lines.Position;
     }

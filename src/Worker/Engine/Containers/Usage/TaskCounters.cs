@@ -8,4 +8,10 @@ public readonly record struct TaskCounters(ServiceId Service, long CpuNanosecond
 {
     /// <summary>The anonymous and the shared memory. The kernel can drop the rest, and more replicas would not lower it.</summary>
     public long OwnMemoryBytes { get; init; }
+
+    /// <summary>Zero: no limit.</summary>
+    public long MemoryLimitBytes { get; init; }
+
+    /// <summary>Zero: no limit.</summary>
+    public long NanoCpusLimit { get; init; }
 }

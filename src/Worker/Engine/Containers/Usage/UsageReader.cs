@@ -61,8 +61,12 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
             var path = CgroupParentPlan.PathFor(services.Facts.CgroupParent, container.HostConfig.CgroupParent, container.Id);
 
             // A task that has just ended has no cgroup.
-            if (new CgroupReader(Layout, path).Totals() is var (cpu, memory, own))
-                tasks[new(task)] = new(new(service), cpu, memory) { OwnMemoryBytes = own };
+            if (new CgroupReader(Layout, path).Totals() is not var (cpu, memory, own))
+                continue;
+            tasks[new(task)] = new(new(service), cpu, memory)
+            {
+                OwnMemoryBytes = own, MemoryLimitBytes = container.HostConfig.Memory, NanoCpusLimit = container.HostConfig.NanoCpus,
+            };
         }
 
         return tasks;

@@ -41,7 +41,6 @@ public sealed class RouteDeployTests
     }
 
     [Theory]
-    [InlineData("dashboard.yml", "dashboard.route.yml", "host: dashboard.localhost")]
     [InlineData("hello.yml", "hello.route.yml", "hello.localhost")]
     [InlineData("routes.yml", "routes.yml", "basic_auth: users")]
     public async Task The_examples_are_valid(string first, string second, string line)
@@ -51,7 +50,6 @@ public sealed class RouteDeployTests
         {
             foreach (var name in (string[])[first, second])
                 File.Copy(Checkout.At($"examples/stacks/{name}"), Path.Combine(folder.FullName, name), overwrite: true);
-            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "password.txt"), "a long password");
             var ran = await Run.OrchAsync(["stack", "config", "-c", first, "-c", second], folder.FullName, "", ("USERS", "admin:hash"));
             Assert.Equal((0, ""), (ran.Code, ran.Error));
             Assert.Contains(line, ran.Out, StringComparison.Ordinal);

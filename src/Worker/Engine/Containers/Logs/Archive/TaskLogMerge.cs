@@ -18,7 +18,7 @@ internal sealed class TaskLogMerge(Func<TaskLog, TaskLog> current)
         IReadOnlyList<TaskLog> logs, LogQuery query, [EnumeratorCancellation] CancellationToken stop)
     {
         var sources = query.Tail is { } tail and <= MaxCountedTail
-            ? await SelectTailsAsync(logs, tail, stop)
+            ? await SelectTailsAsync(logs, query, tail, stop)
             : [.. logs.Select(log => new Source(log))];
         var waiting = new Queue<Source>(sources.OrderBy(source => source.Log.From));
         var open = new PriorityQueue<Source, long>();
@@ -51,8 +51,10 @@ internal sealed class TaskLogMerge(Func<TaskLog, TaskLog> current)
     }
 
     /// <summary>Finds how many of the last lines each log has. Logs that ended before those lines are not opened.</summary>
-    private async Task<List<Source>> SelectTailsAsync(IReadOnlyList<TaskLog> logs, int tail, CancellationToken stop)
+    private async Task<List<Source>> SelectTailsAsync(IReadOnlyList<TaskLog> logs, LogQuery query, int tail, CancellationToken stop)
     {
+        // As in Docker, a tail is cut before the other options apply. That of a search is cut after them.
+        var counted = query.Grep is null ? new() { Tail = tail } : query;
         var last = new PriorityQueue<Source, long>();
         var sources = new List<Source>();
         foreach (var log in logs.OrderByDescending(log => log.To))
@@ -61,7 +63,7 @@ internal sealed class TaskLogMerge(Func<TaskLog, TaskLog> current)
                 break;
             var source = new Source(log) { Tail = 0 };
             sources.Add(source);
-            await foreach (var record in ReadAsync(current(log), new() { Tail = tail }, stop))
+            await foreach (var record in ReadAsync(current(log), counted, stop))
             {
                 source.Tail++;
                 last.Enqueue(source, record.Time.UtcTicks);

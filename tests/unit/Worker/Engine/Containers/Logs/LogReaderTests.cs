@@ -134,6 +134,34 @@ public sealed class LogReaderTests : IDisposable
         Assert.Equal("whole", await ReadAsync(new LogQuery()));
     }
 
+    [Fact]
+    public async Task A_search_reads_all_files_and_its_tail_counts_the_matches()
+    {
+        Append(LogPath + ".1", "Error-1\n", "ERROR-2\n");
+        Append(LogPath, [.. Enumerable.Repeat("fine\n", 20_000), "error-3\n", "fine\n"]);
+        Assert.Equal("Error-1 ERROR-2 error-3", await ReadAsync(new LogQuery { Grep = "error" }));
+        Assert.Equal("ERROR-2 error-3", await ReadAsync(new LogQuery { Grep = "error", Tail = 2 }));
+        Assert.Equal("", await ReadAsync(new LogQuery { Grep = "stdout" }));
+    }
+
+    [Fact]
+    public async Task A_search_finds_a_text_that_spans_two_records()
+    {
+        File.AppendAllText(LogPath, Line("a nee", "stdout") + Line("other\n", "stderr") + Line("dle\n", "stdout"));
+        Assert.Equal("a needle", await ReadAsync(new LogQuery { Grep = "needle" }));
+    }
+
+    [Theory]
+    [InlineData("""{"level":"error"}""", """{\"level\":\"error\"}""")]
+    [InlineData("""C:\a <b> &""", """C:\\a \u003cb\u003e \u0026""")]
+    [InlineData("größe → 5 €", "größe → 5 €")]
+    [InlineData("a\tb", """a\tb""")]
+    public async Task A_search_finds_a_text_that_the_file_has_escaped(string text, string stored)
+    {
+        File.AppendAllText(LogPath, Line("other\n", "stdout") + Line("TEXT\n", "stdout").Replace("TEXT", stored, StringComparison.Ordinal));
+        Assert.Equal(text, await ReadAsync(new LogQuery { Grep = text }));
+    }
+
     public void Dispose()
     {
         watch.Dispose();

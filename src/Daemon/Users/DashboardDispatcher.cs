@@ -1,0 +1,31 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Settings;
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Routes;
+
+namespace Orchestrator.Daemon.Users;
+
+/// <summary>
+/// Gives the requests of the dashboard's route, which arrive at the users' port, to the dashboard. That starts with the first.
+/// </summary>
+internal sealed class DashboardDispatcher(Func<ICluster> requireCluster, DashboardFactory? create, string socket, ILoggerFactory logs)
+{
+    /// <summary>A stack file is read into memory. Uploads raise the limit.</summary>
+    private const long MaxBodyBytes = 8 << 20;
+
+    private RequestDelegate? dashboard;
+
+    internal RequestDelegate Before(RequestDelegate api) => http =>
+    {
+        if (create is null || !http.Request.Headers.ContainsKey(DashboardRoute.Header)
+            || UserIssuer.FindDashboard(requireCluster().Current) is null)
+            return api(http);
+        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+            limit.MaxRequestBodySize = MaxBodyBytes;
+        return LazyInitializer.EnsureInitialized(
+            ref dashboard, () => create(socket, () => UserIssuer.DeriveSessionKey(requireCluster().Current), logs))(http);
+    };
+}

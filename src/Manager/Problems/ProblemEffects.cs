@@ -1,0 +1,53 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Manager.Problems;
+
+/// <summary>Makes one problem of one event: a cause stands for its effects, and is as severe as the worst of them.</summary>
+internal static class ProblemEffects
+{
+    private const int MaxListed = 8;
+
+    /// <summary>
+    /// Gives each effect the key of its cause. A planned stop stays a notice, and is added if only its effects were found.
+    /// </summary>
+    internal static List<ClusterProblem> Link(ClusterState state, List<ClusterProblem> problems, DateTimeOffset now)
+    {
+        if (problems.Count == 0)
+            return problems;
+        var causes = new ProblemCauses(state, problems, now);
+        var roots = problems.ConvertAll(problem => problem.Severity == ProblemSeverity.Notice ? null : causes.FindRoot(problem));
+        var linked = problems.Zip(roots, (problem, root) => root is null ? problem : problem with { CausedBy = root.Key }).ToList();
+        var critical = linked.Where(problem => problem is { Severity: ProblemSeverity.Critical, SilencedUntil: null })
+            .Select(problem => problem.CausedBy).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. linked.UnionBy(roots.OfType<ClusterProblem>(), problem => problem.Key, StringComparer.Ordinal).Select(problem =>
+                problem.Severity == ProblemSeverity.Warning && critical.Contains(problem.Key)
+                    ? problem with { Severity = ProblemSeverity.Critical }
+                    : problem),
+        ];
+    }
+
+    /// <summary>Lists with each cause those of these problems that it has caused. An effect whose cause is missing stands alone.</summary>
+    internal static List<ClusterProblem> Describe(IReadOnlyList<ClusterProblem> problems)
+    {
+        var keys = problems.Select(problem => problem.Key).ToHashSet(StringComparer.Ordinal);
+        var byCause = problems.ToLookup(problem => problem.CausedBy, StringComparer.Ordinal);
+        return
+        [
+            .. problems.Select(problem => problem with
+            {
+                CausedBy = problem.CausedBy is { } cause && keys.Contains(cause) ? cause : null,
+                Effects = byCause.Contains(problem.Key) ? ListLines([.. byCause[problem.Key]]) : null,
+            }),
+        ];
+    }
+
+    private static List<string> ListLines(List<ClusterProblem> effects)
+    {
+        var listed = effects.OrderBy(effect => (int)effect.Severity).Take(MaxListed);
+        List<string> lines = [.. listed.Select(effect => effect.EffectLine).Distinct()];
+        return effects.Count > MaxListed ? [.. lines, FormattableString.Invariant($"and {effects.Count - MaxListed} more")] : lines;
+    }
+}

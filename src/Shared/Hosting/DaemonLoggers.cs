@@ -1,0 +1,35 @@
+using Microsoft.Extensions.Logging;
+
+namespace Orchestrator.Shared.Hosting;
+
+/// <summary>The daemon's loggers. Every part has one, so they also lead it to the daemon's <see cref="WorkFailures"/>.</summary>
+public sealed class DaemonLoggers(ILoggerFactory inner, WorkFailures failures) : ILoggerFactory
+{
+    public WorkFailures Failures => failures;
+
+    public ILogger CreateLogger(string categoryName) => new DaemonLogger(inner.CreateLogger(categoryName), failures);
+
+    public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
+
+    public void Dispose() => inner.Dispose();
+}
+
+/// <summary>Finds the <see cref="WorkFailures"/> of a logger.</summary>
+public static class LoggerFailures
+{
+    /// <summary>Null in a process that has no conditions, such as the shim.</summary>
+    public static WorkFailures? Failures(this ILogger log) => (log as DaemonLogger)?.Failures;
+}
+
+internal sealed class DaemonLogger(ILogger target, WorkFailures failures) : ILogger
+{
+    internal WorkFailures Failures => failures;
+
+    public IDisposable? BeginScope<TState>(TState state) where TState : notnull => target.BeginScope(state);
+
+    public bool IsEnabled(LogLevel logLevel) => target.IsEnabled(logLevel);
+
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        target.Log(logLevel, eventId, state, exception, formatter);
+}

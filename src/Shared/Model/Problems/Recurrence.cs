@@ -1,0 +1,28 @@
+namespace Orchestrator.Shared.Model.Problems;
+
+/// <summary>Decides for how long a fault that comes again and again is a problem after it was last seen.</summary>
+public static class Recurrence
+{
+    private static readonly TimeSpan MinQuietTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>Faults that are further apart are separate events.</summary>
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromHours(6);
+
+    /// <summary>The fault has ended when it has missed two of its usual times.</summary>
+    public static TimeSpan QuietTime(TimeSpan interval) => interval * 2 > MinQuietTime ? interval * 2 : MinQuietTime;
+
+    /// <summary>
+    /// The usual time between the failures: two in a short time are a loop, and three in a long one. Null: they are none.
+    /// </summary>
+    /// <param name="times">The last one first.</param>
+    public static TimeSpan? FindInterval(IReadOnlyList<DateTimeOffset> times)
+    {
+        var gaps = times.Zip(times.Skip(1), (later, earlier) => later - earlier).Take(2).ToList();
+        if (gaps is [var last, ..] && last < SlotJudge.CrashLoopWindow)
+            return gaps.Where(gap => gap < SlotJudge.CrashLoopWindow).Max();
+        return gaps.Count == 2 && gaps.Max() <= MaxInterval ? gaps.Min() : null;
+    }
+
+    /// <summary>The same for faults of which only the number is known.</summary>
+    public static TimeSpan? FindInterval(int count, TimeSpan period) => count >= 2 && period / count <= MaxInterval ? period / count : null;
+}
