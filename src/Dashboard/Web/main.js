@@ -31,6 +31,7 @@ const pages = {
     '/deploy': () => import('./pages/deploy.js'),
     '/routes': () => import('./pages/routes.js'),
     '/routes/:id': () => import('./pages/route.js'),
+    '/builds': () => import('./pages/builds.js'),
     '/networks': () => import('./pages/networks.js'),
     '/images': () => import('./pages/images.js'),
     '/volumes': () => import('./pages/volumes.js'),

@@ -37,6 +37,20 @@ export const rollBack = service => withPlan(`/orch/services/${service.ID}`, null
     });
 });
 
+/** To the stack's last release that worked, as the manager chooses it. */
+export function rollBackStack(name) {
+    const path = `/orch/stacks/${encodeURIComponent(name)}`;
+    return withPlan(path, null, plan => {
+        const consent = consenting(plan);
+        ask({
+            title: `Roll back ${name}?`, action: 'Roll back', isWide: true, text: summary(plan, 'That release has the same settings.'),
+            fields: () => [changeList(plan?.Changes ?? []), lossList(plan)],
+            same: `orch stack rollback ${quote(name)}`, done: `${name} returns to the last release that worked`,
+            run: () => consent(given => post(`${path}/rollback`, undefined, { query: given })),
+        });
+    });
+}
+
 /** To a numbered version of a service or a stack. `path` is that of the object in the API. */
 export const rollBackTo = ({ kind, name, path, history, number }) => withPlan(path, number, plan => {
     const [changes, consent] = [plan?.Changes ?? [], consenting(plan)];

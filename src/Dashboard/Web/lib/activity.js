@@ -7,20 +7,24 @@ import { mayReadCluster } from './session.js';
 /** A deploy may change hundreds of objects, and each one with details costs a call. */
 export const maxObjectsShown = 4;
 
-/** Polls the newest changes: [{ index, at, by, records }]. The records { type, action, id, name, version } were written together. */
+/** Polls the newest changes: [{ index, at, by, records }]. The records { type, action, id, name, version, isUndone } were written together. */
 export function followActivity({ signal }, limit) {
     const histories = new Map();
-    const historyOf = async (id, index) => {
-        if (!(histories.get(id)?.index >= index))
+    const historyOf = async id => {
+        const index = live.services.get(id)?.SpecVersion?.Index;
+        if (!histories.has(id) || histories.get(id).index !== index)
             histories.set(id, { index, versions: await get(`/orch/services/${id}/history`, { signal }).catch(withoutHistory) });
         return histories.get(id).versions;
     };
     return poll(async () => {
         const changes = (await readTrail(signal)).slice(0, limit);
-        for (const { index, at, records } of changes) {
+        for (const { at, records } of changes) {
             const services = records.slice(0, maxObjectsShown).filter(record => record.type === 'service' && live.services.has(record.id));
-            for (const record of services)
-                record.version = (await historyOf(record.id, index)).find(version => Math.abs(Date.parse(version.At) - at) <= 1);
+            for (const record of services) {
+                const versions = await historyOf(record.id);
+                record.version = versions.find(version => Math.abs(Date.parse(version.At) - at) <= 1);
+                record.isUndone = versions.find(version => version.Number > record.version?.Number)?.Cause === 'automatic_rollback';
+            }
         }
         return changes;
     }, { every: 10_000, signal, isWanted: () => live.isKnown && mayReadCluster() });

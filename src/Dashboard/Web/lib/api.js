@@ -17,9 +17,12 @@ export function sentencesOf({ message, problems = [] }) {
     return problems.some(one => message.includes(one.Message)) ? lines : [message, ...lines];
 }
 
+/** The parameters that are repeated for each item of a list. Other lists are sent as JSON. */
+const lists = ['accept', 'service', 'route'];
+
 function address(path, query = {}) {
     const parameters = Object.entries(query).filter(([, value]) => value !== undefined && value !== null)
-        .flatMap(([name, value]) => name === 'accept' ? value.map(one => [name, one]) : [[name, value]])
+        .flatMap(([name, value]) => lists.includes(name) ? [value].flat().map(one => [name, one]) : [[name, value]])
         .map(([name, value]) => `${name}=${encodeURIComponent(typeof value === 'object' ? JSON.stringify(value) : value)}`);
     return path + (parameters.length ? `?${parameters.join('&')}` : '');
 }
@@ -36,7 +39,8 @@ export async function open(method, path, { body, signal, query, headers } = {}) 
     } catch (failure) {
         if (signal?.aborted)
             throw failure;
-        throw new Refusal(0, 'The dashboard does not answer. Is "orch dashboard" still running?');
+        throw new Refusal(0, location.protocol === 'https:' ? 'The dashboard does not answer.'
+            : 'The dashboard does not answer. Is "orch dashboard" still running?');
     }
     if (answer.ok)
         return answer;

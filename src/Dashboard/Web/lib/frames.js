@@ -1,10 +1,11 @@
 // The Engine API's stream of stdout and stderr. Each frame has a header of 8 bytes: the kind, three zeros and the length.
 const errorKind = 3;
 const noticeKind = 4;
+const scopeKind = 5;
 
 /**
- * The lines of a log: { isError, text }, and { notice } for a sentence about missing lines. A container with a terminal has no frames,
- * which the content type tells.
+ * The lines of a log: { isError, text }, { notice } for a sentence about missing lines, and { scope } for one about what a search
+ * reads. A container with a terminal has no frames, which the content type tells.
  */
 export async function* logLines(answer) {
     const isFramed = answer.headers.get('Content-Type')?.includes('multiplexed');
@@ -30,6 +31,8 @@ export async function* logLines(answer) {
                 throw new Error(new TextDecoder().decode(body));
             if (bytes[at] === noticeKind)
                 yield { notice: new TextDecoder().decode(body).trimEnd() };
+            else if (bytes[at] === scopeKind)
+                yield { scope: new TextDecoder().decode(body).trimEnd() };
             else
                 yield* texts[bytes[at] === 2 ? 2 : 1].add(body, bytes[at] === 2);
             at += 8 + length;

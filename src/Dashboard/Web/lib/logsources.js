@@ -1,5 +1,6 @@
 // The logs that parts/log.js shows. A source is { name, read }: read(query, signal) resolves to the lines
-// { at, source, text, isError } of a query { since, until, tail, follow }, and to a { notice } for lines that are missing.
+// { at, source, text, isError } of a query { since, until, tail, follow, grep }, to a { notice } for lines that are missing,
+// and to a { scope } that says what a search has read. Only a source that `searches` heeds `grep`. Its `scope` stands in for a missing one.
 import { follow, lines } from './api.js';
 import { logLines } from './frames.js';
 import { live } from './live.js';
@@ -10,15 +11,18 @@ import { short } from './words.js';
 /** The output of a container, a task or, with `hasTasks`, a service. `run` chooses one run of a job. */
 export const outputLog = (path, name, { hasTasks = false, run } = {}) => ({
     name,
+    searches: true,
+    scope: path.startsWith('/containers/') ? 'searched the container’s log'
+        : 'this manager is older than 0.13.0, so only the newest lines were searched',
     read: async (query, signal) => parseOutput(await follow(path, {
         signal, query: { stdout: 1, stderr: 1, timestamps: 1, notices: 1, details: Number(hasTasks), names: 1, run, ...query },
     }), hasTasks),
 });
 
 async function* parseOutput(response, hasTasks) {
-    for await (const { isError, text, notice } of logLines(response)) {
-        if (notice) {
-            yield { notice };
+    for await (const { isError, text, notice, scope } of logLines(response)) {
+        if (notice || scope) {
+            yield { notice, scope };
             continue;
         }
         const [start, at, details = ''] = (hasTasks ? /^(\S+Z) (\S*) ?/ : /^(\S+Z) ?/).exec(text) ?? [''];
@@ -40,6 +44,7 @@ function writerOf(details) {
 /** The requests to a host name, from the proxies of all nodes. */
 export const accessLog = host => ({
     name: host,
+    scope: 'searched the last requests, which the proxies keep in memory',
     read: async ({ since, tail, follow: isFollowed }, signal) =>
         parseRequests(await follow('/orch/routes/logs', { signal, query: { name: host, since, tail, follow: isFollowed } })),
 });

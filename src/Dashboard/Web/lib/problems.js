@@ -2,12 +2,15 @@
 import { nodePath, routePath, servicePath, stackPath, volumePath } from './paths.js';
 import { capitalized } from './words.js';
 
-export const needsPerson = problem => problem.Severity !== 'notice' && !problem.SilencedUntil;
+export const needsPerson = problem => problem.Severity !== 'notice' && !problem.SilencedUntil && !problem.CausedBy;
 
-const rankOf = problem => problem.SilencedUntil ? 3 : { critical: 0, warning: 1 }[problem.Severity] ?? 2;
+const rankOf = problem => problem.SilencedUntil || problem.CausedBy ? 3 : { critical: 0, warning: 1 }[problem.Severity] ?? 2;
 
 /** The most harmful first. The sort is stable, so among equals the manager's order stays: a cause before its effects. */
 export const byHarm = problems => [...problems].sort((a, b) => rankOf(a) - rankOf(b));
+
+/** Leaves out the effects of causes that are in the list. */
+export const withoutEffects = problems => problems.filter(one => !problems.some(cause => cause.Key === one.CausedBy));
 
 /** The page of a problem's subject. */
 export const pathOf = ({ Kind: kind, Subject: name, SubjectID: id }) =>

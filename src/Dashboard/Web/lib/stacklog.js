@@ -4,6 +4,8 @@ import { shortName } from './stacks.js';
 
 export const stackLog = (stack, services) => ({
     name: stack,
+    searches: true,
+    scope: outputLog('/services').scope,
     key: services.map(service => service.ID).join(),
     read: async (query, signal) => merged(services.map(service => ends => linesOf(stack, service, query, ends)), query.follow, signal),
 });
@@ -12,7 +14,7 @@ export const stackLog = (stack, services) => ({
 async function* linesOf(stack, { ID: id, Spec: { Name: name } }, query, signal) {
     try {
         for await (const line of await outputLog(`/services/${id}/logs`, name, { hasTasks: true }).read(query, signal))
-            yield line.notice ? line : { ...line, source: `${shortName(name, stack)} ${line.source}` };
+            yield line.notice || line.scope ? line : { ...line, source: `${shortName(name, stack)} ${line.source}` };
     } catch (failure) {
         if (!signal.aborted)
             yield { notice: `lines of ${name} may be missing: ${failure.message}` };

@@ -29,7 +29,8 @@ export const problemsGap = () => status.problems.error || (status.problems.value
 
 /** Returns a function from a service to its { word, tone }. */
 export function serviceStates() {
-    const present = problemsOf(problems(), 'service').filter(one => one.Severity !== 'notice' && !one.IsPast);
+    const present = problemsOf(problems(), 'service').filter(one => one.Severity !== 'notice' && !one.IsPast)
+        .sort((a, b) => (b.Severity === 'critical') - (a.Severity === 'critical'));
     const byService = Map.groupBy(present, one => one.SubjectID);
     return service => serviceState(service, byService.get(service.ID)?.[0]);
 }

@@ -2,7 +2,7 @@
 import { activate, addLabel, drain, removeNode } from '../actions/node.js';
 import { live } from '../lib/live.js';
 import { problemsOf } from '../lib/problems.js';
-import { mayAdminister } from '../lib/session.js';
+import { mayAdminister, mayReadCluster } from '../lib/session.js';
 import { hasEnded } from '../lib/slots.js';
 import { problems } from '../lib/status.js';
 import { nodeName, slotsByNode } from '../lib/tasks.js';
@@ -10,7 +10,8 @@ import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
 import { count, memory } from '../lib/words.js';
 import { facts } from '../parts/facts.js';
-import { button, card, dotted, head } from '../parts/layout.js';
+import { followHistory } from '../parts/history.js';
+import { button, card, dotted, head, tabs } from '../parts/layout.js';
 import { nodeState, roleOf } from '../parts/nodes.js';
 import { problemList } from '../parts/problems.js';
 import { tally, tiles } from '../parts/tile.js';
@@ -24,13 +25,13 @@ const parents = [['Nodes', '/nodes']];
 
 export function open(view) {
     const usage = followUsage(view);
+    const history = followHistory(view, () => ({ node: view.params.id }), { logTab: null });
     view.show(() => {
         const node = live.nodes.get(view.params.id);
         if (!node)
             return waiting() ?? head({ parents, title: 'This node does not exist', about: 'The node may have left the cluster.' });
         const slots = slotsByNode().get(node.ID) ?? [];
         const { Spec: spec, Status: status } = node;
-        const labels = Object.entries(spec.Labels ?? {});
         return [
             head({
                 parents, title: nodeName(node.ID), state: nodeState(node),
@@ -41,16 +42,23 @@ export function open(view) {
                 ],
             }),
             problemList(problemsOf(problems(), 'node', [node.ID])),
-            nodeCharts(usage, node.ID), usageNote(usage, [node.ID]),
-            card('Tasks', tally(slots), slots.length > 0
-                ? h('div.body', tiles(slots, { label: `Tasks on ${nodeName(node.ID)}` })) : h('p.empty', 'It has no tasks.')),
-            h('div.columns', { key: 'details' },
-                card('Details', null, details(node, slots)),
-                card('Labels', mayAdminister() && button('Add a label', () => addLabel(node), 'quiet'), labels.length > 0
-                    ? facts(labels.map(([name, value]) => [name, value || h('span.soft', 'no value')]))
-                    : h('p.empty', 'It has no labels.'))),
+            tabs(view, [['overview', 'Overview', () => overview(node, slots, usage)], mayReadCluster() && ['history', 'History', history]]),
         ];
     });
+}
+
+function overview(node, slots, usage) {
+    const labels = Object.entries(node.Spec.Labels ?? {});
+    return [
+        nodeCharts(usage, node.ID), usageNote(usage, [node.ID]),
+        card('Tasks', tally(slots), slots.length > 0
+            ? h('div.body', tiles(slots, { label: `Tasks on ${nodeName(node.ID)}` })) : h('p.empty', 'It has no tasks.')),
+        h('div.columns', { key: 'details' },
+            card('Details', null, details(node, slots)),
+            card('Labels', mayAdminister() && button('Add a label', () => addLabel(node), 'quiet'), labels.length > 0
+                ? facts(labels.map(([name, value]) => [name, value || h('span.soft', 'no value')]))
+                : h('p.empty', 'It has no labels.'))),
+    ];
 }
 
 function details({ ID: id, CreatedAt: joined, Description: about = {} }, slots) {

@@ -42,7 +42,7 @@ export function open(view) {
     view.show(() => {
         if (!live.isKnown)
             return waiting();
-        const found = problems();
+        const found = problems().filter(problem => !problem.CausedBy);
         const stateOf = serviceStates();
         return [
             verdict(found, stateOf, survey),

@@ -6,6 +6,7 @@ import { h } from '../lib/view.js';
 import { size, span } from '../lib/words.js';
 import { routeAddress } from '../parts/addresses.js';
 import { facts } from '../parts/facts.js';
+import { followHistory } from '../parts/history.js';
 import { card, head, tabs } from '../parts/layout.js';
 import { log } from '../parts/log.js';
 import { problemList } from '../parts/problems.js';
@@ -20,6 +21,7 @@ const parents = [['Routes', '/routes']];
 export function open(view) {
     const { id: host } = view.params;
     const traffic = followTraffic(view);
+    const history = followHistory(view, () => ({ route: [host] }), { logTab: 'log' });
     view.show(() => {
         const rows = status.routes.value?.filter(row => row.Route.Host === host);
         if (!rows?.length)
@@ -33,7 +35,8 @@ export function open(view) {
             problemList(found),
             routeTable(rows, traffic),
             tabs(view, [
-                mayReadCluster() && ['log', 'Access log', () => log(accessLog(host))],
+                mayReadCluster() && ['log', 'Access log', () => log(accessLog(host), { range: view.query })],
+                ['history', 'History', history],
                 ['settings', 'Certificate and options', () => h('div.columns', certificate(rows), h('div.rows', rows.map(options)))],
             ]),
         ];

@@ -1,10 +1,11 @@
-// A service: its state, an update as it goes on, its usage, addresses, logs, versions, settings and tasks.
+// A service: its state, an update as it goes on, its usage, history, addresses, logs, terminal, versions, settings and tasks.
 import { rollBack } from '../actions/rollback.js';
 import { pause, removeService, restart, runNow, scale, setImage } from '../actions/service.js';
 import { get } from '../lib/api.js';
 import { live } from '../lib/live.js';
 import { outputLog } from '../lib/logsources.js';
-import { stackPath, taskPath } from '../lib/paths.js';
+import { go } from '../lib/navigation.js';
+import { servicePath, stackPath, taskPath } from '../lib/paths.js';
 import { poll } from '../lib/poll.js';
 import { mayChange } from '../lib/session.js';
 import { hasEnded, hasFailed, isRunning } from '../lib/slots.js';
@@ -18,6 +19,7 @@ import { capitalized, count, short } from '../lib/words.js';
 import { addresses, openOn, portAddress, publishedPorts, routesOf } from '../parts/addresses.js';
 import { autoscaling } from '../parts/autoscale.js';
 import { facts } from '../parts/facts.js';
+import { followHistory } from '../parts/history.js';
 import { button, card, dotted, head, nodeLink, tabs, tag } from '../parts/layout.js';
 import { log } from '../parts/log.js';
 import { problemList } from '../parts/problems.js';
@@ -26,6 +28,7 @@ import { runCards, runLog } from '../parts/runs.js';
 import { imageOf } from '../parts/services.js';
 import { settings } from '../parts/settings.js';
 import { table } from '../parts/table.js';
+import { terminal } from '../parts/terminal.js';
 import { tally, tiles } from '../parts/tile.js';
 import { time } from '../parts/time.js';
 import { serviceCharts, usageNote } from '../parts/usage.js';
@@ -43,6 +46,7 @@ export function open(view) {
     const networkName = id => networks.value?.find(network => network.Id === id)?.Name ?? short(id);
     const [usage, versions] = [followUsage(view), followVersions(view, 'service', name)];
     const traffic = followTraffic(view, () => Boolean(findService(name)) && routesOf(findService(name)).length > 0);
+    const charts = followHistory(view, () => ({ service: [name] }));
     view.show(() => {
         const service = findService(name);
         if (!service)
@@ -56,8 +60,10 @@ export function open(view) {
             progress(service),
             tabs(view, [
                 ['overview', 'Overview', () => overview(service, usage, traffic, networkName)],
+                ['history', 'History', charts],
                 ['logs', 'Logs', () => view.query.has('run') ? runLog(service, view.query.get('run'))
-                    : log(outputLog(`/services/${service.ID}/logs`, service.Spec.Name, { hasTasks: true }))],
+                    : log(outputLog(`/services/${service.ID}/logs`, service.Spec.Name, { hasTasks: true }), { range: view.query })],
+                mayChange(service) && !isJob(service) && ['terminal', 'Terminal', () => shell(view, service)],
                 ['versions', 'Versions', () => versions(mayChange(service))],
                 ['settings', 'Settings', () => settings(service, { revealed, networkName })],
                 ['tasks', 'Tasks', () => history(service)],
@@ -136,6 +142,22 @@ function network(service, networkName) {
         ]),
     ];
     return rows.length > 0 ? facts(rows) : h('p.empty', 'This service publishes no port, and shares no network with other services.');
+}
+
+/** The address names the task, so that the shell stays when other replicas come and go. */
+function shell(view, service) {
+    const running = slotsOf(service).map(slot => slot.task).filter(isRunning);
+    const task = live.tasks.get(view.query.get('task')) ?? running[0];
+    if (!task)
+        return h('p.empty', 'No task of this service runs.');
+    view.query.set('task', task.ID);
+    const choose = event => go(`${servicePath(service.Spec.Name, 'terminal')}&task=${event.target.value}`);
+    return [
+        running.some(other => other !== task) && h('select.choice', { 'aria-label': 'Replica', onchange: choose },
+            [...new Set([task, ...running])].map(one =>
+                h('option', { key: one.ID, value: one.ID, selected: one === task }, `${taskName(one)} on ${nodeName(one.NodeID)}`))),
+        terminal(task.ID),
+    ];
 }
 
 const taskTone = task => hasFailed(task) ? 'fails' : isRunning(task) ? 'runs' : hasEnded(task) ? 'ended' : 'starts';

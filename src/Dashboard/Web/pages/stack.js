@@ -1,6 +1,8 @@
-// A stack: its services, its deploys, its logs, its versions and its file.
+// A stack: its services, history, logs, deploys, variables and file.
+import { rollBackStack } from '../actions/rollback.js';
 import { remove } from '../lib/api.js';
 import { go } from '../lib/navigation.js';
+import { stackPath } from '../lib/paths.js';
 import { mayDeploy } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { stackLog } from '../lib/stacklog.js';
@@ -8,16 +10,19 @@ import { stacks } from '../lib/stacks.js';
 import { replicasOf, stackState } from '../lib/states.js';
 import { problems, serviceStates } from '../lib/status.js';
 import { followUsage } from '../lib/usage.js';
+import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { addresses } from '../parts/addresses.js';
 import { followDeploys } from '../parts/deploys.js';
 import { ask } from '../parts/dialog.js';
+import { followHistory } from '../parts/history.js';
 import { button, dotted, head, tabs } from '../parts/layout.js';
 import { log } from '../parts/log.js';
 import { problemList } from '../parts/problems.js';
 import { serviceTable } from '../parts/services.js';
 import { stackFile } from '../parts/stackfile.js';
 import { usageNote } from '../parts/usage.js';
+import { followVariables } from '../parts/variables.js';
 import { followVersions } from '../parts/versions.js';
 import { waiting } from '../parts/waiting.js';
 
@@ -27,8 +32,9 @@ const parents = [['Stacks', '/stacks']];
 
 export function open(view) {
     const { id: name } = view.params;
-    const [usage, versions, file] = [followUsage(view), followVersions(view, 'stack', name), stackFile(view, name)];
-    const deploys = followDeploys(view, name);
+    const [usage, deploys, file] = [followUsage(view), followDeploys(view, name), stackFile(view, name)];
+    const [versions, variables] = [followVersions(view, 'stack', name, deploys), followVariables(view, name)];
+    const history = followHistory(view, () => ({ service: stacks().get(name)?.map(service => service.Spec.Name).sort() }));
     view.show(() => {
         const services = stacks().get(name);
         if (!services)
@@ -39,7 +45,10 @@ export function open(view) {
             head({
                 parents, title: name, state: stackState(services.map(stateOf)),
                 about: dotted(count(services.length, 'service'), `${running} of ${count(wanted, 'task')} running`, addresses(services)),
-                actions: [mayDeploy(name) && button('Remove', () => removeStack(name, services), 'risky')],
+                actions: !mayDeploy(name) ? [] : [
+                    h('a.button', { href: stackPath(name, 'file') }, 'Edit and deploy'), button('Roll back', () => rollBackStack(name)),
+                    button('Remove', () => removeStack(name, services), 'risky'),
+                ],
             }),
             tabs(view, [
                 ['services', 'Services', () => [
@@ -47,9 +56,10 @@ export function open(view) {
                     deploys.current(),
                     serviceTable(`stack ${name}`, services, { stateOf, usage, stack: name }), usageNote(usage),
                 ]],
-                ['deploys', 'Deploys', deploys.all],
-                ['logs', 'Logs', () => log(stackLog(name, services))],
-                ['versions', 'Versions', () => versions(mayDeploy(name))],
+                ['history', 'History', history],
+                ['logs', 'Logs', () => log(stackLog(name, services), { range: view.query })],
+                ['versions', 'Deploys', () => versions(mayDeploy(name))],
+                ['variables', 'Variables', variables],
                 ['file', 'File', file],
             ]),
         ];

@@ -26,7 +26,7 @@ export const activityList = ({ value: changes, error }, maxSettings) => [
             by.replace(/^user:/, ''), time(new Date(at).toISOString())))))),
 ];
 
-function describe({ type, action, id, name, version }, maxSettings) {
+function describe({ type, action, id, name, version, isUndone }, maxSettings) {
     const subject = type === 'service' && live.services.has(id) ? h('a', { href: servicePath(name, 'versions') }, name)
         : type === 'node' && live.nodes.has(id) ? nodeLink(id)
         : type === 'volume' && action !== 'remove' ? h('a', { href: volumePath(name) }, name)
@@ -36,7 +36,8 @@ function describe({ type, action, id, name, version }, maxSettings) {
     const verb = version?.Cause === 'rollback' ? 'rolled back' : type === 'node' && action === 'create' ? 'joined'
         : verbs[action] ?? action;
     return [
-        h('p', subject, ' ', !['service', 'node', 'swarm'].includes(type) && `${type} `, verb),
+        h('p', subject, ' ', !['service', 'node', 'swarm'].includes(type) && `${type} `, verb,
+            isUndone && [' ', h('span.tag.waits', 'failed, and rolled back')]),
         settings.slice(0, maxSettings).map(setting => h('p.setting', h('span.soft', setting.field), ' ', values(setting, true))),
         settings.length > maxSettings && h('p.setting.soft', `and ${count(settings.length - maxSettings, 'other setting')}`),
     ];

@@ -9,10 +9,12 @@ const sparkPoints = 60;
 /** The chart under the pointer, and the pointer's position as a share of its width. */
 let pointer = null;
 
-function plot(values, top) {
+/** `more` are further lines as [class, values]. */
+export function plot(values, top, more = []) {
     const { line, area } = outline(values, top);
     return h('svg', { viewBox: '0 0 100 100', preserveAspectRatio: 'none', 'aria-hidden': 'true' },
-        h('path.area', { d: area }), h('path.line', { d: line }));
+        h('path.area', { d: area }), h('path.line', { d: line }),
+        more.map(([kind, others]) => h('path.line', { class: kind, d: outline(others, top).line })));
 }
 
 const before = seconds => seconds < 60 ? `${Math.round(seconds)} s ago`
@@ -22,10 +24,11 @@ const before = seconds => seconds < 60 ? `${Math.round(seconds)} s ago`
  * chart({ name, values, period, format })
  *   period  the seconds that the values cover
  *   top     the top of the axis. Without it the axis fits the values, is round in `base`, and is at least `minTop`.
+ *   limit   is drawn as a line
  *   note    follows the present value, as in "of 2 GiB"
  */
-export function chart({ name, values, period, format, top: given, base, minTop = 1, note }) {
-    const top = given || roundUp(Math.max(peak(values), minTop), base);
+export function chart({ name, values, period, format, top: given, base, minTop = 1, limit, note }) {
+    const top = given || roundUp(Math.max(peak(values), limit || 0, minTop), base);
     const at = pointer?.name === name ? Math.round(pointer.share * (values.length - 1)) : values.length - 1;
     const age = period * (1 - at / (values.length - 1));
     const point = event => {
@@ -37,7 +40,7 @@ export function chart({ name, values, period, format, top: given, base, minTop =
         h('figcaption', h('span', name), h('b', (values[at] ?? null) === null ? '–' : format(values[at])),
             h('span', age > 0 ? before(age) : note)),
         h('div.values', { 'aria-hidden': 'true' }, [top, top / 2, 0].map(value => h('span', format(value)))),
-        h('div.plot', { onpointermove: point, onpointerleave: point }, plot(values, top),
+        h('div.plot', { onpointermove: point, onpointerleave: point }, plot(values, top, limit ? [['limit', [limit, limit]]] : []),
             age > 0 && h('span.cursor', { style: { left: `${100 * at / (values.length - 1)}%` } })),
         h('div.times', { 'aria-hidden': 'true' }, h('span', before(period)), h('span', before(period / 2)), h('span', 'now')));
 }

@@ -5,7 +5,8 @@ import { poll } from '../lib/poll.js';
 import { shortName } from '../lib/stacks.js';
 import { h } from '../lib/view.js';
 import { capitalized, count } from '../lib/words.js';
-import { dotted, errorNote, serviceLink, tag } from './layout.js';
+import { lastLines } from './lastlines.js';
+import { dotted, serviceLink, tag } from './layout.js';
 import { time } from './time.js';
 
 const hasEnded = deploy => ['done', 'failed', 'rolled_back'].includes(deploy.State);
@@ -14,7 +15,7 @@ const hasSucceeded = deploy => deploy.State === (deploy.IsRollback ? 'rolled_bac
 
 const wordOf = state => state.replace('_', ' ');
 
-/** Polls the deploys. `current()` draws the newest one unless it has succeeded, and `all()` the list. */
+/** Polls the deploys. `current()` draws the newest one unless it has succeeded; the others are for the list of versions. */
 export function followDeploys(view, stack) {
     let isActive = false;
     const deploys = poll(async () => {
@@ -22,29 +23,29 @@ export function followDeploys(view, stack) {
         isActive = list.length > 0 && !hasEnded(list[0]);
         return list;
     }, { every: () => isActive ? 500 : 2_000, signal: view.signal });
-    const draw = list => h('ol.versions.card', { key: 'deploys', 'aria-label': 'Deploys' }, list.map(deploy => item(deploy, stack)));
-    return {
-        current: () => deploys.value?.length > 0 && !hasSucceeded(deploys.value[0]) && draw(deploys.value.slice(0, 1)),
-        all: () => [
-            errorNote(deploys.error),
-            deploys.value === null && h('p.empty', 'This manager does not keep deploys.'),
-            deploys.value?.length === 0 && h('p.empty', 'The cluster has recorded no deploy of this stack.'),
-            deploys.value?.length > 0 && draw(deploys.value),
-        ],
-    };
-}
-
-function item(deploy, stack) {
-    const last = deploy.Steps.findLastIndex(step => step.StartedAt);
-    return h('li', { key: deploy.ID },
+    const list = () => deploys.value ?? [];
+    const item = deploy => h('li', { key: `deploy ${deploy.ID}` },
         h('header',
             h('h2', deploy.Version > 0 && `Version ${deploy.Version}: `, deploy.IsRollback ? 'Rollback' : 'Deploy'), tag(stateOf(deploy)),
             h('span.soft', dotted(deploy.By && `by ${deploy.By}`, time(deploy.StartedAt)))),
+        steps(deploy, stack));
+    return {
+        list, item, state: deploy => tag(stateOf(deploy)), steps: deploy => steps(deploy, stack),
+        current: () => list().length > 0 && !hasSucceeded(list()[0])
+            && h('ol.versions.card', { key: 'deploys', 'aria-label': 'Deploys' }, item(list()[0])),
+    };
+}
+
+function steps(deploy, stack) {
+    const last = deploy.Steps.findLastIndex(step => step.StartedAt);
+    return [
         h('ol.steps', deploy.Steps.map((step, i) => h('li', { key: i, 'aria-current': i === last && !hasEnded(deploy) ? 'step' : null },
             h('b', capitalized(wordOf(step.State))), tag(progressOf(deploy, step, i - last)),
             h('div', dotted(...(step.Services ?? []).map(service => serviceOf(service, deploy, stack))),
-                step.Failure && h('p.away', step.Failure.Message))))),
-        deploy.KeptWriters && h('p.away', `${deploy.KeptWriters.join(', ')} stays at the new version, because it has written its volume.`));
+                step.Failure && h('p.away', step.Failure.Message),
+                step.Failure?.TaskID && lastLines(`deploy ${deploy.ID}`, step.Failure.TaskID))))),
+        deploy.KeptWriters && h('p.away', `${deploy.KeptWriters.join(', ')} stays at the new version, because it has written its volume.`),
+    ];
 }
 
 const stateOf = deploy => deploy.AwaitsOperator ? { word: 'waits for an operator', tone: 'waits' } : {

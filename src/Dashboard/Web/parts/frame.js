@@ -4,6 +4,7 @@ import { needsPerson, pathOf } from '../lib/problems.js';
 import { logOut, session } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
 import { draw, h } from '../lib/view.js';
+import { count } from '../lib/words.js';
 import { icon } from './icon.js';
 import { drawMessages } from './message.js';
 import { searchButton } from './search.js';
@@ -11,11 +12,11 @@ import { searchButton } from './search.js';
 /** A page's address and icon are its name in lower case. */
 const menu = [
     ['', ['Overview', 'Changes']],
-    ['Applications', ['Stacks', 'Services', 'Routes', 'Secrets', 'Configs']],
+    ['Applications', ['Stacks', 'Services', 'Routes', 'Builds', 'Secrets', 'Configs']],
     ['Infrastructure', ['Nodes', 'Volumes', 'Networks', 'Images', 'Containers']],
 ];
 
-const isOffered = name => session.role !== 'deployer' || !['Changes', 'Images'].includes(name);
+const isOffered = name => session.role !== 'deployer' || !['Changes', 'Builds', 'Images'].includes(name);
 
 /** The entry of the menu for a path whose first part is not in it. */
 const entries = { '': 'overview', tasks: 'services', deploy: 'stacks' };
@@ -49,11 +50,13 @@ export function drawFrame(page) {
         h('div.dialogs', { own: () => null }));
 }
 
-/** A cluster's name is "default" unless it was given one, so the node that responds stands for it. */
+/** A cluster's name is "default" unless it was given one. */
 function clusterName() {
     const { Name: host, Swarm: swarm } = status.info.value ?? {};
     const name = swarm?.Cluster?.Spec?.Name;
-    return name && name !== 'default' ? name : host && (swarm?.Cluster ? `Cluster of ${host}` : host);
+    if (name && name !== 'default')
+        return name;
+    return live.isKnown ? `Cluster of ${count(live.nodes.size, 'node')}` : host;
 }
 
 function entry(name, found) {

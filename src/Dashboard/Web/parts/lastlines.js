@@ -3,13 +3,17 @@ import { coloured } from '../lib/colours.js';
 import { changed } from '../lib/live.js';
 import { outputLog } from '../lib/logsources.js';
 import { mask } from '../lib/masking.js';
-import { problems } from '../lib/status.js';
 import { h } from '../lib/view.js';
 
 const maxLines = 5;
 const maxLineLength = 300;
+const maxLogs = 50;
 
-/** { task, lines, error } by the key of a problem. In a crash loop, the lines of a task stay until those of the next one are read. */
+/** A stack trace pushes its message out of the last lines, so more are read. */
+const readLines = 60;
+const message = /^(?!\s|#\d).*(?:error|exception|fatal|panic)/i;
+
+/** { task, lines, error } by the key of a problem or a deploy. In a crash loop, the lines of a task stay until those of the next one are read. */
 const logs = new Map();
 
 export function lastLines(key, task) {
@@ -21,15 +25,17 @@ export function lastLines(key, task) {
 }
 
 async function read(key, task) {
-    const present = new Set(problems().map(problem => problem.Key));
-    [...logs.keys()].filter(other => !present.has(other)).forEach(other => logs.delete(other));
+    if (!logs.has(key) && logs.size >= maxLogs)
+        logs.delete(logs.keys().next().value);
     const log = { task, lines: logs.get(key)?.lines };
     logs.set(key, log);
     try {
         const lines = [];
-        for await (const { text } of await outputLog(`/tasks/${task}/logs`).read({ tail: maxLines, notices: 0 }))
+        for await (const { text } of await outputLog(`/tasks/${task}/logs`).read({ tail: readLines, notices: 0 }))
             lines.push(plain(text));
-        log.lines = lines.slice(-maxLines);
+        const at = lines.findLastIndex(line => message.test(line));
+        log.lines = at < 0 || at >= lines.length - maxLines ? lines.slice(-maxLines)
+            : [...lines.slice(at, at + 2), '…', ...lines.slice(2 - maxLines)];
     } catch (failure) {
         log.error = failure.message;
     }

@@ -1,8 +1,9 @@
-// A log in the order of time, with a filter, a range and a download. It follows the end until the user scrolls up.
+// A log in the order of time, with a search, a range and a download. It follows the end until the user scrolls up.
 import { coloured } from '../lib/colours.js';
 import { LogBuffer, sortableTime } from '../lib/logbuffer.js';
 import { mask } from '../lib/masking.js';
 import { draw, h, unmasked } from '../lib/view.js';
+import { count } from '../lib/words.js';
 import { refused } from './message.js';
 
 const maxLines = 3_000;
@@ -10,13 +11,18 @@ const maxDownloadLines = 100_000;
 const latestLines = 300;
 const retryDelay = 2_000;
 const drawDelay = 100;
+const typingDelay = 300;
+const maxScopes = 3;
 
 /** By the seconds that they reach back. */
 const ranges = [['', 'Latest lines'], [900, 'Last 15 minutes'], [3600, 'Last hour'], [86_400, 'Last 24 hours'], ['between', 'Between…']];
 
-/** log(source), with a source from lib/logsources.js. One that `isOver` gets no further lines. */
-export const log = (source, { isOver = false } = {}) =>
-    h('div.log', { key: `log ${source.key ?? source.name} ${isOver}`, own: element => new Log(element, source, isOver).end });
+/**
+ * log(source), with a source from lib/logsources.js. One that `isOver` gets no further lines. `range` is a page's query, which may have
+ * the seconds `since` and `until`.
+ */
+export const log = (source, { isOver = false, range } = {}) =>
+    h('div.log', { key: `log ${source.key ?? source.name} ${isOver}`, own: element => new Log(element, source, isOver, range).end });
 
 const timeOf = milliseconds => sortableTime(new Date(milliseconds).toISOString());
 
@@ -38,18 +44,24 @@ class Log {
     #choice = { range: '', from: '', to: '', search: '' };
     #state = '';
     #notices = new Set();
+    #scopes = new Set();
+    #typing = null;
     #isAtEnd = true;
     #timer = null;
     #lastKey = 0;
 
-    constructor(element, source, isOver) {
+    constructor(element, source, isOver, range) {
         [this.#element, this.#source, this.#isOver] = [element, source, isOver];
+        const field = seconds => localTime(seconds * 1000).slice(0, 16).replace(' ', 'T');
+        if (range?.get('until') > 0 && range.get('since') > 0)
+            Object.assign(this.#choice, { range: 'between', from: field(range.get('since')), to: field(Number(range.get('until')) + 59) });
         this.#read();
     }
 
     end = () => {
         this.#reading.abort();
         clearTimeout(this.#timer);
+        clearTimeout(this.#typing);
     };
 
     /** { since, until } of the chosen range. */
@@ -60,30 +72,42 @@ class Log {
             : { since: range ? timeOf(Date.now() - range * 1000) : null, until: null };
     }
 
+    /** A tail is cut before "until" is applied, and before a search that the page does itself. The whole range is read then. */
+    #select(lines) {
+        const { search } = this.#choice;
+        if (search)
+            return { grep: search, tail: this.#source.searches ? lines : 'all' };
+        return { tail: this.#range().until ? 'all' : lines };
+    }
+
     async #read() {
         this.#reading.abort();
         const { signal } = this.#reading = new AbortController();
         const buffer = this.#buffer = new LogBuffer(maxLines);
         const { since, until } = this.#range();
-        const isFollowed = !until && !this.#isOver;
-        // The tail is cut before "until" is applied, so a range with an end is read from its beginning.
-        const tail = until ? 'all' : this.#choice.range ? maxLines + 1 : latestLines;
-        const notices = this.#notices = new Set();
+        // A search is not followed, so that its end shows that the whole range has been read.
+        const isFollowed = !until && !this.#isOver && !this.#choice.search;
+        const selection = this.#select(this.#choice.range || this.#choice.search ? maxLines + 1 : latestLines);
+        const [notices, scopes] = [this.#notices, this.#scopes] = [new Set(), new Set()];
         this.#isAtEnd = true;
         this.#report('Reading the log…');
         do {
             try {
                 buffer.reconnect();
-                const query = { since: buffer.lines.at(-1)?.at ?? since, until, tail, follow: Number(isFollowed) };
+                const query = { since: buffer.lines.at(-1)?.at ?? since, until, ...selection, follow: Number(isFollowed) };
                 const lines = await this.#source.read(query, signal);
-                this.#report('');
+                this.#report(this.#choice.search ? 'Searching…' : '');
                 for await (const line of lines) {
                     if (line.notice)
                         notices.add(line.notice);
-                    else if (!(until && line.at > until))
+                    else if (line.scope)
+                        scopes.add(line.scope);
+                    else if (!(until && line.at > until) && this.#matches(line))
                         buffer.add({ ...line, text: mask(line.text), key: ++this.#lastKey });
                     this.#timer ??= setTimeout(() => this.#draw(), drawDelay);
                 }
+                if (!signal.aborted)
+                    this.#report('');
             } catch (failure) {
                 if (signal.aborted)
                     return;
@@ -100,9 +124,9 @@ class Log {
         const { since, until } = this.#range();
         const buffer = new LogBuffer(maxDownloadLines);
         try {
-            const query = { since, until, tail: until ? 'all' : maxDownloadLines };
+            const query = { since, until, ...this.#select(maxDownloadLines) };
             for await (const line of await this.#source.read(query, this.#reading.signal))
-                if (!line.notice && !(until && line.at > until) && this.#matches(line))
+                if (!line.notice && !line.scope && !(until && line.at > until) && this.#matches(line))
                     buffer.add(line);
         } catch (failure) {
             refused(failure);
@@ -116,7 +140,7 @@ class Log {
         URL.revokeObjectURL(href);
     }
 
-    #matches = ({ source, text }) => !this.#choice.search || `${source} ${text}`.toLowerCase().includes(this.#choice.search.toLowerCase());
+    #matches = ({ text }) => !this.#choice.search || text.toLowerCase().includes(this.#choice.search.toLowerCase());
 
     #report(state) {
         this.#state = state;
@@ -125,7 +149,8 @@ class Log {
 
     #choose = name => event => {
         this.#choice[name] = event.target.value;
-        name === 'search' ? this.#draw() : this.#read();
+        clearTimeout(this.#typing);
+        this.#typing = setTimeout(() => this.#read(), name === 'search' ? typingDelay : 0);
     };
 
     #scrolled = ({ target: list }) => {
@@ -135,21 +160,33 @@ class Log {
             this.#element.querySelector('.newest').hidden = this.#isAtEnd;
     };
 
+    #describe() {
+        const { lines, isCut } = this.#buffer;
+        const amount = isCut ? `These are the newest ${maxLines.toLocaleString('en')} lines. The download has more.` : '';
+        if (!this.#choice.search)
+            return lines.length === 0 ? 'No lines.' : amount;
+        const scopes = [...this.#scopes].sort();
+        const scope = scopes.length > maxScopes ? `searched all running and ended tasks of ${scopes.length} services over the whole range`
+            : scopes.join('; ') || this.#source.scope;
+        return `${amount || `${count(lines.length, 'line')} found.`} ${noticeText(scope)}`;
+    }
+
     #draw() {
         clearTimeout(this.#timer);
         this.#timer = null;
         this.#buffer.trim();
-        const shown = this.#buffer.lines.filter(this.#matches);
-        const state = this.#state || (shown.length === 0 ? 'No lines.'
-            : this.#buffer.isCut ? `These are the newest ${maxLines.toLocaleString('en')} lines. The download has more.` : '');
-        const timeField = (name, label) =>
-            h('input', { key: name, type: 'datetime-local', max: '9999-12-31T23:59', 'aria-label': label, onchange: this.#choose(name) });
+        const shown = this.#buffer.lines;
+        const state = this.#state || this.#describe();
+        const timeField = (name, label) => h('input', {
+            key: name, type: 'datetime-local', max: '9999-12-31T23:59', 'aria-label': label, defaultValue: this.#choice[name],
+            onchange: this.#choose(name),
+        });
         const toEnd = () => this.#element.querySelector('.lines').scrollTo(0, 1e9);
         draw(this.#element,
             h('div.tools',
-                h('input', { type: 'search', placeholder: 'Filter lines', 'aria-label': 'Filter lines', oninput: this.#choose('search') }),
+                h('input', { type: 'search', placeholder: 'Search', 'aria-label': 'Search the log', oninput: this.#choose('search') }),
                 h('select', { 'aria-label': 'Range', onchange: this.#choose('range') },
-                    ranges.map(([value, name]) => h('option', { value: String(value) }, name))),
+                    ranges.map(([value, name]) => h('option', { value: String(value), selected: String(value) === this.#choice.range }, name))),
                 this.#choice.range === 'between' && [timeField('from', 'From'), timeField('to', 'To')],
                 h('button', { key: 'download', type: 'button', onclick: () => this.#download() }, 'Download')),
             h('p.note', { role: 'status' }, state),

@@ -9,6 +9,8 @@ import { nodeUsageColumns } from './usage.js';
 
 /** { word, tone } */
 export function nodeState({ Status: status, Spec: spec, ManagerStatus: manager }) {
+    if (status.ShutdownAt)
+        return { word: status.State === 'down' ? 'Shut down' : 'Shutting down', tone: 'waits' };
     if (status.State !== 'ready')
         return { word: capitalized(status.State), tone: 'fails' };
     if (manager?.Reachability === 'unreachable')

@@ -1,5 +1,6 @@
 // The manager's problems, each with its cause, its advice and the buttons that fix it.
-import { needsPerson, pathOf, worded } from '../lib/problems.js';
+import { needsPerson, pathOf, withoutEffects, worded } from '../lib/problems.js';
+import { problems as allProblems } from '../lib/status.js';
 import { withTaskNames } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { capitalized } from '../lib/words.js';
@@ -14,14 +15,16 @@ import { due, time } from './time.js';
 const maxLogs = 6;
 
 export const problemList = problems =>
-    problems.length > 0 && h('ul.problems', { key: 'problems', 'aria-label': 'Problems' }, problems.map(row));
+    problems.length > 0 && h('ul.problems', { key: 'problems', 'aria-label': 'Problems' }, withoutEffects(problems).map(row));
 
 export const sentence = (text, problem) => text && withTaskNames(worded(text, problem)).replace(/\.?$/, '.');
 
 function row(problem, index) {
     const { Severity: severity, SilencedUntil: silencedUntil, Arguments: { task, times, givenUp, nextAttempt } = {} } = problem;
     const [title, href, buttons] = [worded(problem.Summary, problem), pathOf(problem), fixButtons(problem)];
+    const cause = allProblems().find(other => other.Key === problem.CausedBy);
     const notes = dotted(
+        cause && ['Caused by: ', h('a', { href: pathOf(cause) }, worded(cause.Summary, cause))],
         times > 1 && `Failed ${times} times`,
         givenUp ? `It is not tried again: ${givenUp}` : nextAttempt && ['Next attempt ', due(nextAttempt)],
         silencedUntil && ['The silence ends ', due(silencedUntil)],
@@ -33,6 +36,7 @@ function row(problem, index) {
                 href === location.pathname ? h('b', title) : h('a', { href }, title),
                 silencedUntil && h('span.tag', 'silenced'), problem.Since && h('span.soft', time(problem.Since))),
             h('p', sentence(problem.Message, problem), ' ', h('span.soft', sentence(problem.Advice, problem))),
+            problem.Effects && h('ul.effects', { key: 'effects' }, problem.Effects.map(effect => h('li', worded(effect, problem)))),
             task && index < maxLogs && needsPerson(problem) && problem.Remedies?.includes('log') && lastLines(problem.Key, task),
             buttons.length === 0 && problem.Command && command(problem.Command),
             notes.length > 0 && h('p.soft', { key: 'notes' }, notes)),

@@ -57,7 +57,8 @@ const mount = ({ Type: type, Source: source, Target: target, ReadOnly: isReadOnl
     ' → ', h('code', target), isReadOnly && ' (read-only)',
 ];
 
-function variable(text, revealed) {
+/** `NAME=VALUE` as a row of facts(). */
+export function variable(text, revealed) {
     const [name] = text.split('=', 1);
     const value = text.slice(name.length + 1);
     const [masked, isShown] = [value === redacted ? value : maskVariable(name, value), revealed.has(name)];

@@ -53,7 +53,7 @@ export function serviceCharts({ value }, serviceId, limits, tasks) {
     return [
         chart({ name: 'CPU', values: cpus, period, format: cpu, minTop: minCpu, note: limit(limits?.NanoCPUs / 1e6, cpu) || 'of one CPU' }),
         chart({ name: 'Memory', values: bytes, period, format: memory, base: 2, minTop: minMemory,
-            note: limit(limits?.MemoryBytes, memory) }),
+            limit: limits?.MemoryBytes * tasks, note: limit(limits?.MemoryBytes, memory) }),
     ];
 }
 

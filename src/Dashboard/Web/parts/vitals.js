@@ -26,7 +26,7 @@ const problemWith = (...codes) => problems().find(problem => codes.includes(prob
 
 /** A fact has the tone of its problem. It is grey if that is silenced, or if the manager reports no problems. */
 const toneOf = (problem, otherwise) => !problem ? live.problems ? otherwise : 'ended'
-    : !needsPerson(problem) ? 'ended' : problem.Severity === 'critical' ? 'fails' : 'waits';
+    : !needsPerson(problems().find(cause => cause.Key === problem.CausedBy) ?? problem) ? 'ended' : problem.Severity === 'critical' ? 'fails' : 'waits';
 
 const unknown = ({ value, error }) => ['ended', value === undefined && !error ? '…' : 'Not known', error];
 
@@ -89,7 +89,7 @@ function backups() {
         return [toneOf(problem), 'Failing', covered];
     const made = saved.filter(backup => backup.Instant).length;
     if (made < saved.length)
-        return ['starts', `${made} of ${count(saved.length, 'volume')}`, `The first backup of ${saved.length - made} is to come`];
+        return ['starts', `${made} of ${count(saved.length, 'volume')}`, `${count(saved.length - made, 'volume')} without a backup yet`];
     // Everything that has backups is at least as recent as the oldest of them.
     const [oldest] = [...saved.map(backup => backup.Instant), cluster.newest].filter(Boolean).sort();
     return [saved.length < volumes.length || !live.problems ? 'ended' : 'runs', oldest ? time(oldest) : 'Scheduled', covered];

@@ -87,6 +87,18 @@ step('a terminal runs a shell that follows the keys', async () => {
     await page.keyboard.type('exit\n');
     await page.getByText('The shell has ended.').waitFor();
 });
+step('a service has a terminal, and the search finds a line 5,000 lines back', async () => {
+    const task = page.url();
+    await page.goto(new URL('/services/web?show=terminal', task).href);
+    await page.locator('.xterm').click();
+    await page.keyboard.type('cat /tmp/answer; seq 5000 | sed 1s/1/Needle/ >/proc/1/fd/1; echo written$((1+1))\n');
+    await page.locator('.xterm-rows').getByText('written2').waitFor();
+    await page.getByRole('tab', { name: 'Logs' }).click();
+    await page.getByLabel('Search the log').fill('needle');
+    await page.getByText(/^1 line found\. Searched /).waitFor();
+    await page.getByRole('log').getByText('Needle').waitFor();
+    await page.goto(task);
+});
 step('files are listed, uploaded and downloaded', async () => {
     await page.getByRole('tab', { name: 'Files' }).click();
     await page.getByRole('link', { name: 'tmp/' }).click();

@@ -12,9 +12,13 @@ const pages = {
     stacks: '/stacks',
     stack: '/stacks/shop',
     versions: '/stacks/shop?show=versions',
+    variables: '/stacks/shop?show=variables',
+    stackHistory: '/stacks/shop?show=history',
+    builds: '/builds',
     stackLogs: '/stacks/shop?show=logs',
     services: '/services',
     service: '/services/shop_api',
+    history: '/services/shop_api?show=history',
     logs: '/services/shop_api?show=logs',
     settings: '/services/shop_api?show=settings',
     tasks: '/services/mail_smtp?show=tasks',
@@ -213,6 +217,17 @@ step('the log of a stack has the lines of all its services, and says which are g
         await page.locator('.lines .source').getByText(name).first().waitFor();
     await page.getByLabel('Range').selectOption('Last 24 hours');
     await page.getByText('Lines may be missing: <b>node-5</b> is down.').waitFor();
+}));
+
+step('a mark of the history leads to its period, and from there to its log', () => show({}, {}, async (page) => {
+    await visit(page, pages.history);
+    await page.getByText('The history of node node-5 is missing').waitFor();
+    await page.getByRole('listitem').filter({ hasText: 'shop_api <b>loses</b> processes' }).getByRole('button').click();
+    await page.waitForURL(/until=/);
+    await page.getByRole('link', { name: 'Log of this period' }).click();
+    assert.equal(await page.getByLabel('Range').inputValue(), 'between');
+    const from = Date.parse(await page.getByLabel('From').inputValue());
+    assert.equal(Math.round((Date.now() - from) / 3_600_000), 9);
 }));
 
 step('a log is in the order of time, also in a range and in its download', () => show({}, {}, async (page) => {

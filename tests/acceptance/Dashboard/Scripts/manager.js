@@ -91,6 +91,12 @@ exports.play = (socket, options = {}) => {
             reply([]);
         } else if (path.at(-1) === 'preview') {
             reply(reports.rollbackPlan);
+        } else if (url.pathname === '/orch/usage/history') {
+            reply(reports.usageHistory(cluster, url.searchParams));
+        } else if (path.at(-1) === 'env') {
+            reply({ Env: ['MODE=production', 'DB_PASSWORD=hunter2'] });
+        } else if (path[0] === 'configs') {
+            reply(reports.watches);
         } else if (path.at(-1) === 'history') {
             reply(reports.history((name) =>
                 name === path[2] || name.startsWith(`${path[2]}_`) || id('s', names.indexOf(name)) === path[2]));

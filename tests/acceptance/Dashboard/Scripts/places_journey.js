@@ -95,6 +95,32 @@ step('removing a service by the file asks for its name', async () => {
     await dialog.getByRole('button', { name: 'Deploy and remove' }).click();
     await page.getByText(/^1 service · /).waitFor();
 });
+step('a variable is stored, is not shown if it is a password, and is removed', async () => {
+    await page.getByRole('tab', { name: 'Variables' }).click();
+    await page.getByRole('button', { name: 'Store a variable' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Name', { exact: true }).fill('DB_PASSWORD');
+    await dialog.getByLabel('Value').fill('hunter4');
+    await dialog.getByRole('button', { name: 'Store', exact: true }).click();
+    await page.getByRole('button', { name: 'Remove DB_PASSWORD' }).click();
+    assert.doesNotMatch(await page.locator('main').innerText(), /hunter4/);
+    await dialog.getByLabel('Type DB_PASSWORD to confirm').fill('DB_PASSWORD');
+    await dialog.getByRole('button', { name: 'Remove' }).click();
+    await page.getByText('None is stored.').waitFor();
+});
+step('a branch is watched, its failure is shown, and the watch is removed', async () => {
+    await navigate(page, 'Builds');
+    await page.getByRole('button', { name: 'Watch a branch' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Repository').fill('http://localhost:1/nope.git#main');
+    await dialog.getByLabel('Name of the watch').fill('site');
+    await dialog.getByLabel('Image', { exact: true }).fill('localhost:1/nope');
+    await dialog.getByRole('button', { name: 'Watch', exact: true }).click();
+    await page.getByText('Cannot be read').waitFor();
+    await page.getByRole('button', { name: 'Remove', exact: true }).click();
+    await dialog.getByRole('button', { name: 'Remove' }).click();
+    await page.getByText('No branch is watched.').waitFor();
+});
 step('a secret is created and replaced, is never shown, and is removed by its name', async () => {
     await navigate(page, 'Secrets');
     await page.getByRole('button', { name: 'New secret' }).click();

@@ -23,6 +23,37 @@ exports.usage = ({ nodes, services }, step) => ({
     })),
 });
 
+/** The history of the query's subjects. Nine hours ago, a deploy was followed by twenty slow minutes. */
+exports.usageHistory = ({ services }, query) => {
+    const [since, until] = [Number(query.get('since')), Number(query.get('until') ?? Date.now() / 1000)];
+    const step = until - since > 20_000 ? 300 : 60;
+    const slow = started / 1000 - 9 * 3600;
+    const values = (usual, worst = usual) => Array.from({ length: Math.min(400, Math.ceil((until - since) / step)) },
+        (_, i) => Math.abs(since + i * step - slow - 600) < 600 ? worst : Math.round(usual * (1 + Math.sin(i) / 10)));
+    const requests = { Requests: values(900), Errors: values(0, 40), P95Microseconds: values(4e4, 3e6), MedianMicroseconds: values(9e3) };
+    const usage = { MilliCpus: values(300, 1900), MemoryBytes: values(2e8, 5e8), MemoryLimitBytes: values(1).fill(2 ** 29) };
+    const kinds = { service: { ...usage, ...requests, Restarts: values(0, 1) }, route: requests, node: { ...usage, DiskBytes: values(6e10) } };
+    return {
+        From: new Date(since * 1000), StepSeconds: step, Missing: ['the history of node node-5 is missing: it is down'],
+        Subjects: Object.entries(kinds).flatMap(([Kind, Series]) => query.getAll(Kind).map((Name) => ({ Kind, Name, Series }))),
+        Marks: [
+            { Key: 'version', SubjectID: services[1].ID, At: before(9 * 3600), Text: 'service shop_api was updated (version 7)' },
+            {
+                Key: 'problem', SubjectID: services[1].ID, At: before(9 * 3600 - 120), Until: before(9 * 3600 - 1200), Severity: 'warning',
+                Text: 'service shop_api <b>loses</b> processes',
+            },
+        ],
+    };
+};
+
+exports.watches = [{
+    ID: 'w', Version: { Index: 1 }, CreatedAt: before(9e4),
+    Spec: {
+        Name: 'watch-shop', Data: btoa('https://git.example/shop.git#main'),
+        Labels: { 'orch.watch.tag': 'shop/web', 'orch.watch.stack': 'stack.yml', 'orch.watch.commit': 'ab'.repeat(20) },
+    },
+}];
+
 const setting = (Name, Before, After) => ({ Name, Action: 'updated', Before, After });
 
 /** The service, the age in seconds, the user and the settings of each update, the oldest first. */

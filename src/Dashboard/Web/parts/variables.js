@@ -1,0 +1,45 @@
+// The variables that the cluster stores for a stack's file.
+import { get, post } from '../lib/api.js';
+import { poll } from '../lib/poll.js';
+import { mayDeploy } from '../lib/session.js';
+import { quote } from '../lib/shell.js';
+import { h } from '../lib/view.js';
+import { ask, field } from './dialog.js';
+import { facts } from './facts.js';
+import { button, card, errorNote } from './layout.js';
+import { variable } from './settings.js';
+
+/** Polls them while the tab "variables" is open. Returns a function that draws them. */
+export function followVariables(view, stack) {
+    const path = `/orch/stacks/${encodeURIComponent(stack)}/env`;
+    const stored = poll(() => get(path, { signal: view.signal }),
+        { every: 5_000, signal: view.signal, isWanted: () => view.query.get('show') === 'variables' });
+    const revealed = new Set();
+    const note = `The change takes effect with the next deploy of ${stack}.`;
+    const set = given => ask({
+        title: given ? `Change ${given}` : 'Store a variable', action: 'Store', note, isWide: true,
+        fields: () => [
+            field('Name', 'variable', given ?? '', { required: true, readonly: Boolean(given) }),
+            h('label', 'Value', h('textarea', { name: 'value', rows: 3, spellcheck: 'false', autocomplete: 'off' })),
+        ],
+        same: ({ variable: name }) => `orch stack env set ${quote(stack)} ${quote(name || 'NAME')}=VALUE`,
+        done: ({ variable: name }) => `${name} is stored`,
+        run: ({ variable: name, value }) => post(path, { Set: [`${name.trim()}=${value.replaceAll('\r\n', '\n')}`] }),
+    });
+    const remove = name => ask({
+        title: `Remove ${name}?`, name, action: 'Remove', note, text: 'The cluster keeps no other copy of its value.',
+        same: `orch stack env rm ${quote(stack)} ${quote(name)}`, done: `${name} is removed`, run: () => post(path, { Remove: [name] }),
+    });
+    const row = text => {
+        const [name, value] = variable(text, revealed);
+        const action = (label, run) => h('button.quiet', { 'aria-label': `${label} ${name}`, onclick: () => run(name) }, label);
+        return [name, [value, mayDeploy(stack) && [action('Change', set), action('Remove', remove)]]];
+    };
+    return () => [
+        errorNote(stored.error),
+        stored.value === null && h('p.empty', 'This manager stores no variables.'),
+        stored.value && card('Stored variables', mayDeploy(stack) && button('Store a variable', () => set(), 'quiet'),
+            stored.value.Env?.length > 0 ? facts(stored.value.Env.map(row))
+                : h('p.empty', 'None is stored. A stored variable fills in ${NAME} in the stack’s file, in everybody’s deploys.')),
+    ];
+}
