@@ -2,6 +2,7 @@ using Orchestrator.Tests.Bench.Autoscaling;
 using Orchestrator.Tests.Bench.Builds;
 using Orchestrator.Tests.Bench.Cluster;
 using Orchestrator.Tests.Bench.Containers;
+using Orchestrator.Tests.Bench.History;
 using Orchestrator.Tests.Bench.Journal;
 using Orchestrator.Tests.Bench.Network;
 using Orchestrator.Tests.Bench.Proxy;
@@ -20,6 +21,8 @@ return args switch
     ["runtime"] => await RuntimeBench.RunAsync(),
     ["exec-latency", .. var rest] => await ExecLatency.RunAsync(rest),
     ["logs", .. var rest] => await LogBench.RunAsync(rest),
+    ["history", .. var rest] => HistoryBench.Run(rest),
+    ["search", .. var rest] => await SearchBench.RunAsync(rest),
     ["services", .. var rest] => await ServiceStart.RunAsync(rest),
     ["updates", .. var rest] => await ServiceUpdateRun.RunAsync(rest),
     ["five-hosts", .. var rest] => await FiveHostBench.RunAsync(rest),
@@ -61,6 +64,8 @@ static int Usage()
           runtime             a container's whole life, beside runc (package: runc)
           exec-latency [ROUNDS]  exec true, the runtime's part alone
           logs [MEGABYTES]    one container's output into its log: rate, loss, the shim's memory
+          search [MEGABYTES]  service logs --grep in one task's log, beside grep in its file
+          history [SERVICES…]  a week of one node's history: time and memory for a minute, its size, and the time to read it
           services [ROUNDS [alone]]  service create → replicas running, beside Docker Swarm (packages: docker.io iproute2)
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
           commands [ROUNDS]   service ls, ps, exec and run --rm as whole commands, beside Docker's client and daemon (packages: docker.io iproute2)
