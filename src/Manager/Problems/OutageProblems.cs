@@ -38,14 +38,15 @@ internal static class OutageProblems
         return problem with { Severity = ProblemSeverity.Critical, Since = since, Tasks = [next.Id] };
     }
 
-    internal static ClusterProblem? FindFailingRequests(Service service)
+    internal static ClusterProblem? FindFailingRequests(ClusterState state, Service service)
     {
         if (service.FailingRequests is not { } failure)
             return null;
         var hasErrors = failure.Percent > 0;
         var problem = ProblemTypes.RequestsFailing.On(
             ProblemSubject.For(service), ("percent", hasErrors ? failure.Percent : null), ("error", failure.Reason),
-            ("both", hasErrors && failure.Reason is not null), ("program", failure.Reason is null));
+            ("both", hasErrors && failure.Reason is not null), ("program", failure.Reason is null),
+            ("idle", ServiceDependencies.FindIdle(state, service)?.Spec.Name));
         return problem with { Since = failure.Since, Severity = failure.AffectsMost ? ProblemSeverity.Critical : ProblemSeverity.Warning };
     }
 

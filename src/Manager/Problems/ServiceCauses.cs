@@ -28,6 +28,7 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
             nameof(UpdateFailed) or nameof(ServiceStalled) => OfTasks(service.Id),
             nameof(RoutePortClosed) or nameof(RoutePortUnknown) => OfTasks(service.Id) is
                 { Code: nameof(TaskWrongPort) or nameof(TaskOnLocalhost) or nameof(TaskNotListening) } port ? port : null,
+            nameof(AddressRecordsNotAdopted) or nameof(AddressRecordsFailing) => all.WithCode(effect.Code).First(),
             nameof(PortsBlocked) => all.WithCode(ConditionTypes.PortConflict).FirstOrDefault(conflict => Holds(conflict, service)),
             nameof(RequestsFailing) => OfTasks(service.Id) ?? OfRoutes(service) ?? OfDependency(service) ?? OfNetwork(service, effect),
             nameof(TaskNodeDown) => First(nodes, all.FindAbsence),
@@ -55,18 +56,12 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
     private static ClusterProblem? First<T>(IEnumerable<T> subjects, Func<T, ClusterProblem?> find) =>
         subjects.Select(find).FirstOrDefault(problem => problem is not null);
 
-    /// <summary>
-    /// Whether a variable or an argument has the name as a word of its own, as <c>postgres://app@db:5432</c> has <c>db</c>.
-    /// </summary>
-    private static bool Mentions(Service service, string name) => service.Spec.TaskTemplate.ContainerSpec is { } container
-        && container.Env.Select(variable => variable.Split('=', 2)[^1]).Concat(container.Args).Concat(container.Command)
-            .Any(text => text.Split([' ', ':', '/', '@', '=', ',', ';', '"', '\'', '(']).Contains(name, StringComparer.Ordinal));
-
     private ClusterProblem? OfTasks(ServiceId id) =>
         all.About(ProblemSubject.Service, id.Value).FirstOrDefault(problem => problem is { IsPast: false, Type.Aspect: TasksAspect });
 
     private ClusterProblem? OfRoutes(Service service) => all.About(ProblemSubject.Route, service.Id.Value).FirstOrDefault(
-        problem => problem.Code is not (nameof(CertificateMissing) or nameof(CertificateExpired) or nameof(CertificateNotRenewed)));
+        problem => problem.Code is not (nameof(CertificateMissing) or nameof(CertificateExpired) or nameof(CertificateNotRenewed)
+            or nameof(RouteUserLockedOut) or nameof(AddressRecordsNotAdopted) or nameof(AddressRecordsFailing)));
 
     private ClusterProblem? OfVolume(string name) => all.About(ProblemSubject.Volume, name).FirstOrDefault(
             problem => problem.Type.Aspect == VolumeNodeLost.Aspect
@@ -84,11 +79,8 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
             return cause;
         if (ProblemSubject.For(service).Stack is not { } stack)
             return null;
-
-        // A service with routes is seldom the dependency: its name is often that of the database or of its user too.
-        return outagesByStack[stack].Take(MaxRead).FirstOrDefault(other => other.SubjectId != service.Id.Value
-            && !state.RouteIndex.Forwards(new(other.SubjectId)) && other.Subject.StartsWith($"{stack}_", StringComparison.Ordinal)
-            && (Mentions(service, other.Subject) || Mentions(service, other.Subject[(stack.Length + 1)..])));
+        return outagesByStack[stack].Take(MaxRead).FirstOrDefault(outage =>
+            state.Services.TryGetValue(new(outage.SubjectId), out var other) && ServiceDependencies.Names(state, service, other));
     }
 
     private ClusterProblem? OfNetwork(Service service, ClusterProblem effect) => First(

@@ -54,7 +54,7 @@ internal sealed class SuspectService
             ServiceProblemPlan.FindStoppedMigration(service), ServiceProblemPlan.FindOutdatedMigration(service),
             service.IsPruned ? ProblemTypes.ServiceAwaitsRemoval.On(ProblemSubject.For(service)) : null,
             ServiceDataPlan.FindSplitVolume(state, service), ServiceDataPlan.FindLeftPath(state, service),
-            OutageProblems.FindFailingRequests(service),
+            OutageProblems.FindFailingRequests(state, service),
             service.AutoscaleStatus?.Problem is { } error
                 ? ProblemTypes.AutoscalingBlocked.On(ProblemSubject.For(service), ("error", error))
                 : null,

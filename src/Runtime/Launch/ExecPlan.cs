@@ -109,10 +109,11 @@ public static class ExecPlan
         if (tried.Any(t => t.Exec == Errno.EACCES && t.Seen == 0))
             return new RuntimeException($"exec: \"{program}\": permission denied", inner) { ExitCode = 126 };
         if (tried.Any(t => t.Seen == 0))
-            return new RuntimeException($"exec {program}: no such file or directory (its interpreter is missing)", inner)
-            {
-                ExitCode = 127,
-            };
+        {
+            const string Hint = "a script with Windows line endings fails so too";
+            return new($"exec {program}: no such file or directory (its interpreter is missing); {Hint}", inner) { ExitCode = 127 };
+        }
+
         return new RuntimeException(
             program.Contains('/', StringComparison.Ordinal)
                 ? $"exec: \"{program}\": stat {program}: no such file or directory"

@@ -36,10 +36,12 @@ public static partial class ProblemTypes
     public static ProblemType TaskNotStarted { get; } = OfTasks("", "log restart", Logs);
 
     public static ProblemType RequestsFailing { get; } = Add(new(
-        Warning, "[percent?requests to service {name} fail][percent!a replica of service {name} takes no requests]",
-        "[percent?{percent}% of its requests have failed][both?; ]{error}[program?, with a status of 500 or more, or without a response]")
+        Warning, "[percent?service {name} has failing requests][percent!a replica of service {name} takes no requests]",
+        "[percent?{percent}% of its requests have failed][both?; ]{error}[program?, with a status of 500 or more]"
+        + "[idle?; it names service {idle}, which runs no task]")
     {
-        Advice = "[error?its container runs, but the program has ended or hangs. A health check would replace such a task]"
+        Advice = "[idle?if it needs that service, run \"orch service restart {idle}\", and give that one restart: always. Otherwise ]"
+            + "[error?its container runs, but the program has ended or hangs. A health check would replace such a task]"
             + "[program?its log may say why, and \"orch route logs {name}\" shows the requests]",
         Command = "orch service logs {name}", Remedies = "log [error?restart healthCheck] versions",
     });
@@ -163,6 +165,23 @@ public static partial class ProblemTypes
 
     public static ProblemType RouteWithoutUsers { get; } =
         Route("it is not served, because secret {secret} has no line of the form NAME:HASH", "", "secrets");
+
+    public static ProblemType RouteUserLockedOut { get; } = Add(new(Warning, "a user of route {name}{path} cannot log in", "{error}")
+    {
+        Advice = "make the user's line with \"htpasswd -nB NAME\"", Command = "orch route ls", Remedies = "secrets route",
+    });
+
+    public static ProblemType AddressRecordsFailing { get; } = Add(new(Warning, "the address records of {name} are not kept", "{error}")
+    {
+        Advice = "visitors may be sent to a node that is down. Check the provider and its secret, which \"orch swarm update\" names",
+        Command = "orch route ls", Remedies = "route",
+    });
+
+    public static ProblemType AddressRecordsNotAdopted { get; } = Add(new(
+        Warning, "the address records of {name} are not kept", "they lead to nodes, but the cluster has not made them")
+    {
+        Command = "orch swarm update --dns-records adopt", Remedies = "route",
+    });
 
     public static ProblemType DashboardWithoutUsers { get; } = Route(
         "the dashboard's logins are the tokens of users, and the cluster has none", "run \"orch user create --role admin NAME\"", "");

@@ -1,12 +1,9 @@
-using System.Reflection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Daemon.Conditions;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Tests.Unit.Architecture;
 
 namespace Orchestrator.Tests.Unit.Daemon.Conditions;
 

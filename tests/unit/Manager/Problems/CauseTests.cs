@@ -108,6 +108,17 @@ public sealed class CauseTests
     }
 
     [Fact]
+    public void Failing_requests_name_a_dependency_that_runs_no_task()
+    {
+        var scene = new ProblemScene();
+        scene.Create(InStack("redis") with { Mode = Scene.Spec("", 0).Mode });
+        var web = scene.Create(InStack("web", "CACHE=redis://redis:6379"));
+        scene.Obey();
+        scene.Do(new SetFailingRequests(web, new(scene.Scene.Now, 100, null)) { At = scene.Scene.Now });
+        Assert.Contains("it names service shop_redis, which runs no task", Assert.Single(scene.Problems).Line, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Clocks_that_agree_with_each_other_blame_the_leaders()
     {
         var scene = new ProblemScene(nodes: 3);
