@@ -17,14 +17,12 @@ internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspens
     /// <summary>The volumes that have standbys, and of which this node is the primary.</summary>
     internal IReadOnlyList<string> Leased => [.. Primaries.Select(runner => runner.Context.Name)];
 
-    /// <summary>The volumes with a standby that may still get the last copy. The final copy of a move is the last one.</summary>
+    /// <summary>The volumes with a standby that may still get the last copy. The leader decides how long to wait for a move.</summary>
     internal IReadOnlyList<string> Uncopied =>
     [
         .. from runner in Primaries
-           let record = runner.Context.Newest?.Record
-           where record is { Move: not { IsFinal: true } } && runner.Observed is { } observed && !record.Standbys.All(node =>
-               observed.Standbys.Any(copy => copy.Node == node
-                   && (copy.SnapshotTime >= runner.Context.LastCopyAfter || copy.Error is not null)))
+           let role = runner.Context.Newest
+           where role is not null && runner.Observed is { } observed && StandbySender.OwesCopy(role, observed, runner.Context.LastCopyAfter)
            select runner.Context.Name,
     ];
 

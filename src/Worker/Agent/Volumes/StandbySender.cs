@@ -20,6 +20,10 @@ internal sealed class StandbySender(ActiveVolume volume)
     internal static string KeyOf(VolumeRole role) =>
         $"{role.Record.Policy.Every} {string.Join(' ', Receivers(role))} / {string.Join(' ', role.Record.Standbys)}";
 
+    /// <summary>Whether a receiver has neither an instant since that time nor an error.</summary>
+    internal static bool OwesCopy(VolumeRole role, VolumeStatus status, DateTimeOffset? since) => !Receivers(role).TrueForAll(node =>
+        status.Standbys.Any(copy => copy.Node == node && (copy.SnapshotTime >= since || copy.Error is not null)));
+
     internal Task RunAsync(CancellationToken stop)
     {
         var role = volume.Role;
