@@ -23,11 +23,14 @@ internal sealed class HistoryRecorder(HistoryStore store, NodeMembership members
     {
         var work = new LoopWork("history", time, log);
         await CountRequestsAsync(stop);
+
+        // A turn begins at the time at which the last one has ended. Otherwise a timer that fires early could skip the end of a minute.
+        var now = time.GetUtcNow();
         while (true)
         {
-            var began = time.GetUtcNow();
+            var began = now;
             await Task.Delay(MarkInterval - TimeSpan.FromTicks(began.UtcTicks % MarkInterval.Ticks), time, stop);
-            var now = time.GetUtcNow();
+            now = time.GetUtcNow();
             work.Try("recording deploys and problems", () => RecordMarks(now));
             if (now.Minute != began.Minute)
                 await work.TryAsync("recording the usage", () => RecordMinuteAsync(began, stop), stop);
