@@ -1,3 +1,4 @@
+using Orchestrator.Manager.DnsRecords;
 using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
@@ -135,6 +136,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         {
             Announced = new(JournalDirectory(options.DataRoot), alertLog),
         };
+        var acme = AcmeServices.Create(options.OwnClient, options.Time);
         leaderLoops = new(
             raft,
             [
@@ -149,7 +151,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
                 ("roles", new RoleLoop(new(cluster, options.Time, log), managers).RunAsync),
                 ("abandoned upgrades", new AbandonedUpgradeLoop(For<AbandonedUpgradeLoop>()).RunAsync),
-                ("certificates of routes", new CertificateLoop(For<CertificateLoop>(), new(), dispatcher.ConfirmProxiesAsync).RunAsync),
+                ("certificates of routes", new CertificateLoop(For<CertificateLoop>(), acme, dispatcher.ConfirmProxiesAsync).RunAsync),
+                ("address records", new AddressRecordLoop(For<AddressRecordLoop>(), options.OwnClient).RunAsync),
                 ("rotation of the CA", new RotationLoop(For<RotationLoop>(), options.Random).RunAsync),
             ],
             options.Time, For<LeaderLoops>().Log) { TermLog = For<LeaderLoops>().Log };

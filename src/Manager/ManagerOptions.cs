@@ -56,6 +56,9 @@ public sealed record ManagerOptions
     /// </summary>
     public BootstrapMode Bootstrap { get; init; }
 
+    /// <summary>The command that is a client of this node's daemon. The leader runs a DNS provider's image with it.</summary>
+    public IReadOnlyList<string> OwnClient { get; init; } = [];
+
     /// <summary>The address at which other nodes reach this one, <c>host:port</c>.</summary>
     public string Address { get; init; } = "";
 

@@ -9,6 +9,9 @@ internal sealed record ComposeRoute(HttpRoute Route, SourceLocation At, IReadOnl
 {
     internal SourceLocation LocationOf(string option) => Locations.GetValueOrDefault(option, At);
 
+    internal static HttpRoute RenamePage(HttpRoute route, Func<string, string> rename) =>
+        route.ErrorPage is { } page ? route with { ErrorPage = rename(page) } : route;
+
     /// <summary>The route with other names for its secrets.</summary>
     internal static HttpRoute RenameSecrets(HttpRoute route, Func<string, string> rename) =>
         RouteText.Options(route).Where(option => RouteKeys.Table.Find(option.Key) is { NamesSecret: true })

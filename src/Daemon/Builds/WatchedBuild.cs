@@ -83,7 +83,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)
     {
-        var orch = new ChildProcess([.. parts.Options.SelfCommand, "--host", $"unix://{parts.Options.OwnSocketPath}", .. arguments])
+        var orch = new ChildProcess([.. parts.Options.OwnClient, .. arguments])
         {
             Folder = folder, Environment = environment, OnLine = Add,
         };

@@ -120,6 +120,7 @@ internal sealed class LocalManager(
         {
             Managers = manager.Managers,
             Problems = manager.Finder,
+            OwnClient = parts.Options.OwnClient,
             SpaceGuard = CreateSpaceGuard(parts.Options),
             JournalProblem = () => manager.JournalProblem,
             AwaitImageCopies = (services, token) => manager.AwaitImageCopiesAsync(services, Images, token),
@@ -186,6 +187,7 @@ internal sealed class LocalManager(
             UnlockKey = unlockKey,
             Bootstrap = own.ForceNewCluster ? BootstrapMode.ForceNewCluster : own.Joined ? BootstrapMode.Joining : BootstrapMode.First,
             Address = own.ClusterAddr,
+            OwnClient = parts.Options.OwnClient,
             Connect = peer => managers.Connect(peer),
             Renew = renew,
             StoredManagers = () => managers.Known,

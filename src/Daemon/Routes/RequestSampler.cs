@@ -25,8 +25,11 @@ internal sealed class RequestSampler(TimeProvider time)
                 pending.Remove(service);
             }
 
-            var counted = counter.Read(status)
-                .Select(route => new RequestSample(route.ServiceId, route.Requests, Math.Min(route.Errors, route.Requests), null));
+            var counted = counter.Read(status).Select(route =>
+                new RequestSample(route.ServiceId, route.Requests, Math.Min(route.Errors, route.Requests), null)
+                {
+                    ClientTimeouts = route.ClientTimeouts,
+                });
             foreach (var sample in counted.Concat(status.Ejections).OrderBy(sample => sample.Errors == 0 && sample.Reason is null))
                 Add(sample);
         }
@@ -51,6 +54,9 @@ internal sealed class RequestSampler(TimeProvider time)
             return;
         pending[sample.ServiceId] = pending.GetValueOrDefault(sample.ServiceId) is { } sum
             ? new(sum.ServiceId, sum.Requests + sample.Requests, sum.Errors + sample.Errors, sample.Reason ?? sum.Reason)
+            {
+                ClientTimeouts = sum.ClientTimeouts + sample.ClientTimeouts,
+            }
             : sample;
     }
 }

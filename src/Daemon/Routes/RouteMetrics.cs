@@ -39,6 +39,7 @@ internal static class RouteMetrics
     {
         Requests = a.Requests + b.Requests, ClientErrors = a.ClientErrors + b.ClientErrors, Errors = a.Errors + b.Errors,
         Latency = [.. a.Latency.Zip(b.Latency, (x, y) => x + y)], LatencySum = a.LatencySum + b.LatencySum,
+        ClientTimeouts = a.ClientTimeouts + b.ClientTimeouts,
     };
 
     private static ImmutableArray<(string, string)> Labels(RouteTraffic route) =>

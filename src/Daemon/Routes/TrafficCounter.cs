@@ -32,5 +32,6 @@ internal sealed class TrafficCounter(DateTimeOffset created)
         {
             Requests = now.Requests - old.Requests, ClientErrors = now.ClientErrors - old.ClientErrors, Errors = now.Errors - old.Errors,
             Latency = [.. now.Latency.Zip(old.Latency, (count, earlier) => count - earlier)], LatencySum = now.LatencySum - old.LatencySum,
+            ClientTimeouts = now.ClientTimeouts - old.ClientTimeouts,
         };
 }

@@ -181,6 +181,9 @@ public sealed record DaemonOptions
     /// <summary>The socket that the daemon's children call. A daemon with only TCP addresses opens one for root alone.</summary>
     internal string OwnSocketPath => SocketPaths is [var first, ..] ? first : Path.Combine(ExecRoot, "private.sock");
 
+    /// <summary>The command that is a client of this daemon.</summary>
+    internal IReadOnlyList<string> OwnClient => [.. SelfCommand, "--host", $"unix://{OwnSocketPath}"];
+
     /// <summary>The API's addresses over TCP.</summary>
     internal IReadOnlyList<IPEndPoint> TcpEndpoints =>
         [.. Hosts.Where(ApiAddress.IsTcp).Select(h => ApiAddress.Listen(h, out _)).OfType<IPEndPoint>()];

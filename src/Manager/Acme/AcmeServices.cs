@@ -19,6 +19,9 @@ internal sealed record AcmeServices
     internal Func<DnsHookCall, CancellationToken, Task> RunHook { get; init; } =
         new DnsHooks(DnsHooks.DefaultDirectory, TimeProvider.System).RunAsync;
 
+    internal static AcmeServices Create(IReadOnlyList<string> ownClient, TimeProvider time) =>
+        new() { RunHook = DnsChallenges.Create(ownClient, time).RunAsync };
+
     private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken stop)
     {
         try

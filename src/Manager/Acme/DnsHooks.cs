@@ -1,3 +1,4 @@
+using Orchestrator.Manager.DnsRecords;
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Routes;
@@ -21,7 +22,11 @@ internal sealed record DnsHookCall(string Hook, string Action, string Record, st
     /// <summary>The secret with the provider's login.</summary>
     internal byte[]? Login { get; init; }
 
-    internal string Domain => Record[Label.Length..^1];
+    /// <inheritdoc cref="AcmeConfig.DnsImage"/>
+    internal string? Image { get; init; }
+
+    /// <summary>The name has a certificate, so the provider has worked before.</summary>
+    internal bool IsRenewal { get; init; }
 
     /// <summary>Null if the settings name neither a hook nor a provider.</summary>
     internal static string? FindHook(AcmeConfig? config) =>
@@ -43,48 +48,23 @@ internal sealed class DnsHooks(string directory, TimeProvider time)
 {
     internal const string DefaultDirectory = "/etc/orch/dns-hooks";
 
-    /// <summary>A hook returns when the record is visible, which some providers take minutes for.</summary>
-    internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
-
-    private const int MaxErrorLength = 300;
     private const UnixFileMode WritableByOthers = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
     private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <exception cref="AcmeException">The hook could not be run, or has failed.</exception>
     internal async Task RunAsync(DnsHookCall call, CancellationToken stop)
     {
-        if (call.Provider is { } provider)
-        {
-            await new DnsProviders(path: null, time).RunAsync(provider, call, stop);
-            return;
-        }
-
         var hook = new ChildProcess([Find(call), call.Action, call.Record, call.Value])
         {
             Folder = directory, Environment = ChildEnvironment.CreateWithProxies(),
         };
-        await RunAsync(hook, $"the DNS hook {call.Hook}", errors => errors, time, stop);
-    }
-
-    /// <param name="redact">Removes credentials from the program's standard error.</param>
-    internal static async Task RunAsync(
-        ChildProcess program, string subject, Func<string, string> redact, TimeProvider time, CancellationToken stop)
-    {
         try
         {
-            var exit = await program.RunAsync(Timeout, time, stop);
-            var reason = redact(exit.Errors).Trim().Split('\n')[^1];
-            if (exit.IsTimedOut)
-                throw new AcmeException(AcmeFault.Local, $"{subject} has not ended within {Timeout.TotalMinutes:0} minutes");
-            if (exit.Code != 0)
-            {
-                throw new AcmeException(AcmeFault.Local, $"{subject} has failed with exit code {exit.Code}{(reason.Length > 0 ? ": " : "")}"
-                    + reason[..Math.Min(reason.Length, MaxErrorLength)]);
-            }
+            await DnsProgram.RunAsync(hook, $"the DNS hook {call.Hook}", errors => errors, time, stop);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (DnsException failure)
         {
-            throw new AcmeException(AcmeFault.Local, $"{subject} cannot be started: {failure.Message}", failure);
+            throw new AcmeException(AcmeFault.Local, failure.Message, failure);
         }
     }
 

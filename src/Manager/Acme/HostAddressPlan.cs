@@ -47,8 +47,9 @@ internal static class HostAddressPlan
             : null;
     }
 
-    private static IEnumerable<IPAddress> AddressesOf(Node node) => new[] { node.Status.Addr, node.ManagerStatus?.Addr }
-        .Select(text => AddressText.TryReadEndPoint(text, out var endpoint) ? endpoint.Address : null).OfType<IPAddress>();
+    private static IEnumerable<IPAddress> AddressesOf(Node node) =>
+        new[] { node.Status.Addr, node.ManagerStatus?.Addr }.Concat(PublicAddresses.List(node))
+            .Select(text => AddressText.TryReadEndPoint(text, out var endpoint) ? endpoint.Address : null).OfType<IPAddress>();
 
     private static bool Contains(string range, IPAddress address) =>
         AddressText.TryReadRange(range, out var network) && network.Contains(address);

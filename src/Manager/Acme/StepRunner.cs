@@ -118,7 +118,7 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
     {
         if (challenge.Hook is { } hook)
         {
-            await services.RunHook(DnsHookCall.Present(hook, record.Host, challenge.Response) with { Login = Login(state) }, stop);
+            await services.RunHook(Complete(DnsHookCall.Present(hook, record.Host, challenge.Response), state, record), stop);
             return;
         }
 
@@ -135,12 +135,13 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
         log.ProxySkipped(record.Host, names);
     }
 
-    private byte[]? Login(ClusterState state) => state.SecretData(config?.DnsEnv);
+    private DnsHookCall Complete(DnsHookCall call, ClusterState state, SiteCertificate record) =>
+        call with { Login = state.SecretData(config?.DnsEnv), Image = config?.DnsImage, IsRenewal = record.Issued is not null };
 
     private async Task<HostProgress> CleanUpAsync(ClusterState state, SiteCertificate record, CancellationToken stop)
     {
         var call = DnsHookCall.CleanUp(record.Challenge!.Hook!, record.Host, record.Challenge.Response);
-        await services.RunHook(call with { Login = Login(state) }, stop);
+        await services.RunHook(Complete(call, state, record), stop);
         return new(record with { Challenge = null }, HostSchedule.None);
     }
 

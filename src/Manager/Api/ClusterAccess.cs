@@ -17,6 +17,8 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     /// <summary>The time to write into commands.</summary>
     internal DateTimeOffset Now => time.GetUtcNow();
 
+    internal TimeProvider Time => time;
+
     /// <summary>The manager that runs here, else 503.</summary>
     internal RunningManager Manager => node.Manager ?? throw new ApiException(503, node.NoManagerReason);
 

@@ -66,6 +66,9 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
 
     public required ProblemFinder Problems { get; init; }
 
+    /// <summary>The command that is a client of this node's daemon.</summary>
+    public IReadOnlyList<string> OwnClient { get; init; } = [];
+
     /// <summary>Null if the journal is on a database server and not on this host's disk.</summary>
     public JournalSpaceGuard? SpaceGuard { get; init; }
 

@@ -1,3 +1,7 @@
+using System.Security.Cryptography;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
@@ -15,7 +19,23 @@ internal sealed class MaintenanceApi(ClusterAccess access)
 
     private async Task SetAsync(ApiRequest request, bool isOn)
     {
-        await access.ProposeAsync(new SetMaintenance(StackApi.Name(request), isOn) { At = access.Now }, request);
-        await request.ReplyAsync(204);
+        var stack = StackApi.Name(request);
+        var hasKey = isOn && ClusterCapabilities.RoutePages.IsAvailable(access.State.NodeIndex.Outdated.Values);
+        var key = hasKey ? RandomNumberGenerator.GetHexString(32, lowercase: true) : null;
+        await access.ProposeAsync(new SetMaintenance(stack, isOn) { At = access.Now, Key = key }, request);
+        await access.FreshAsync(request.Stop);
+        await (request.Flag("links") ? request.ReplyAsync(ListLinks(access.State, stack)) : request.ReplyAsync(204));
+    }
+
+    /// <summary>The links past the maintenance. A cookie holds for one host, so each host has one.</summary>
+    private static IReadOnlyList<string> ListLinks(ClusterState state, string stack)
+    {
+        if (state.Maintenances.GetValueOrDefault(stack)?.Key is not { } key)
+            return [];
+        var routes = state.ServiceIndex.InStack(stack)
+            .SelectMany(service => state.RouteIndex.ByService.GetValueOrDefault(service.Id)?.Routes ?? [])
+            .Where(route => route.Redirect is null).OrderBy(route => route.Path?.Length ?? 0).DistinctBy(route => route.Host);
+        var urls = routes.Select(route => RouteOverviews.Url(state.RouteIndex.Config, route)).Order(StringComparer.Ordinal);
+        return [.. urls.Select(url => $"{url}?{StackMaintenance.KeyName}={key}")];
     }
 }

@@ -66,7 +66,7 @@ internal static class RouteOverviews
     private static bool StopsProxy(NodeCondition condition) =>
         condition is { Type: ConditionTypes.ProxyFailing, Subject: not (ProxySubjects.Routes or ProxySubjects.Upgrade) };
 
-    private static string Url(ProxyConfig config, HttpRoute route)
+    internal static string Url(ProxyConfig config, HttpRoute route)
     {
         var (scheme, port, usual) = route.Schemes == RouteSchemes.Http ? ("http", config.HttpPort, 80) : ("https", config.HttpsPort, 443);
         return FormattableString.Invariant($"{scheme}://{route.Host}{(port is null || port == usual ? "" : $":{port}")}{route.Path}");

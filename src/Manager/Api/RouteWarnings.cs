@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Routes;
@@ -28,6 +29,8 @@ internal static class RouteWarnings
                     .Where(auth => entry.FindAuthServer(auth) is null).Select(auth => auth.Service).Distinct(StringComparer.Ordinal)
                     .Select(name => $"WARNING: {entry.Name}: routes respond with 503 until exactly one service has the name {name}, "
                         + "which their forward authentication asks"));
+                warnings.AddRange(found.Routes.Select(route => FindProblem(state, entry, route)).OfType<string>()
+                    .Distinct(StringComparer.Ordinal).Select(problem => $"WARNING: {entry.Name}: {problem}"));
                 if (ServedRoutes.IsInMaintenance(state, entry) && entry.Routes.Count > 0)
                     warnings.Add(
                         $"WARNING: {entry.Name}: its routes respond with 503 until you run: orch stack maintenance off {entry.Stack}");
@@ -54,6 +57,13 @@ internal static class RouteWarnings
         }
 
         return warnings;
+    }
+
+    private static string? FindProblem(ClusterState state, RoutedService service, HttpRoute route)
+    {
+        if (route.ErrorService is { } pages && service.FindErrorService(route) is null)
+            return $"the middleware errors has no effect until exactly one service on a common network defines {pages.Service}";
+        return route.BasicAuth is { } users ? PasswordLines.FindProblem(ServedRoutes.UsersOf(state, users)) : null;
     }
 
     private static string List(List<string> hosts) =>

@@ -1,3 +1,6 @@
+using Orchestrator.Manager.DnsRecords;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Routes;
 using System.Security.Cryptography;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
@@ -72,6 +75,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         var spec = await request.BodyAsync<SwarmSpec>();
         var state = access.State;
         var before = state.Swarm?.Spec ?? throw new ApiException(503, ClusterAccess.NoManager);
+        await CheckDnsProviderAsync(before.Acme, spec.Acme, request.Stop);
         var requested = new SecurityRequest(spec)
         {
             WorkerToken = request.Flag("rotateWorkerToken"),
@@ -89,6 +93,17 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         };
         await access.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = access.Now, Security = change }, request);
         await request.ReplyAsync(200);
+    }
+
+    /// <exception cref="ApiException">The provider or its image changes, and cannot work.</exception>
+    private async Task CheckDnsProviderAsync(AcmeConfig? before, AcmeConfig? wanted, CancellationToken stop)
+    {
+        var (provider, image) = (wanted?.DnsProvider ?? before?.DnsProvider, wanted?.DnsImage ?? before?.DnsImage);
+        if (provider is null or "" || wanted?.DnsHook is not null || (provider, image) == (before?.DnsProvider, before?.DnsImage))
+            return;
+        var lexicon = new Lexicon(image == "" ? null : image, access.Manager.OwnClient, access.Time);
+        if (await ProviderCheck.FindProblemAsync(provider, lexicon, stop) is { } problem)
+            throw new ApiException(400, ControlCharacters.Escape(problem));
     }
 
     /// <summary>Stock clients do not know the time until a node is lost, and post the settings back without it.</summary>

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
@@ -47,6 +48,8 @@ internal static class StopReplyPlan
     internal static bool IsReady(ClusterState state, Node node, DateTimeOffset now)
     {
         if (LosesQuorum(state) && PrimariesWithoutLease(state, node.Id).Select(state.Nodes.GetValueOrDefault).Any(WouldFreeze))
+            return false;
+        if (!node.StopsAllTasks && PublicAddresses.DelayStop(state, node, now))
             return false;
         return node.Status.ShutdownAt is null
             || !(state.Tasks.OnNode(node.Id).Any(task => node.StopsAllTasks ? task.OccupiesNode : DelaysHandover(state, node, task))

@@ -47,6 +47,12 @@ internal static class RouteProblems
             }
         }
 
+        foreach (var route in PublicAddresses.AreKept(state) ? service.All.DistinctBy(route => route.Host) : [])
+        {
+            if (state.AddressRecords.GetValueOrDefault(route.Host) is { Problem: not null } or { Owner: RecordOwner.Adoptable })
+                yield return DescribeRecords(Subject(state, service, route), state.AddressRecords[route.Host]);
+        }
+
         // The text repeats the label's value.
         if (service.Problems is [var first, ..] && state.Services.TryGetValue(service.Id, out var stored))
             yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("error", first)) with { IsConfidential = true };
@@ -92,7 +98,9 @@ internal static class RouteProblems
                 .. tasks.Select(task => task.Backend with { Port = own ?? task.Backend.Port }).Where(backend => backend.Port is not null)
                     .Order(TableOrder.Backends).Select(backend => FormattableString.Invariant($"{backend.Address}:{backend.Port}")),
             ],
-            unreachable is null ? FindPortProblem(route, own) : Found(RouteUnreachable, state, service, route, ("error", unreachable)))
+            unreachable is null
+                ? FindPortProblem(route, own) ?? FindUserProblem(state, service, route)
+                : Found(RouteUnreachable, state, service, route, ("error", unreachable)))
         {
             Forwards = true,
         };
@@ -116,6 +124,15 @@ internal static class RouteProblems
             return null;
         }
     }
+
+    private static ClusterProblem? FindUserProblem(ClusterState state, RoutedService service, HttpRoute route) =>
+        route.BasicAuth is { } users && PasswordLines.FindProblem(ServedRoutes.UsersOf(state, users)) is { } error
+            ? Found(RouteUserLockedOut, state, service, route, ("error", error))
+            : null;
+
+    private static ClusterProblem DescribeRecords(ProblemSubject route, AddressRecords records) =>
+        (records.Problem is null ? AddressRecordsNotAdopted : AddressRecordsFailing)
+        .On(route, ("part", $"{records.Host}/records"), ("error", records.Problem));
 
     /// <summary>A server at zero replicas has no problem of its own, but it closes the routes of another service.</summary>
     private static string? FindServerProblem(ClusterState state, Service server) =>

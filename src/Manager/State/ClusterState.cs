@@ -168,6 +168,9 @@ public sealed record ClusterState
     /// <summary>The certificates of routes, by host name.</summary>
     internal BTreeMap<string, SiteCertificate> SiteCertificates { get; init; } = BTreeMap<string, SiteCertificate>.Empty;
 
+    /// <summary>By host name. They stay while the cluster does not keep them, because it has still made them.</summary>
+    internal BTreeMap<string, AddressRecords> AddressRecords { get; init; } = BTreeMap<string, AddressRecords>.Empty;
+
     /// <summary>By the URL of the authority's directory.</summary>
     internal BTreeMap<string, AcmeAccount> AcmeAccounts { get; init; } = BTreeMap<string, AcmeAccount>.Empty;
 

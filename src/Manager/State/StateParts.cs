@@ -12,6 +12,7 @@ internal enum StateParts
     /// <summary>Services, tasks, networks, owned volumes, manually attached containers and registry credentials.</summary>
     Work = 2,
 
+    /// <summary>Secrets and configs.</summary>
     Secrets = 4,
 
     /// <summary>The cluster volumes, which are also part of <see cref="Work"/>.</summary>

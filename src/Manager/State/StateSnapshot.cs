@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Routes;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
@@ -44,6 +45,7 @@ internal sealed record SnapshotRecord
     public OwnedVolume? OwnedVolume { get; init; }
     public RebalanceRun? Rebalance { get; init; }
     public SiteCertificate? SiteCertificate { get; init; }
+    public AddressRecords? AddressRecords { get; init; }
     public AcmeAccount? AcmeAccount { get; init; }
     public PrivateCa? PrivateCa { get; init; }
     public Alert? Alert { get; init; }

@@ -27,6 +27,7 @@ internal static class WhatIfReportPlan
         var data = DataOutcomePlan.Plan(run, slots, after);
         findings.AddRange(data.Select(outcome => outcome.Finding));
         findings.AddRange(ImageOutcomePlan.Plan(run));
+        findings.AddRange(AddressOutcomePlan.Plan(run));
         return new()
         {
             Verdict = Worst(findings),

@@ -47,7 +47,13 @@ public sealed record ServiceRoutes
     /// <summary>The requests of all routes get 503 and a page.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsInMaintenance { get; init; }
 
-    /// <summary>Routes ask the service to authenticate their requests, so the entry counts even without routes.</summary>
+    /// <summary>The requests with this key pass the maintenance.</summary>
+    public string? MaintenanceKey { get; init; }
+
+    /// <summary>The pages of the routes, by the names of their configs.</summary>
+    public IReadOnlyDictionary<string, string>? ErrorPages { get; init; }
+
+    /// <summary>Routes ask the service about logins or for error pages, so the entry counts even without routes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Authenticates { get; init; }
 
     /// <summary>The node reports the service's requests, for autoscaling.</summary>

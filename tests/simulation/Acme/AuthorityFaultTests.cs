@@ -1,6 +1,6 @@
+using Orchestrator.Manager.State.RouteCertificates;
 using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State.Commands;
 using static Orchestrator.Tests.Simulation.Acme.AcmeLab;

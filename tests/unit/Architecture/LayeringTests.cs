@@ -82,11 +82,12 @@ public sealed partial class LayeringTests
     [InlineData("Orchestrator.Manager.Encryption", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Images", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Csi", "Orchestrator.Manager.State")]
-    [InlineData("Orchestrator.Manager.Acme", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.DnsRecords", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Acme", "Orchestrator.Manager.State", "Orchestrator.Manager.DnsRecords")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
     [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme", "Orchestrator.Manager.Webhooks",
         "Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.WhatIf", "Orchestrator.Manager.Problems",
-        "Orchestrator.Manager.Deploys.Changes")]
+        "Orchestrator.Manager.Deploys.Changes", "Orchestrator.Manager.DnsRecords")]
     [InlineData("Orchestrator.Manager.Problems", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
     [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Roles", "Orchestrator.Manager.State")]

@@ -37,7 +37,8 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         if (skipped.Count == 0)
             return spec;
         var services = spec.Services.ExceptBy(SkippedNames, service => service.Name, StringComparer.Ordinal).ToList();
-        var configs = services.SelectMany(service => service.TaskTemplate.ContainerSpec!.Configs, (_, use) => use.ConfigName);
+        var configs = services.SelectMany(service => service.TaskTemplate.ContainerSpec!.Configs, (_, use) => use.ConfigName)
+            .Concat(services.SelectMany(service => service.Orch?.Routes ?? [], (_, route) => route.ErrorPage).OfType<string>());
         return spec with
         {
             Services = services,

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Json;
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 
@@ -19,7 +20,11 @@ internal static class StackMaintenanceCommands
             var given = StackDeploy.Name(call.Get(stack));
             try
             {
-                await call.Client.SendAsync(method, $"/orch/stacks/{EngineClient.Name(given)}/maintenance", stop);
+                var links = await call.Client.SendRawAsync(
+                    method, $"/orch/stacks/{EngineClient.Name(given)}/maintenance?links=1", null,
+                    body => body.Length == 0 ? [] : ModelJson.Read<IReadOnlyList<string>>(body), stop);
+                if (links.Count > 0)
+                    await call.WarnAsync(["A browser that opens a host's link gets past the maintenance:", .. links]);
             }
             catch (EngineException e) when (e.IsUnknownRoute)
             {

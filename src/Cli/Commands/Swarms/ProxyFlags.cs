@@ -19,9 +19,13 @@ internal sealed class ProxyFlags
     private readonly Option<string?> hook = Flags.Text(
         "--acme-dns-hook", $"Program in the managers' folder of hooks that sets DNS records, or {Off}", "name");
     private readonly Option<string?> provider = Flags.Text(
-        "--acme-dns", $"Set DNS records at this provider, by its name in lexicon (such as cloudflare), or {Off}", "provider");
+        "--acme-dns", $"Set DNS records at this provider, by its name in lexicon (such as cloudflare); rfc2136; or {Off}", "provider");
     private readonly Option<string?> login = Flags.Text(
-        "--acme-dns-env", $"Secret with the provider's credentials, as lines LEXICON_NAME=VALUE, or {Off}", "secret");
+        "--acme-dns-env", $"Secret with the provider's credentials, as lines NAME=VALUE, or {Off}", "secret");
+    private readonly Option<string?> image = Flags.Text(
+        "--acme-dns-image", $"Run lexicon from this image, and not the managers' own; or {Off}", "image");
+    private readonly Option<string?> records = Flags.Text(
+        "--dns-records", "Keep the routes' address records at the DNS provider (on; adopt: also existing ones; off)", "mode");
     private readonly Option<string?> binding = Flags.Text(
         "--acme-eab", $"External account binding: the key identifier, and the secret with the HMAC key; or {Off}", "kid:secret");
     private readonly Option<int?> httpPort = Flags.Integer("--proxy-http-port", "Port of the routes for HTTP (default 80)", "port");
@@ -56,7 +60,7 @@ internal sealed class ProxyFlags
     /// <summary>Those that need no secret, so that a new cluster can have them.</summary>
     internal IEnumerable<Option> ForAuthority => [directory, email, roots, hook];
 
-    private IEnumerable<Option> ForAcme => [.. ForAuthority, provider, login, binding];
+    private IEnumerable<Option> ForAcme => [.. ForAuthority, provider, login, image, records, binding];
 
     private IEnumerable<Option> ForProxy =>
         [httpPort, httpsPort, nodeLabel, trusted, protocolFrom, fallback, accessLog, dashboard, traefik, .. traefikFlags.All];
@@ -78,10 +82,12 @@ internal sealed class ProxyFlags
             throw new CommandException($"{given.Name} had no effect: it needs orch 0.11.0 on every manager");
         if (FindDropped(call, spec) is { } dropped)
             throw new CommandException($"{dropped.Name} had no effect: it needs orch 0.12.0 on every manager");
+        if (FindDroppedDns(call, spec.Acme) is { } unknown)
+            throw new CommandException($"{unknown.Name} had no effect: it needs orch 0.13.0 on every manager");
         if (call.Get(dashboard) is not (null or "" or Off))
             await DescribeDashboardAsync(call, spec.Proxy!, stop);
         if (call.Has(traefik) || traefikFlags.All.Any(call.Has))
-            await call.WarnAsync(await call.Client.LabelWarningsAsync(spec.Proxy, stop));
+            await call.WarnAsync([.. traefikFlags.Warnings, .. await call.Client.LabelWarningsAsync(spec.Proxy, stop)]);
     }
 
     private async Task DescribeDashboardAsync(Invocation call, ProxyConfig proxy, CancellationToken stop)
@@ -100,6 +106,15 @@ internal sealed class ProxyFlags
         : ReadAccessLog(call) == true && spec.Proxy?.AccessLog is null ? accessLog
         : spec.Proxy?.Traefik is null ? traefikFlags.All.FirstOrDefault(call.Has)
         : null;
+
+    private Option<string?>? FindDroppedDns(Invocation call, AcmeConfig? stored)
+    {
+        if (Change(call.Get(image)) is { Length: > 0 } && stored?.DnsImage is null)
+            return image;
+        return ReadRecords(call) is { Length: > 0 } && stored?.DnsRecords is null ? records : null;
+    }
+
+    private string? ReadRecords(Invocation call) => call.Get(records) == "off" ? "" : Change(call.Get(records));
 
     private bool? ReadAccessLog(Invocation call) => !call.Has(accessLog) ? null : call.Get(accessLog) switch
     {
@@ -162,6 +177,8 @@ internal sealed class ProxyFlags
             DnsHook = Text(call, hook, call.Get(provider) is null or Off ? old?.DnsHook : null),
             DnsProvider = Change(call.Get(provider)),
             DnsEnv = Change(call.Get(login)),
+            DnsImage = Change(call.Get(image)),
+            DnsRecords = ReadRecords(call),
             EabKeyId = keyId,
             EabKey = key,
         };

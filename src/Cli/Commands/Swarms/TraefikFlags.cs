@@ -18,6 +18,9 @@ internal sealed class TraefikFlags
 
     internal IEnumerable<Option> All => [files, options];
 
+    /// <summary>Those about the files that were read.</summary>
+    internal IReadOnlyList<string> Warnings { get; private set; } = [];
+
     /// <summary>Null, which changes nothing, if neither flag is given.</summary>
     internal TraefikConfig? Read(Invocation call, TraefikConfig? old)
     {
@@ -95,6 +98,7 @@ internal sealed class TraefikFlags
             if (ComposeYaml.Parse(name, text, problems) is not { } root)
                 continue;
             var read = Flatten(root);
+            TraefikFileChecks.Check(root, problems);
             if (read.Count == 0)
                 problems.Add(root.At, "the file has no middleware, entry point or other option that orch reads");
             foreach (var option in read.Where(option => option.Value.Contains("{{", StringComparison.Ordinal)))
@@ -102,6 +106,7 @@ internal sealed class TraefikFlags
             found.AddRange(read);
         }
 
+        Warnings = [.. problems.Warnings.Select(warning => $"WARNING: {warning}")];
         return problems.Any ? throw new CommandException(string.Join('\n', problems.InOrder(names))) : found;
     }
 }

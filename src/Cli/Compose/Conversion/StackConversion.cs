@@ -138,24 +138,7 @@ internal static class StackConversion
             Mode = service.Mode,
             UpdateConfig = service.UpdateConfig,
             RollbackConfig = service.RollbackConfig,
-            Orch = new ServiceExtension
-            {
-                Routes = [.. service.Routes
-                    .Select(r => ComposeRoute.RenameSecrets(r.Route, key => payloads.Secrets.GetValueOrDefault(key, key)))],
-                Canary = service.Canary,
-                StableAddresses = service.StableAddresses,
-                RunsBeforeDeploy = service.RunsBeforeDeploy,
-                Timeout = service.Timeout,
-                Schedule = service.Schedule,
-                Autoscale = service.Autoscale,
-                DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency
-                {
-                    Service = $"{stack}_{d.Service}",
-                    Condition = d.Condition,
-                    Restart = d.Restart,
-                    Optional = !d.Required,
-                })],
-            } is { IsEmpty: false } extension ? extension : null,
+            Orch = Extension(service, stack, payloads) is { IsEmpty: false } extension ? extension : null,
             EndpointSpec = new EndpointSpec
             {
                 Mode = service.EndpointMode,
@@ -164,6 +147,26 @@ internal static class StackConversion
             },
         };
     }
+
+    private static ServiceExtension Extension(ComposeService service, string stack, PayloadNames payloads) => new()
+    {
+        Routes = [.. service.Routes
+            .Select(r => ComposeRoute.RenameSecrets(r.Route, key => payloads.Secrets.GetValueOrDefault(key, key)))
+            .Select(route => ComposeRoute.RenamePage(route, key => payloads.Configs.GetValueOrDefault(key, key)))],
+        Canary = service.Canary,
+        StableAddresses = service.StableAddresses,
+        RunsBeforeDeploy = service.RunsBeforeDeploy,
+        Timeout = service.Timeout,
+        Schedule = service.Schedule,
+        Autoscale = service.Autoscale,
+        DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency
+        {
+            Service = $"{stack}_{d.Service}",
+            Condition = d.Condition,
+            Restart = d.Restart,
+            Optional = !d.Required,
+        })],
+    };
 
     /// <summary>A secret that the file does not declare keeps its key. That is reported, and the spec is only checked.</summary>
     private static Mount Mount(Mount mount, string stack, Dictionary<string, ComposeVolume> volumes, PayloadNames payloads) =>

@@ -11,6 +11,7 @@ internal static class RouteFileChecks
     internal static void Check(ComposeFile file, ProblemList problems)
     {
         var secrets = file.Secrets.Select(secret => secret.Key).ToHashSet(StringComparer.Ordinal);
+        var configs = file.Configs.Select(config => config.Key).ToHashSet(StringComparer.Ordinal);
         var claims = new Dictionary<RouteClaim, (string Service, SourceLocation At)>();
         foreach (var service in file.Services)
         {
@@ -22,6 +23,13 @@ internal static class RouteFileChecks
                 {
                     if (route.LocationOf(option) is var at && !problems.Has(at))
                         problems.Add(at, $"{subject}.{option} must name an entry of the top-level 'secrets'{problems.Suggest(secret, secrets)}");
+                }
+
+                if (route.Route.ErrorPage is { } page && !configs.Contains(page) && !problems.Has(route.LocationOf("error_page")))
+                {
+                    problems.Add(
+                        route.LocationOf("error_page"),
+                        $"{subject}.error_page must name an entry of the top-level 'configs'{problems.Suggest(page, configs)}");
                 }
 
                 var claim = RouteClaim.From(route.Route);

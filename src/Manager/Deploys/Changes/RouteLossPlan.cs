@@ -17,12 +17,19 @@ internal static class RouteLossPlan
         where ListProtections(route).Any()
         let next = FindSuccessor(after.RouteIndex, route)
         where next is { Redirect: null }
-        let lost = ListProtections(route).Except(ListProtections(next), StringComparer.Ordinal).ToList()
+        let lost = ListLost(route, next)
         where lost.Count > 0
         select ProblemTypes.RouteUnprotected.On(
             new(ProblemSubject.Route, change.Key.Value, route.Host, change.Before!.Stack),
             ("part", route.Host + route.Path), ("path", route.Path), ("protections", string.Join(" and ", lost))))
         .DistinctBy(loss => loss.Key, StringComparer.Ordinal);
+
+    private static List<string> ListLost(HttpRoute route, HttpRoute next) => (route.Satisfy, next.Satisfy) switch
+    {
+        (SatisfyRule.All, SatisfyRule.Any) => ["the same checks for every client"],
+        (SatisfyRule.Any, SatisfyRule.All) when ListProtections(next).Any() => [],
+        _ => [.. ListProtections(route).Except(ListProtections(next), StringComparer.Ordinal)],
+    };
 
     private static IEnumerable<string> ListProtections(HttpRoute route)
     {

@@ -32,12 +32,14 @@ internal sealed record ProxyTable
             return Empty;
         var withNewSecrets = state.Secrets.ChangesSince(before.Secrets)
             .SelectMany(change => index.UsingSecret((change.After ?? change.Before)!.Spec.Name), (_, service) => service.Id);
+        var withNewPages = state.Configs.ChangesSince(before.Configs)
+            .SelectMany(change => index.UsingConfig((change.After ?? change.Before)!.Spec.Name), (_, service) => service.Id);
         var switched = state.Maintenances.ChangesSince(before.Maintenances)
             .SelectMany(change => state.ServiceIndex.InStack(change.Key), (_, service) => service.Id);
         var changed = index.ByService.ChangesSince(before.RouteIndex.ByService).ToList();
         var successors = changed.SelectMany(change => new[] { change.Before, change.After }).Where(service => service is { IsPruned: true })
             .SelectMany(service => service!.All).SelectMany(index.Claiming, (_, service) => service.Id);
-        foreach (var id in changed.Select(change => change.Key).Union(successors).Union(withNewSecrets).Union(switched))
+        foreach (var id in changed.Select(change => change.Key).Union(successors).Union(withNewSecrets).Union(withNewPages).Union(switched))
             routes = routes.SetOrRemove(id, index.ByService.TryGetValue(id, out var service) ? ServedRoutes.From(state, service) : null);
         var (certificates, challenges) = CertificateFeedPlan.Plan(before, state);
         var next = this with

@@ -25,8 +25,8 @@ internal sealed class RequestMonitor(LeaderContext leader)
     {
         foreach (var sample in heartbeat.Requests ?? [])
         {
-            if (sample is { Errors: >= 0, Requests: <= int.MaxValue, Reason: not { Length: > MaxReasonLength } }
-                && sample.Errors <= sample.Requests)
+            if (sample is { Errors: >= 0, ClientTimeouts: >= 0 and <= int.MaxValue, Requests: <= int.MaxValue }
+                && !(sample.Reason?.Length > MaxReasonLength) && sample.Errors <= sample.Requests)
                 samples.TrySend(sample);
             loop.Wakeup.Set();
         }

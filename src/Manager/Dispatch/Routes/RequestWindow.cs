@@ -7,10 +7,10 @@ namespace Orchestrator.Manager.Dispatch.Routes;
 /// <param name="began">The time of the first sample, or of the leader's start if it has found a stored failure.</param>
 internal sealed class RequestWindow(DateTimeOffset began)
 {
-    private const int MinErrors = 5, MinPercent = 20;
+    private const int MinErrors = 5, MinPercent = 10;
 
     /// <summary>A finding stays down to these shares, so that it does not flap.</summary>
-    private const int EndPercent = 5, EndOfMostPercent = 35;
+    private const int EndPercent = 3, EndOfMostPercent = 35;
 
     /// <summary>Long enough for a site with one visitor a minute.</summary>
     private static readonly TimeSpan Length = TimeSpan.FromMinutes(5);
@@ -26,10 +26,11 @@ internal sealed class RequestWindow(DateTimeOffset began)
     /// <summary>Samples of the same second are summed, so a window's size does not grow with the number of proxies.</summary>
     internal void Add(RequestSample sample, DateTimeOffset now)
     {
-        if (buckets is [.., var last] && now - last.At < TimeSpan.FromSeconds(1))
-            buckets[^1] = new(last.At, last.Requests + sample.Requests, last.Errors + sample.Errors, sample.Reason ?? last.Reason);
-        else
-            buckets.Add(new(now, sample.Requests, sample.Errors, sample.Reason));
+        if (buckets is not [.., var last] || now - last.At >= TimeSpan.FromSeconds(1))
+            buckets.Add(last = new(now, 0, 0, 0, null));
+        buckets[^1] = new(
+            last.At, last.Requests + sample.Requests, last.Errors + sample.Errors, last.ClientTimeouts + sample.ClientTimeouts,
+            sample.Reason ?? last.Reason);
     }
 
     /// <summary>Whether the window can say nothing any more.</summary>
@@ -52,6 +53,8 @@ internal sealed class RequestWindow(DateTimeOffset began)
             : percent >= MinPercent && bad.Sum(bucket => bucket.Errors) >= MinErrors;
         if ((!hasErrors && reason is null) || (stored is null && last.At - first.At < MinDuration))
             return End(stored);
+        if (hasErrors && 2 * bad.Sum(bucket => bucket.ClientTimeouts) > bad.Sum(bucket => bucket.Errors))
+            reason ??= "visitors gave up waiting for a response";
         var found = new RequestFailure(stored?.Since ?? first.At, hasErrors ? percent : 0, reason);
         var affectsMost = found.AffectsMost || (stored is { AffectsMost: true } && percent >= EndOfMostPercent);
         var isSame = stored is not null && (stored.Percent > 0, stored.AffectsMost, stored.Reason) == (hasErrors, affectsMost, reason);
@@ -73,7 +76,7 @@ internal sealed class RequestWindow(DateTimeOffset began)
         return (int)(100 * counted.Sum(bucket => bucket.Errors) / Math.Max(1, counted.Sum(bucket => bucket.Requests)));
     }
 
-    private sealed record Bucket(DateTimeOffset At, long Requests, long Errors, string? Reason)
+    private sealed record Bucket(DateTimeOffset At, long Requests, long Errors, long ClientTimeouts, string? Reason)
     {
         internal bool IsBad => Errors > 0 || Reason is not null;
     }

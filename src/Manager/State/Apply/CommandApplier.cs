@@ -198,6 +198,7 @@ internal static class CommandApplier
             case HoldClusterVolume hold: PublicationSteps.Hold(draft, hold); break;
             case BeginPublication begin: PublicationSteps.Begin(draft, begin); break;
             case AdvancePublication advance: PublicationSteps.Advance(draft, advance); break;
+            case SetAddressRecords records: RouteSteps.SetAddressRecords(draft, records); break;
             case EditCertificates edit: CertificateSteps.Edit(draft, edit); break;
             case SetPrivateCa set: CertificateSteps.SetCa(draft, set); break;
             case EditAlerts edit: AlertSteps.Edit(draft, edit); break;

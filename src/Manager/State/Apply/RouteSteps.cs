@@ -16,7 +16,7 @@ internal static class RouteSteps
     internal static void RefuseConflicts(Draft draft, ClusterState before, Command command)
     {
         if (draft.State.RouteIndex.IsEmpty || !draft.Has(ClusterCapabilities.Routes) || command is not (CreateService or UpdateService
-            or RestoreService or DeployStack or RestoreStack or AdvanceDeploy or UpdateSwarm or SetRegistry))
+            or RestoreService or DeployStack or RestoreStack or AdvanceDeploy or UpdateSwarm or SetRegistry or ReplacePayload))
             return;
         foreach (var conflict in RouteChecks.Find(before, draft.State))
         {
@@ -45,7 +45,7 @@ internal static class RouteSteps
         if (wasOn == command.IsOn)
             return;
         if (command.IsOn)
-            draft.Put(StoredKinds.Maintenances, new StackMaintenance { Stack = stack, Since = draft.At });
+            draft.Put(StoredKinds.Maintenances, new StackMaintenance { Stack = stack, Since = draft.At, Key = command.Key });
         else
             draft.Remove(StoredKinds.Maintenances, stack);
         draft.RecordChange(new ClientAction("stack", command.IsOn ? "maintenance-on" : "maintenance-off", stack, stack));
@@ -58,11 +58,24 @@ internal static class RouteSteps
             draft.Put(StoredKinds.Services, service with { FailingRequests = command.Failure });
     }
 
-    /// <summary>The names of the services whose routes need this secret.</summary>
-    internal static IEnumerable<string> Users(Draft draft, StoredPayload stored) =>
-        draft.Has(ClusterCapabilities.Routes) && draft.Secrets.ContainsKey(stored.Id)
-            ? draft.State.RouteIndex.UsingSecret(stored.Content.Name).Select(service => service.Name)
+    internal static void SetAddressRecords(Draft draft, SetAddressRecords command)
+    {
+        foreach (var records in command.Changed)
+            draft.Put(StoredKinds.AddressRecords, records);
+        foreach (var host in command.Removed.Where(draft.State.AddressRecords.ContainsKey))
+            draft.Remove(StoredKinds.AddressRecords, host);
+    }
+
+    /// <summary>The names of the services whose routes need this secret or config.</summary>
+    internal static IEnumerable<string> Users(Draft draft, StoredPayload stored)
+    {
+        var (index, name) = (draft.State.RouteIndex, stored.Content.Name);
+        if (draft.State.Configs.ContainsKey(stored.Id))
+            return index.UsingConfig(name).Select(service => service.Name);
+        return draft.Has(ClusterCapabilities.Routes) && draft.Secrets.ContainsKey(stored.Id)
+            ? index.UsingSecret(name).Select(service => service.Name)
             : [];
+    }
 
     /// <summary>A cluster that begins to read Traefik's labels gets the rules that withhold what Traefik may not have served.</summary>
     private static ProxyConfig Keep(Draft draft, ProxyConfig wanted, ProxyConfig old) => wanted with
@@ -82,6 +95,8 @@ internal static class RouteSteps
         {
             DnsProvider = hasProvider ? Keep(wanted.DnsProvider, old.DnsProvider) : null,
             DnsEnv = Keep(wanted.DnsEnv, hasProvider ? old.DnsEnv : null),
+            DnsImage = Keep(wanted.DnsImage, hasProvider ? old.DnsImage : null),
+            DnsRecords = Keep(wanted.DnsRecords, old.DnsRecords),
             EabKeyId = Keep(wanted.EabKeyId, isSame ? old.EabKeyId : null),
             EabKey = Keep(wanted.EabKey, isSame ? old.EabKey : null),
         };

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.RouteCertificates;
 
 namespace Orchestrator.Manager.State.Commands;
@@ -14,3 +15,12 @@ internal sealed record EditCertificates : LeaderCommand
 /// <summary>Sets the CA for private host names, unless another proposer came first.</summary>
 /// <param name="Replaces">The id of the present CA; null for the first one.</param>
 internal sealed record SetPrivateCa(PrivateCa Ca, string? Replaces) : Command;
+
+/// <summary>Stores what the leader knows of the routes' address records.</summary>
+internal sealed record SetAddressRecords(IReadOnlyList<AddressRecords> Changed, IReadOnlyList<string> Removed) : LeaderCommand
+{
+    public IReadOnlyList<AddressRecords> Changed { get; init => field = value ?? []; } = Changed ?? [];
+
+    /// <summary>Host names.</summary>
+    public IReadOnlyList<string> Removed { get; init => field = value ?? []; } = Removed ?? [];
+}

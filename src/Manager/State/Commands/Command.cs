@@ -76,6 +76,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(HoldClusterVolume), "csi-hold")]
 [JsonDerivedType(typeof(BeginPublication), "csi-begin")]
 [JsonDerivedType(typeof(AdvancePublication), "csi-advance")]
+[JsonDerivedType(typeof(SetAddressRecords), "address-records")]
 [JsonDerivedType(typeof(EditCertificates), "certificates-edit")]
 [JsonDerivedType(typeof(SetPrivateCa), "private-ca-set")]
 [JsonDerivedType(typeof(EditAlerts), "alerts-edit")]
@@ -219,7 +220,11 @@ internal sealed record PermitOneOff(OneOffPermit Permit) : Command;
 /// <summary>Sets and removes variables of a stack.</summary>
 internal sealed record ChangeStackEnv(string Stack, StackEnvChange Change) : Command;
 
-internal sealed record SetMaintenance(string Stack, bool IsOn) : Command;
+internal sealed record SetMaintenance(string Stack, bool IsOn) : Command
+{
+    /// <inheritdoc cref="StackMaintenance.Key"/>
+    public string? Key { get; init; }
+}
 
 /// <summary>Adds a network to the cluster state, for <c>POST /networks/create</c>.</summary>
 internal sealed record CreateNetwork(NetworkId Id, NetworkCreateRequest Spec) : Command;

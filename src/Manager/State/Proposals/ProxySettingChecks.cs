@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
@@ -20,6 +21,9 @@ internal static class ProxySettingChecks
             .. When(old?.Proxy is null && spec.Proxy is not null, ClusterCapabilities.Routes, "Proxy"),
             .. When(old?.Acme is null && spec.Acme is not null, ClusterCapabilities.Routes, "Acme"),
             .. When(spec.Proxy?.Dashboard is not null, ClusterCapabilities.HostedDashboard, "Proxy.Dashboard"),
+            .. When(
+                spec.Acme is { DnsProvider: AcmeConfig.Rfc2136 } or { DnsImage.Length: > 0 } or { DnsRecords.Length: > 0 },
+                ClusterCapabilities.DnsRecords, "Acme"),
             .. When(spec.Proxy?.Traefik is not null, ClusterCapabilities.TraefikOptions, "Proxy.Traefik"),
             .. When(
                 (spec.Proxy?.AccessLog == true && old?.Proxy?.AccessLog != true)
@@ -59,7 +63,11 @@ internal static class ProxySettingChecks
             yield return new("Proxy.DefaultCertificate", unusable);
         if (acme is { DnsEnv: not null, DnsProvider: null })
             yield return new("Acme.DnsProvider", "the login needs its DNS provider: name it with --acme-dns");
-        if (Judge(acme?.DnsEnv, data => AcmeLogins.ReadProviderVariables(data, out _)) is { } login)
+        if (acme is { DnsProvider: null } and ({ DnsImage: not null } or { DnsRecords: not null }))
+            yield return new("Acme.DnsRecords", "--dns-records and --acme-dns-image need a DNS provider: name it with --acme-dns");
+        if (acme is { DnsEnv: null, DnsProvider: AcmeConfig.Rfc2136 })
+            yield return new("Acme.DnsEnv", "name the secret with the server and its key with --acme-dns-env");
+        if (Judge(acme?.DnsEnv, data => ProviderLogin.Read(acme?.DnsProvider, data)) is { } login)
             yield return new("Acme.DnsEnv", login);
         if (Judge(acme?.EabKey, data => AcmeLogins.ReadBindingKey(data)) is { } binding)
             yield return new("Acme.EabKey", binding);

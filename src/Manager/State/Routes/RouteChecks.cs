@@ -18,10 +18,14 @@ internal sealed record RouteConflict(RefusalKind Kind, string Message, string? S
 /// </summary>
 internal static class RouteChecks
 {
+    /// <summary>The error pages of one service. Every proxy has them in its table.</summary>
+    internal const int MaxPageBytes = 256 << 10;
+
     private const string RoutesMember = "Orch.Routes";
 
-    internal static IEnumerable<RouteConflict> Find(ClusterState before, ClusterState after) =>
-        after.RouteIndex.IsEmpty ? [] : OfRoutes(before, after).Concat(OfNetworks(before, after)).Concat(OfPorts(before, after));
+    internal static IEnumerable<RouteConflict> Find(ClusterState before, ClusterState after) => after.RouteIndex.IsEmpty
+        ? []
+        : [.. OfRoutes(before, after), .. OfPages(before, after), .. OfNetworks(before, after), .. OfPorts(before, after)];
 
     /// <summary>The reason why the service cannot go back to its previous spec; null if it can.</summary>
     internal static string? FindRollbackProblem(ClusterState state, Service service) => service.PreviousSpec is { } previous
@@ -52,6 +56,24 @@ internal static class RouteChecks
                 foreach (var key in MissingSecrets(after, route))
                     yield return new(RefusalKind.Invalid, $"'{key}' of route {route.Host}{route.Path}: there is no secret of that name",
                         name, RoutesMember) { Route = route.Host + route.Path };
+            }
+        }
+    }
+
+    private static IEnumerable<RouteConflict> OfPages(ClusterState before, ClusterState after)
+    {
+        var changed = after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService).Select(change => change.After)
+            .Concat(after.Configs.ChangesSince(before.Configs)
+                .SelectMany(c => after.RouteIndex.UsingConfig((c.After ?? c.Before)!.Spec.Name)));
+        foreach (var service in changed.OfType<RoutedService>().DistinctBy(service => service.Id))
+        {
+            foreach (var name in service.PageNames.Where(name => after.ConfigNamed(name) is null))
+                yield return new(RefusalKind.Invalid, $"'error_page': there is no config {name}", service.Name, RoutesMember);
+            if (service.PageNames.Sum(name => after.ConfigNamed(name)?.Spec.Data?.Length ?? 0) > MaxPageBytes)
+            {
+                yield return new(
+                    RefusalKind.Invalid, $"the error pages of {service.Owner} are larger than {MaxPageBytes >> 10} KiB", service.Name,
+                    RoutesMember);
             }
         }
     }

@@ -1,4 +1,5 @@
-using System.Text;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
@@ -19,7 +20,8 @@ internal static class ServedRoutes
             {
                 Port = BackendRule.MovesPort(service) ? null : route.Port,
                 BasicAuth = route.BasicAuth is { } users ? users with { Users = UsersOf(state, users) } : null,
-                ForwardAuth = route.ForwardAuth is { } auth ? auth with { Service = service.FindAuthServer(auth)?.Value ?? "" } : null,
+                ForwardAuth = route.ForwardAuth is { } auth ? Resolve(service, auth) : null,
+                ErrorService = service.FindErrorService(route),
             };
             var isWithheld = served is { BasicAuth.Users.Count: 0 } or { ForwardAuth.Service: "" };
             var isExtended = isInMaintenance || route.NeedsExtendedProxy();
@@ -30,7 +32,14 @@ internal static class ServedRoutes
                 withheld.Add(EffectiveRoutes.Withhold(route));
         }
 
-        return service.ToTable() with { Routes = routes, Extended = extended, Withheld = withheld, IsInMaintenance = isInMaintenance };
+        var pages = service.PageNames.Select(state.ConfigNamed).OfType<Config>()
+            .ToDictionary(config => config.Spec.Name, config => InputFile.Text(config.Spec.Data ?? []), StringComparer.Ordinal);
+        return service.ToTable() with
+        {
+            Routes = routes, Extended = extended, Withheld = withheld, ErrorPages = pages.Count > 0 ? pages : null,
+            IsInMaintenance = isInMaintenance,
+            MaintenanceKey = service.IsStopped ? null : state.Maintenances.GetValueOrDefault(service.Stack ?? "")?.Key,
+        };
 
         bool IsOwn(HttpRoute route) => !state.RouteIndex.IsHeldFrom(service, route);
     }
@@ -42,9 +51,22 @@ internal static class ServedRoutes
     internal static IReadOnlyList<string> UsersOf(ClusterState state, BasicAuthConfig config) =>
     [
         .. config.Users,
-        .. Encoding.UTF8.GetString(state.SecretData(config.Secret) ?? []).TrimStart('\ufeff').Split('\n', StringSplitOptions.TrimEntries)
+        .. InputFile.Text(state.SecretData(config.Secret) ?? []).Split('\n', StringSplitOptions.TrimEntries)
             .Where(line => line.IndexOf(':', StringComparison.Ordinal) > 0 && line[0] != '#'),
     ];
+
+    /// <summary>The host is the name as the stack's file has it. Many servers refuse one with an underscore.</summary>
+    private static ForwardAuthConfig Resolve(RoutedService service, ForwardAuthConfig auth)
+    {
+        var prefix = $"{service.Stack}_";
+        var key = auth.Service.StartsWith(prefix, StringComparison.Ordinal) ? auth.Service[prefix.Length..] : auth.Service;
+        var name = key.Replace('_', '-');
+        return auth with
+        {
+            Service = service.FindAuthServer(auth)?.Value ?? "",
+            Host = auth.Port is null or 80 ? name : FormattableString.Invariant($"{name}:{auth.Port}"),
+        };
+    }
 
     private static bool IsProtected(HttpRoute route) =>
         route is not { ForwardAuth: null, BasicAuth: null, Redirect: null, Allow.Count: 0, RedirectRules.Count: 0 };

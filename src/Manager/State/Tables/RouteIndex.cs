@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -27,6 +28,8 @@ internal sealed record RouteIndex
 
     private BTreeMap<ServiceIndex.NameKey, bool> BySecret { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
 
+    private BTreeMap<ServiceIndex.NameKey, bool> ByConfig { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
+
     /// <summary>The services by the names in their routes' forward authentication.</summary>
     private BTreeMap<ServiceIndex.NameKey, bool> ByAuthName { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
 
@@ -39,8 +42,7 @@ internal sealed record RouteIndex
     /// <summary>Empty unless Traefik's labels are read.</summary>
     private MiddlewareIndex Middlewares { get; init; } = MiddlewareIndex.Empty;
 
-    /// <summary>A manager runs a release that understands fewer of Traefik's labels.</summary>
-    private bool HasOlderManager { get; init; }
+    private TraefikSupport Support { get; init; } = TraefikSupport.Full;
 
     private IReadOnlyList<RouteBackend> DashboardBackends { get; init; } = [];
 
@@ -64,6 +66,8 @@ internal sealed record RouteIndex
     /// <summary>The services whose routes name this secret.</summary>
     internal IEnumerable<RoutedService> UsingSecret(string name) => Under(BySecret, name);
 
+    internal IEnumerable<RoutedService> UsingConfig(string name) => Under(ByConfig, name);
+
     /// <summary>The host names with routes that a wildcard matches.</summary>
     internal IEnumerable<string> Below(string wildcard) => KeysFrom($"{wildcard} ").Select(key => key[(wildcard.Length + 2)..]);
 
@@ -78,7 +82,7 @@ internal sealed record RouteIndex
 
     /// <summary>The routes in a service's spec, with the middlewares of other services. A service that is being removed has none.</summary>
     internal EffectiveRoutes Read(Service? service) => service is { PendingDelete: false }
-        ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null, !HasOlderManager)
+        ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null, Support)
         : EffectiveRoutes.None;
 
     /// <param name="services">All services, with the change.</param>
@@ -115,18 +119,26 @@ internal sealed record RouteIndex
     /// <summary>A manager that is joining has not reported its release yet. It reads the present log, so it is not an older one.</summary>
     internal RouteIndex With(NodeIndex nodes, BTreeMap<ServiceId, Service> services)
     {
-        var hasOlder = nodes.Outdated.Count > 0
-            && nodes.Managers.Values.Any(node => node.Description is not null && !ClusterCapabilities.TraefikOptions.IsSupportedBy(node));
+        var support = nodes.Outdated.Count == 0 ? TraefikSupport.Full : FindSupport(nodes);
         var backends = DashboardRoute.ListBackends(nodes.Managers.Values);
         var index = backends.SequenceEqual(DashboardBackends) ? this : (this with { DashboardBackends = backends }).WithDashboard();
-        return hasOlder == HasOlderManager ? index : (index with { HasOlderManager = hasOlder }).WithAll(services);
+        return support == Support ? index : (index with { Support = support }).WithAll(services);
     }
 
     private RouteIndex WithDashboard() => With(DashboardRoute.Id, DashboardRoute.Build(Config.Dashboard, DashboardBackends));
 
+    private static TraefikSupport FindSupport(NodeIndex nodes)
+    {
+        if (AnyLacks(nodes.Managers.Values, ClusterCapabilities.TraefikOptions))
+            return TraefikSupport.Basic;
+        return AnyLacks(nodes.Outdated.Values, ClusterCapabilities.RoutePages) ? TraefikSupport.Extended : TraefikSupport.Full;
+
+        static bool AnyLacks(IEnumerable<Node> all, ClusterCapability capability) =>
+            all.Any(node => node.Description is not null && !capability.IsSupportedBy(node));
+    }
+
     private static bool HasSameNames(EntryChange<ServiceId, Service> change) =>
-        change is { Before: { } before, After: { } after } && AuthServerNames.StackOf(before) == AuthServerNames.StackOf(after)
-        && before.Spec.Name == after.Spec.Name && AuthServerNames.List(before).SequenceEqual(AuthServerNames.List(after));
+        change is { Before: { } before, After: { } after } && AuthServerNames.HaveSameNames(before, after);
 
     private RouteIndex WithAll(BTreeMap<ServiceId, Service> services) =>
         services.Keys.Aggregate(this, (index, id) => index.WithService(id, services));
@@ -137,7 +149,7 @@ internal sealed record RouteIndex
         var found = Read(service);
         var middlewares = Middlewares.WithUses(id, service, found.SharedMiddlewares);
         var after = RoutedService.From(service, found, IsAuthServer(id));
-        if (after is not null && AuthServerNames.Resolve(service!, found, services) is { } servers)
+        if (after is not null && AuthServerNames.Resolve(service!, found, services, Support) is { } servers)
             after = after with { AuthServers = servers };
         var index = (ReferenceEquals(middlewares, Middlewares) ? this : this with { Middlewares = middlewares }).With(id, after);
 
@@ -194,6 +206,7 @@ internal sealed record RouteIndex
             ByWildcard = byWildcard,
             ByClaim = Edit(ByClaim, service => service.All.Select(Claim)),
             BySecret = Edit(BySecret, service => service.All.SelectMany(RoutedService.SecretsOf)),
+            ByConfig = Edit(ByConfig, service => service.PageNames),
             ByAuthName = Edit(ByAuthName, service => service.AuthNames),
             ByAuthServer = Edit(ByAuthServer, service => service.AuthServerIds.Select(server => server.Value)),
         };

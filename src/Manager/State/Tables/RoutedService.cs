@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -47,7 +48,10 @@ internal sealed record RoutedService(
     /// <summary>The services that the forward authentication of its routes asks, by the names that the routes have for them.</summary>
     internal IReadOnlyDictionary<string, Service>? AuthServers { get; init; }
 
-    internal IEnumerable<string> AuthNames => Routes.Select(route => route.ForwardAuth?.Service.ToLowerInvariant()).OfType<string>();
+    internal IEnumerable<string> AuthNames => AuthServerNames.ListUsedBy(Routes).Select(name => name.ToLowerInvariant());
+
+    /// <summary>The configs with the error pages of its routes.</summary>
+    internal IEnumerable<string> PageNames => Routes.Select(route => route.ErrorPage).OfType<string>().Distinct(StringComparer.Ordinal);
 
     internal IEnumerable<ServiceId> AuthServerIds => AuthServers?.Values.Select(server => server.Id) ?? [];
 
@@ -78,10 +82,21 @@ internal sealed record RoutedService(
 
     internal ServiceId? FindAuthServer(ForwardAuthConfig config) => AuthServers?.GetValueOrDefault(config.Service)?.Id;
 
+    /// <summary>The route's error service as the proxies get it; null if the name does not mean exactly one service.</summary>
+    internal ErrorServiceConfig? FindErrorService(HttpRoute route) =>
+        route.ErrorService is { } config && AuthServers?.GetValueOrDefault(config.Service) is { } server
+            ? config with
+            {
+                Service = server.Id.Value, Port = TraefikErrors.ListServices(server.Spec).First(one => one.Name == config.Service).Port,
+            }
+            : null;
+
     internal bool HasSameContent(RoutedService other) =>
         (Stack, IsPruned, IsStopped) == (other.Stack, other.IsPruned, other.IsStopped)
         && Problems.SequenceEqual(other.Problems, StringComparer.Ordinal)
         && (OwnBackends ?? []).SequenceEqual(other.OwnBackends ?? [])
+        && Routes.Select(FindErrorService).Select(one => one?.Port)
+            .SequenceEqual(other.Routes.Select(other.FindErrorService).Select(one => one?.Port))
         && AuthServerIds.SequenceEqual(other.AuthServerIds) && Json().AsSpan().SequenceEqual(other.Json());
 
     internal ServiceRoutes ToTable() => new()

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Routes;
 using System.Collections.Immutable;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
@@ -83,7 +84,7 @@ internal static class StoredKinds
     internal static readonly StoredKind<string, Config> Configs = new()
     {
         Key = c => c.Id, Get = state => state.Configs, Set = (state, table) => state with { Configs = table },
-        ToRecord = c => new() { Config = c }, FromRecord = record => record.Config, IsWatched = true,
+        ToRecord = c => new() { Config = c }, FromRecord = record => record.Config, Part = StateParts.Secrets, IsWatched = true,
     };
 
     internal static readonly StoredKind<ServiceId, Service> Services = new()
@@ -142,6 +143,12 @@ internal static class StoredKinds
     {
         Key = c => c.Host, Get = state => state.SiteCertificates, Set = (state, table) => state with { SiteCertificates = table },
         ToRecord = c => new() { SiteCertificate = c }, FromRecord = record => record.SiteCertificate, Part = StateParts.Certificates,
+    };
+
+    internal static readonly StoredKind<string, AddressRecords> AddressRecords = new()
+    {
+        Key = r => r.Host, Get = state => state.AddressRecords, Set = (state, table) => state with { AddressRecords = table },
+        ToRecord = r => new() { AddressRecords = r }, FromRecord = record => record.AddressRecords, Part = StateParts.Certificates,
     };
 
     internal static readonly StoredKind<string, AcmeAccount> AcmeAccounts = new()
@@ -216,6 +223,6 @@ internal static class StoredKinds
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
         Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances, Owners,
-        UserUses,
+        UserUses, AddressRecords,
     ];
 }

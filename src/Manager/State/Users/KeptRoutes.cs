@@ -10,10 +10,14 @@ internal sealed record KeptRoutes(ServiceSpec? Spec, EffectiveRoutes Routes)
     internal IEnumerable<string> ListOtherSecrets(HttpRoute route) =>
         RouteText.Secrets(route).Where(use => !ListSame(route).SelectMany(RouteText.Secrets).Contains(use)).Select(use => use.Value);
 
-    internal bool HasOtherLogin(HttpRoute route) => !ListSame(route).Any(other =>
-        RouteText.AreEqual(new() { ForwardAuth = other.ForwardAuth }, new() { ForwardAuth = route.ForwardAuth }));
+    internal string? FindOtherPage(HttpRoute route) =>
+        ListSame(route).Any(other => other.ErrorPage == route.ErrorPage) ? null : route.ErrorPage;
+
+    internal bool HasOtherServers(HttpRoute route) => !ListSame(route).Any(other => RouteText.AreEqual(Servers(other), Servers(route)));
 
     internal bool HasLabelsOf(ServiceSpec other) => Spec is not null && ListLabels(Spec).ToHashSet().SetEquals(ListLabels(other));
+
+    private static HttpRoute Servers(HttpRoute route) => new() { ForwardAuth = route.ForwardAuth, ErrorService = route.ErrorService };
 
     private static IEnumerable<KeyValuePair<string, string>> ListLabels(ServiceSpec spec) =>
         spec.Labels.Concat(spec.TaskTemplate.ContainerSpec?.Labels ?? spec.Labels)

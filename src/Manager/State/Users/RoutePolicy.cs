@@ -27,15 +27,17 @@ internal static class RoutePolicy
             if (!isHeld && Describe(scope, route) is { } subject)
                 refusals.Add(UserGrants.Refuse(scope.User, subject, $"{UserGrants.Route}:{route.Host}"));
             refusals.AddRange(kept.ListOtherSecrets(route).Select(name => ServicePolicy.RefuseUse(scope, after.SecretNamed(name))));
+            if (kept.FindOtherPage(route) is { } page)
+                refusals.Add(ServicePolicy.RefuseUse(scope, after.ConfigNamed(page)));
         }
 
         // The proxy sends the server requests for any of its paths and ports, and passes their responses on.
         var entry = after.RouteIndex.ByService.GetValueOrDefault(service.Id);
-        foreach (var auth in found.Routes.Where(kept.HasOtherLogin).Select(route => route.ForwardAuth).OfType<ForwardAuthConfig>())
+        foreach (var name in AuthServerNames.ListUsedBy(found.Routes.Where(kept.HasOtherServers)))
         {
-            var server = entry?.FindAuthServer(auth) is { } id ? after.Services[id].Spec : null;
-            if (!(server is null ? scope.OwnsName(auth.Service) : scope.User.Owns(server.Labels)))
-                refusals.Add(RefuseServer(scope, server?.Name ?? auth.Service));
+            var server = entry?.AuthServers?.GetValueOrDefault(name) is { } known ? after.Services[known.Id].Spec : null;
+            if (!(server is null ? scope.OwnsName(name) : scope.User.Owns(server.Labels)))
+                refusals.Add(RefuseServer(scope, server?.Name ?? name));
         }
 
         refusals.AddRange(found.SharedMiddlewares.Except(kept.Routes.SharedMiddlewares).Select(name => RefuseMiddleware(scope, name)));

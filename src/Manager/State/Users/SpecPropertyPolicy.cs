@@ -35,10 +35,11 @@ internal static class SpecPropertyPolicy
         [typeof(AutoscaleConfig)] = Properties(AutoscaleOptions.Table.Keys) + " MemoryBytes",
         [typeof(HttpRoute)] =
             "Host? Path Match Port Protocol Schemes Certificate? Key? Redirect StripPrefixes RequestHeaders ResponseHeaders BasicAuth "
-            + "Allow MaxBody RateLimit StickyCookie Conditions Challenge Timeout Compress RawPath Rewrites RedirectRules ForwardAuth Cors",
+            + "Allow MaxBody RateLimit StickyCookie Conditions Challenge Timeout Compress RawPath Rewrites RedirectRules ForwardAuth Cors "
+            + "Satisfy ErrorPage? ErrorService! HasTemporaryRedirect HasTemporaryHttpsRedirect",
         [typeof(RouteCondition)] = "Subject Name Values Pattern IsNegated",
         [typeof(RewriteRule)] = "Pattern To IsPermanent",
-        [typeof(ForwardAuthConfig)] = "Service? Port Path Protocol Headers Cookies",
+        [typeof(ForwardAuthConfig)] = "Service? Port Path Protocol Headers Cookies Login Host!",
         [typeof(CorsConfig)] = "Origins OriginPatterns Methods Headers Expose Credentials MaxAge",
         [typeof(BasicAuthConfig)] = "Secret? Users Realm",
         [typeof(RateLimitConfig)] = "Requests Period Burst",

@@ -302,6 +302,24 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Proxy.Dashboard"],
     });
 
+    /// <summary>Also the key of a maintenance, and the labels of Traefik that need such options.</summary>
+    public static ClusterCapability RoutePages { get; } = Add(new(
+        "a route with error_page, satisfy or forward_auth.login", Release13, AllNodes)
+    {
+        IsUsedBy = spec => RouteLabels.Effective(spec, null).Routes.Any(route => route.HasPageOptions()),
+        StoredProperties =
+        [
+            "Routes[].Satisfy", "Routes[].ErrorPage", "Routes[].ErrorService", "Routes[].HasTemporaryRedirect",
+            "Routes[].HasTemporaryHttpsRedirect", "ForwardAuth.Login", "ForwardAuth.Host", "StackMaintenance.Key",
+            "(kind=stack-maintenance-set).Key", "Conditions[].Subject=client",
+        ],
+    });
+
+    public static ClusterCapability DnsRecords { get; } = Add(new("rfc2136, --acme-dns-image or --dns-records", Release13, Managers)
+    {
+        StoredProperties = ["Acme.DnsImage", "Acme.DnsRecords", "snapshot.AddressRecords", "(kind=address-records)"],
+    });
+
     /// <summary>A node selects the lines of a log that have a text.</summary>
     public static ClusterCapability LogSearch { get; } = Add(new("a search in logs", Release13, OneNode));
 

@@ -51,6 +51,7 @@ internal static class RecoveredSettings
         SettingShape.Word when text is "true" or "false" => new ScalarNode(default, text, ScalarForm.Plain),
         SettingShape.Command when VolumeLabels.ParseCommand(text) is var words && text == Encoding.UTF8.GetString(ModelJson.Write(words)) =>
             YamlMap.List(words.Select(YamlMap.Text)),
+        _ when key.NamesConfig => YamlMap.Text(file.Config(text)),
         _ => YamlMap.Text(key.NamesSecret ? file.Secret(text) : text),
     };
 

@@ -77,6 +77,23 @@ public sealed record HttpRoute
 
     public CorsConfig? Cors { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public SatisfyRule Satisfy { get; init; }
+
+    /// <summary>The name of a config with the page for the proxy's own errors and for maintenance.</summary>
+    public string? ErrorPage { get; init; }
+
+    /// <summary>From Traefik's labels.</summary>
+    public ErrorServiceConfig? ErrorService { get; init; }
+
+    /// <summary>From Traefik's labels: <see cref="Redirect"/> has the status 302 or 307.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasTemporaryRedirect { get; init; }
+
+    /// <summary>The same for the redirect from HTTP to HTTPS.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasTemporaryHttpsRedirect { get; init; }
+
+    /// <summary>Whether the route has an option that release 0.12.0 lacks.</summary>
+    public bool HasPageOptions() => Satisfy != SatisfyRule.All || ErrorPage is not null || ForwardAuth?.Login is not null;
+
     /// <summary>
     /// Whether a proxy of release 0.11.0, which ignores the later options, would admit other clients or reach other paths.
     /// </summary>
@@ -100,6 +117,16 @@ public enum PathMatch
     [JsonStringEnumMemberName("prefix")] Prefix,
 
     [JsonStringEnumMemberName("exact")] Exact,
+}
+
+/// <summary>The checks that a client has to pass if a route has both allowed addresses and a login.</summary>
+[JsonNames]
+public enum SatisfyRule
+{
+    [JsonStringEnumMemberName("all")] All,
+
+    /// <summary>An allowed address needs no login, and all others may log in.</summary>
+    [JsonStringEnumMemberName("any")] Any,
 }
 
 /// <summary>The protocol between the proxy and a task.</summary>

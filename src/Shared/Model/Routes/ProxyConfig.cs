@@ -64,6 +64,12 @@ public sealed record TraefikConfig
 /// <remarks>In an update, a null keeps each of the settings after <see cref="DnsHook"/>, and an empty text removes it.</remarks>
 public sealed record AcmeConfig
 {
+    /// <summary>The <see cref="DnsProvider"/> that needs no program: signed updates of the operator's own server.</summary>
+    public const string Rfc2136 = "rfc2136";
+
+    /// <summary>The values of <see cref="DnsRecords"/>. The second also takes over the records that name only nodes.</summary>
+    public const string KeepRecords = "on", AdoptRecords = "adopt";
+
     /// <summary>The URL of the authority's directory (RFC 8555, section 7.1.1).</summary>
     public string Directory { get => field ?? ""; init; } = "";
 
@@ -75,11 +81,17 @@ public sealed record AcmeConfig
     /// <summary>The name of a program in the managers' folder of hooks that sets DNS-01 records.</summary>
     public string? DnsHook { get; init; }
 
-    /// <summary>The name of one of lexicon's providers, which sets DNS-01 records in place of a hook.</summary>
+    /// <summary><see cref="Rfc2136"/>, or one of lexicon's providers. It sets DNS-01 records in place of a hook.</summary>
     public string? DnsProvider { get; init; }
 
     /// <summary>The name of the secret with the provider's login, as lines <c>NAME=VALUE</c>.</summary>
     public string? DnsEnv { get; init; }
+
+    /// <summary>The image in which lexicon runs; null: the managers' own lexicon.</summary>
+    public string? DnsImage { get; init; }
+
+    /// <summary>Set if the cluster keeps the address records of its routes at the provider.</summary>
+    public string? DnsRecords { get; init; }
 
     /// <summary>The key identifier of an external account binding (RFC 8555, section 7.3.4).</summary>
     public string? EabKeyId { get; init; }

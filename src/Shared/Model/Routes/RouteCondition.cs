@@ -30,6 +30,7 @@ public sealed record RouteCondition
         ConditionSubject.Method => "method",
         ConditionSubject.Header => "header",
         ConditionSubject.Query => "query",
+        ConditionSubject.Client => "client",
         _ => "path",
     };
 
@@ -51,4 +52,7 @@ public enum ConditionSubject
     [JsonStringEnumMemberName("query")] Query,
 
     [JsonStringEnumMemberName("path")] Path,
+
+    /// <summary>The values are ranges of addresses.</summary>
+    [JsonStringEnumMemberName("client")] Client,
 }

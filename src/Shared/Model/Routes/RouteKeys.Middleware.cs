@@ -12,6 +12,7 @@ public static partial class RouteKeys
     internal static IReadOnlyList<string> Extended { get; } =
     [
         "methods", "match_headers", "challenge", "timeout", "compress", "raw_path", "rewrite", "redirect_regex", "forward_auth", "cors",
+        "satisfy", "error_page",
     ];
 
     private static SettingSyntax<bool?> Flag => new(
@@ -66,6 +67,13 @@ public static partial class RouteKeys
             (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { IsPermanent = v == true }] }, "301 in place of 302"),
         .. ForwardAuthKeys(),
         .. CorsKeys(),
+        Key.Create("satisfy", Choice("all", "any"), r => (int)r.Satisfy, (r, v) => r with { Satisfy = (SatisfyRule)(v ?? 0) },
+            "`any`: the addresses of `allow` need no login, and all others may log in"),
+        Key.Create("error_page", Text, r => r.ErrorPage, (r, v) => r with { ErrorPage = v },
+            "the config with [your own page](routes.md#errors-and-maintenance) for errors and maintenance") with { NamesConfig = true },
+
+        // It comes from Traefik's labels, and is only shown.
+        new("error_service", Text, null) { List = r => r.ErrorService is { } pages ? [new("error_service", $"{pages}")] : [] },
     ];
 
     private static Key[] ForwardAuthKeys() =>
@@ -84,6 +92,8 @@ public static partial class RouteKeys
             "the headers of its response that the task gets"),
         Names("forward_auth.cookies", r => Auth(r).Cookies, (r, v) => With(r, Auth(r) with { Cookies = v }),
             "the cookies that it may set for a client that it admits"),
+        Key.Create("forward_auth.login", Text, r => r.ForwardAuth?.Login, (r, v) => With(r, Auth(r) with { Login = v }),
+            "the URL to which a browser is sent if the service responds with 401"),
     ];
 
     private static Key[] CorsKeys() =>

@@ -42,16 +42,16 @@ public static class RouteLabels
 
     /// <summary>The service's own routes, else those of its labels, else those of Traefik's labels if the cluster reads them.</summary>
     /// <param name="middlewares">The definitions of one of Traefik's middlewares in the labels of all services, by its name.</param>
-    /// <param name="isExtended">See <see cref="TraefikSetup.IsExtended"/>.</param>
     /// <returns><see cref="EffectiveRoutes.None"/> itself for a service without any.</returns>
     public static EffectiveRoutes Effective(
-        ServiceSpec spec, ProxyConfig? config, Func<string, IEnumerable<TraefikSection>>? middlewares = null, bool isExtended = true)
+        ServiceSpec spec, ProxyConfig? config, Func<string, IEnumerable<TraefikSection>>? middlewares = null,
+        TraefikSupport support = TraefikSupport.Full)
     {
         if (spec.Orch is { Routes.Count: > 0 } own)
             return new(own.Routes, [], []);
         return AreUsedBy(spec) ? Parse(spec.Labels)
             : config is { TraefikLabels: true } && !spec.Mode.IsJob && TraefikLabels.AreUsedBy(spec)
-                ? TraefikRoutes.Read(spec, new(config.Traefik, isExtended), middlewares) with { IsFromTraefik = true }
+                ? TraefikRoutes.Read(spec, new(config.Traefik, support), middlewares) with { IsFromTraefik = true }
             : EffectiveRoutes.None;
     }
 
@@ -108,7 +108,7 @@ public static class RouteLabels
         key.StartsWith(Prefix, StringComparison.Ordinal) && (key.Length == Prefix.Length || key[Prefix.Length] == '.');
 
     /// <summary>The common beginning of the labels that describe the same routes as this one.</summary>
-    /// <remarks>Release 0.11.0 lacked some options, so a route may have the name of such an option.</remarks>
+    /// <remarks>Earlier releases lacked some options, so a route may have the name of such an option.</remarks>
     private static string GroupLabel(string key, IReadOnlyDictionary<string, string> labels) =>
         key.Split('.', 4) is [_, _, var name, _]
         && (!RouteOptions.Keys.Contains(name) || (RouteKeys.Extended.Contains(name) && labels.ContainsKey($"{Prefix}.{name}.host")))

@@ -26,6 +26,12 @@ public sealed record ForwardAuthConfig
 
     /// <summary>The cookies that the service may set for a client that it admits, as when it renews a session.</summary>
     public IReadOnlyList<string> Cookies { get; init => field = value ?? []; } = [];
+
+    /// <summary>The URL to which a browser is sent in place of a 401. <c>{url}</c>, or else <c>rd</c>, gets the request's URL.</summary>
+    public string? Login { get; init; }
+
+    /// <summary>In a proxy's table: the header <c>Host</c> of the requests to the service.</summary>
+    public string? Host { get; init; }
 }
 
 /// <summary>The pages of other origins that may read a route's responses.</summary>

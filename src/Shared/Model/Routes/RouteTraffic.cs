@@ -25,6 +25,9 @@ public sealed record RouteTraffic
     /// <summary>Responses with a status of 500 or more or that a task broke off, and requests whose client gave up waiting.</summary>
     public long Errors { get; init; }
 
+    /// <summary>Those errors whose client gave up waiting.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public long ClientTimeouts { get; init; }
+
     /// <summary>The requests by the time until the response's headers, not cumulative. The last bucket is above all limits.</summary>
     public IReadOnlyList<long> Latency { get; init => field = value ?? []; } = [];
 
@@ -44,7 +47,12 @@ public sealed record CanaryTraffic(
 
 /// <summary>The requests of a service that one proxy has served since its last sample. Only services with recent errors have one.</summary>
 /// <param name="Reason">The reason why the proxy has ejected one of the tasks for some time.</param>
-public sealed record RequestSample([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, long Requests, long Errors, string? Reason);
+public sealed record RequestSample(
+    [property: JsonPropertyName("ServiceID")] ServiceId ServiceId, long Requests, long Errors, string? Reason)
+{
+    /// <inheritdoc cref="RouteTraffic.ClientTimeouts"/>
+    public long ClientTimeouts { get; init; }
+}
 
 /// <summary>The leader's finding that a service's requests fail.</summary>
 /// <param name="Percent">The share that had failed when the finding last changed. Zero: other tasks take the requests of one.</param>

@@ -30,6 +30,9 @@ public abstract record SettingKey(string Name, SettingSyntax Syntax, string? Mea
     /// <summary>A stack file names the secret by its key, and the cluster by its full name.</summary>
     public bool NamesSecret { get; init; }
 
+    /// <summary>The same for a config.</summary>
+    public bool NamesConfig { get; init; }
+
     /// <summary>It also takes the keys below it that have no row.</summary>
     public bool IsOpen { get; init; }
 

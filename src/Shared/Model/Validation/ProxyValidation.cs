@@ -79,6 +79,12 @@ public static class ProxyValidation
         found.When(
             string.IsNullOrEmpty(acme.EabKeyId) != string.IsNullOrEmpty(acme.EabKey), "Acme.EabKey",
             "an external account binding needs a key identifier and the secret with its key");
+        found.When(
+            acme.DnsImage is { Length: > 0 } image && (image[0] == '-' || !ImageReference.TryParse(image, out _, out _)), "Acme.DnsImage",
+            $"'{acme.DnsImage}' is not the name of an image");
+        found.When(
+            acme.DnsRecords is not (null or "" or AcmeConfig.KeepRecords or AcmeConfig.AdoptRecords), "Acme.DnsRecords",
+            $"'{acme.DnsRecords}' is not on, adopt or off");
         Secret(found, "Acme.DnsEnv", acme.DnsEnv);
         Secret(found, "Acme.EabKey", acme.EabKey);
     }

@@ -32,6 +32,12 @@ public static partial class RouteValidation
             found.When(rule is { Pattern: null } or { To: "" }, "redirect_regex", "a redirect needs 'pattern' and 'to'");
         ForwardAuth(found, route.ForwardAuth);
         Cors(found, route.Cors);
+        found.When(
+            route is { Satisfy: SatisfyRule.Any } and ({ Allow.Count: 0 } or { BasicAuth: null, ForwardAuth: null }), "satisfy",
+            "'satisfy: any' admits by address or by login, so it needs 'allow', and 'basic_auth' or 'forward_auth'");
+        found.When(
+            route.ErrorPage is { } page && (page.Length == 0 || !PayloadValidation.IsName(page)), "error_page",
+            "'error_page' takes the name of a config, not a file or its content");
     }
 
     private static void Conditions(ProblemCollector found, IReadOnlyList<RouteCondition> conditions)
@@ -92,6 +98,10 @@ public static partial class RouteValidation
         found.When(
             auth.Path is { } path && (path is not ['/', ..] || !IsHeaderText(path) || path.AsSpan().ContainsAny(' ', '#')),
             "forward_auth.path", $"'{auth.Path}' is not a path in ASCII, such as /api/verify");
+        found.When(
+            auth.Login is { } login && (!IsHeaderText(login) || login.AsSpan().ContainsAny(' ', '#')
+                || !(login is ['/', not ('/' or '\\'), ..] || login.Split("://") is ["http" or "https", [_, ..], ..])),
+            "forward_auth.login", $"'{auth.Login}' is not a URL or a path in ASCII, such as https://auth.shop.example/oauth2/start");
         Tokens(found, "forward_auth.cookies", auth.Cookies, "the name of a cookie");
         Tokens(found, "forward_auth.headers", auth.Headers, "the name of a header");
         foreach (var name in auth.Headers.Take(MaxListItems).OfType<string>())

@@ -41,6 +41,10 @@ internal static class ServiceRouteValidation
                 route.Rewrites.Count > 1 || route.RedirectRules.Count > 1 || route.Cors is { OriginPatterns.Count: > 0 }
                     || !route.Conditions.All(condition => condition.HasKey),
                 $"{Setting}.{index}", "only Traefik's labels make several rewrites or redirects, patterns of origins, and such conditions");
+            found.When(
+                route is not { ErrorService: null, HasTemporaryRedirect: false, HasTemporaryHttpsRedirect: false }
+                    || route.ForwardAuth?.Host is not null,
+                $"{Setting}.{index}", "only Traefik's labels make an error service and temporary redirects, and only the managers set a Host");
             length += RouteText.Length(route);
             patterns.UnionWith(RoutePatterns.List(route));
         }

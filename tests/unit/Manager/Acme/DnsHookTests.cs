@@ -1,3 +1,4 @@
+using Orchestrator.Manager.DnsRecords;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Acme.Protocol;
@@ -61,7 +62,7 @@ public sealed class DnsHookTests : IDisposable
     {
         await InstallAsync("zone", "exec sleep 600");
         var run = RunAsync("zone");
-        time.Advance(DnsHooks.Timeout);
+        time.Advance(DnsProgram.Timeout);
         Assert.EndsWith("has not ended within 10 minutes", await FailureAsync(run));
 
         using var stop = new CancellationTokenSource();

@@ -61,21 +61,56 @@ public sealed class ExtendedRouteTests
     }
 
     [Fact]
-    public async Task A_label_names_a_server_as_DNS_does_and_a_deployer_cannot_take_that_name()
+    public async Task A_label_names_a_server_on_its_own_networks_and_a_deployer_cannot_take_that_name()
     {
         var scene = await CreateAsync();
         Update(scene, new() { Proxy = new() { TraefikLabels = true } });
         await scene.AdminAsync("POST", "/services/create", """
-            {'Name':'wiki','TaskTemplate':{'ContainerSpec':{'Image':'wiki:1'}},'Labels':{'traefik.enable':'true',
+            {'Name':'wiki','TaskTemplate':{'ContainerSpec':{'Image':'wiki:1'},'Networks':[{'Target':'bank_net'}]},
+             'Labels':{'traefik.enable':'true',
              'traefik.http.routers.a.rule':'Host(`wiki.test`)','traefik.http.routers.a.middlewares':'m',
              'traefik.http.middlewares.m.forwardauth.address':'http://db:9091/'}}
             """);
         Assert.Equal(scene.State.ServiceIndex.Named("bank_db")!.Id.Value, Served(scene.State, "wiki").Extended[0].ForwardAuth!.Service);
 
         var rival = Service(task: "'Networks':[{'Target':'shop_net','Aliases':['db']}]");
-        await scene.RefusedAsync(
-            "PUT", "/orch/stacks/shop", $"{{'Networks':[{{'Name':'shop_net','Labels':{{{Shop}}}}}],'Services':[{rival}]}}",
-            "may not change the routes of service wiki");
+        await scene.SucceedAsync(
+            "ci", "PUT", "/orch/stacks/shop", $"{{'Networks':[{{'Name':'shop_net','Labels':{{{Shop}}}}}],'Services':[{rival}]}}");
+        Assert.Equal(scene.State.ServiceIndex.Named("bank_db")!.Id.Value, Served(scene.State, "wiki").Extended[0].ForwardAuth!.Service);
+        await scene.AdminAsync("DELETE", "/services/bank_db", null);
+        Assert.Empty(Served(scene.State, "wiki").Extended);
+    }
+
+    [Fact]
+    public async Task An_error_page_is_a_config_that_must_exist_and_reaches_the_proxies_with_each_change()
+    {
+        var (scene, site) = (await CreateAsync(), Service(service: "'Orch':{'Routes':[{'Host':'shop.test','ErrorPage':'shop_page'}]}"));
+        await scene.RefusedAsync("PUT", "/orch/stacks/shop", Stack(site), "there is no config shop_page", 400);
+        var table = new DispatchScene(scene.Scene);
+        _ = table[1];
+        foreach (var (data, page) in new[] { ("b25l", "one"), ("dHdv", "two") })
+        {
+            var config = $"{{'Name':'shop_page','Labels':{{{Shop}}},'Data':'{data}'}}";
+            await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", $"{{'Configs':[{config}],'Services':[{site}]}}");
+            table.Synchronize();
+            Assert.Equal(page, table[1].Proxy.Routes.Single(routes => routes.ServiceName == "shop_web").ErrorPages!["shop_page"]);
+        }
+
+        await scene.RefusedAsync("DELETE", "/configs/shop_page", null, "shop_web", 400);
+    }
+
+    [Fact]
+    public async Task A_user_who_cannot_log_in_is_named_to_the_deployer()
+    {
+        var (scene, data) = (await CreateAsync(), Convert.ToBase64String("ann:$6$salt$hash\n"u8));
+        var site = Service(service: "'Orch':{'Routes':[{'Host':'shop.test','BasicAuth':{'Secret':'shop_users'}}]}");
+        var secret = $"{{'Name':'shop_users','Labels':{{{Shop}}},'Data':'{data}'}}";
+
+        var deploy = await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", $"{{'Secrets':[{secret}],'Services':[{site}]}}");
+
+        Assert.Contains("user ann cannot log in", deploy.Text, StringComparison.Ordinal);
+        var routed = scene.State.RouteIndex.ByService.Values.Single(service => service.Name == "shop_web");
+        Assert.Equal("RouteUserLockedOut", Assert.Single(RouteProblems.Describe(scene.State, routed, 1)).Problem?.Code);
     }
 
     [Fact]

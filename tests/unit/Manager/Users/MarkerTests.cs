@@ -39,6 +39,7 @@ public sealed partial class MarkerTests
         SeLinuxContext.Role SeLinuxContext.Type SeLinuxContext.User SeccompOptions.Mode SecretReference.SecretID SecretReference.SecretName
         ServiceDependency.Service SpreadOver.SpreadDescriptor TaskSpec.ImageDigest TaskSpec.Runtime TmpfsOptions.Options Ulimit.Name
         UpdateConfig.FailureAction UpdateConfig.Order VolumeOptions.Labels VolumeOptions.Subpath
+        ErrorServiceConfig.Query ErrorServiceConfig.Service ForwardAuthConfig.Host ForwardAuthConfig.Login HttpRoute.ErrorPage
         """;
 
     [Fact]

@@ -11,8 +11,16 @@ internal sealed record RouterBranch(TraefikRouter Router, RuleCondition Conditio
     public bool IsCovered { get; init; }
 
     /// <summary>The host or URL to which the requests are redirected, preferably not their own host; null if they are forwarded.</summary>
-    internal string? Redirect => Router.Redirects.Select(redirect => redirect.Apply(Scheme, Condition.Host))
-        .Where(target => target is not null && (Scheme == "http" || target != Condition.Host)).MinBy(target => target == Condition.Host);
+    internal string? Redirect => Chosen?.Apply(Scheme, Condition.Host);
+
+    internal bool IsTemporaryRedirect => Chosen is { IsTemporary: true };
+
+    private TraefikRedirect? Chosen => (
+        from redirect in Router.Redirects
+        let target = redirect.Apply(Scheme, Condition.Host)
+        where target is not null && (Scheme == "http" || target != Condition.Host)
+        orderby target == Condition.Host
+        select redirect).FirstOrDefault();
 
     internal bool RedirectsToHttps => Redirect == Condition.Host;
 
@@ -35,7 +43,7 @@ internal sealed record RouterBranch(TraefikRouter Router, RuleCondition Conditio
             : new()
             {
                 Redirect = target, ResponseHeaders = route.ResponseHeaders, BasicAuth = route.BasicAuth, Allow = route.Allow,
-                ForwardAuth = route.ForwardAuth,
+                ForwardAuth = route.ForwardAuth, HasTemporaryRedirect = IsTemporaryRedirect,
             };
     }
 }

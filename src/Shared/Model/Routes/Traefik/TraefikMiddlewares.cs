@@ -68,7 +68,7 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
         }
     }
 
-    internal void RedirectToHttps() => redirects.Add(TraefikRedirect.ToHttps);
+    internal void RedirectToHttps(bool isTemporary) => redirects.Add(TraefikRedirect.ToHttps with { IsTemporary = isTemporary });
 
     private void ApplyFromFile(TraefikSection middleware, bool isFromLabel)
     {
@@ -109,8 +109,14 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
                 Apply(label);
                 break;
             case ["redirectscheme", "scheme"] when label.Value == "https":
+                RedirectToHttps(isTemporary: middleware.Find("redirectscheme.permanent")?.Flag != true);
+                break;
             case ["headers", "sslredirect" or "ssltemporaryredirect"] when label.Flag == true:
-                RedirectToHttps();
+                RedirectToHttps(isTemporary: middleware.Find("headers.ssltemporaryredirect")?.Flag == true);
+                break;
+            case ["errors", ..] when setup.Support == TraefikSupport.Full:
+                if (label == middleware.Labels[0])
+                    AddErrorService(middleware);
                 break;
             case ["redirectregex", "regex"]:
                 Redirect(label, middleware);
@@ -164,10 +170,11 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
     {
         var replacement = middleware.Find("redirectregex.replacement")?.Value ?? "";
         const string Reason = "a route redirects one path, or all of its paths to another host or to one URL";
+        var isPermanent = middleware.Find("redirectregex.permanent")?.Flag == true;
         if (TraefikRedirect.Parse(pattern.Value, replacement) is { } redirect)
-            redirects.Add(redirect);
-        else if (TraefikPathRedirect.Parse(pattern.Value, replacement) is { } single)
-            pathRedirects.Add(single);
+            redirects.Add(redirect with { IsTemporary = !isPermanent });
+        else if (TraefikPathRedirect.Parse(pattern.Value, replacement, setup.Support) is { } single)
+            pathRedirects.Add(single with { IsTemporary = !isPermanent });
         else if (setup.IsExtended)
             route = route with { RedirectRules = [.. route.RedirectRules, Rule()] };
         else if (TraefikRedirect.MayProtect(pattern.Value, replacement))
@@ -175,9 +182,17 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
         else
             problems.Ignore(pattern, Reason);
 
-        RewriteRule Rule() =>
-            TraefikPatterns.Rule(
-                pattern.Value, replacement) with { IsPermanent = middleware.Find("redirectregex.permanent")?.Flag == true };
+        RewriteRule Rule() => TraefikPatterns.Rule(pattern.Value, replacement) with { IsPermanent = isPermanent };
+    }
+
+    private void AddErrorService(TraefikSection middleware)
+    {
+        if (route.ErrorService is not null)
+            problems.Ignore(middleware.Labels[0], "a route has one middleware of this kind");
+        else if (TraefikErrors.Read(middleware) is { } config)
+            route = route with { ErrorService = config with { CoversLogin = route.ForwardAuth is null } };
+        else
+            problems.Ignore(middleware.Labels[0], "it needs valid statuses, a query, and a service that labels define");
     }
 
     /// <summary>Traefik's defaults are a period of one second and a burst of one request.</summary>

@@ -16,6 +16,8 @@ internal sealed record TraefikRedirect(string? Scheme, Func<string, string?> Tar
 
     internal static TraefikRedirect ToHttps { get; } = new("http", host => host);
 
+    internal bool IsTemporary { get; init; }
+
     /// <summary>The target is one URL. Such a redirect is also a way to keep clients from a path.</summary>
     internal bool IsToUrl { get; private init; }
 

@@ -129,6 +129,8 @@ internal sealed class TraefikRouter
                 (label ?? Rule).Key, $"not served on the entry point {name}, which may be private: the proxy's are web and websecure");
         }
 
+        var isTemporary = false;
+
         // A route has one set of options, so it gets the middlewares of all its entry points.
         foreach (var option in served.Select(setup.FindEntryPoint).SelectMany(entryPoint => entryPoint?.Labels ?? []))
         {
@@ -136,12 +138,14 @@ internal sealed class TraefikRouter
                 middlewares.Apply(option);
             else if (option.Name == "http.redirections.entrypoint.to")
                 IsOnlyHttps = true;
+            else if (option.Name == "http.redirections.entrypoint.permanent")
+                isTemporary = option.Flag == false;
             else if (option.Name.StartsWith("http.tls", StringComparison.Ordinal))
                 Tls.TryRead(option, option.Name["http.".Length..]);
         }
 
         if (IsOnlyHttps)
-            middlewares.RedirectToHttps();
+            middlewares.RedirectToHttps(isTemporary);
     }
 
     private HttpRoute WithService(HttpRoute route, TraefikLabel? reference, TraefikLabels labels, string serviceName)

@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Model.Routes.Traefik;
 /// router is split into branches, one for each scheme and condition. Branches that Traefik would never choose are removed, and the two
 /// that remain for a host and a path become one route. No request may get less protection than Traefik would give it.
 /// </remarks>
-internal sealed class TraefikRoutes(TraefikProblems problems)
+internal sealed class TraefikRoutes(TraefikProblems problems, TraefikSupport support)
 {
     private const int MaxBranches = 4 * RouteValidation.MaxRoutes;
 
@@ -34,7 +34,7 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
 
         if (sections.Count == 0 && !labels.Sections("middlewares").Any() && labels.Sections("services").FirstOrDefault() is { } unused)
             labels.Problems.Add(unused.Labels[0].Key, "not served: the service has no router, and orch has no default rule");
-        var made = new TraefikRoutes(labels.Problems);
+        var made = new TraefikRoutes(labels.Problems, setup.Support);
         if (!made.TryAdd(routers) || made.routes.Count + made.withheld.Count > RouteValidation.MaxRoutes
             || made.routes.Sum(RouteText.Length) > RouteValidation.MaxTotalLength)
             return TooLarge($"{RouteValidation.MaxRoutes} routes or {RouteValidation.MaxTotalLength} characters of routes");
@@ -75,7 +75,7 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
         if (all.Count > MaxBranches)
             return false;
         foreach (var host in all.GroupBy(branch => branch.Condition.Host).OrderBy(host => host.Key, StringComparer.Ordinal))
-            AddHost([.. host]);
+            AddHost(support == TraefikSupport.Full ? ClientBranches.Separate([.. host]) : [.. host]);
 
         // A router on another entry point is shown as withheld, unless a router on the proxy's own has the same requests.
         var claims = routes.Concat(withheld).Select(RouteClaim.From).ToHashSet();
@@ -200,7 +200,8 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
                 problems.Add(key, $"HTTP is redirected to HTTPS instead: {reason}");
         }
 
-        route = At(condition, WithChallenge(route with { Schemes = schemes }));
+        var isTemporary = http is { RedirectsToHttps: true, IsTemporaryRedirect: true };
+        route = At(condition, WithChallenge(route with { Schemes = schemes, HasTemporaryHttpsRedirect = isTemporary }));
         if (route.Redirect is not null && RouteValidation.Check(route) is [var problem, ..])
         {
             problems.Add(main.Router.Rule.Key, $"the route is not served: {problem.Message}");

@@ -14,14 +14,12 @@ public sealed class TraefikSetup
 
     private readonly Dictionary<string, TraefikSection> sections;
 
-    internal TraefikSetup(TraefikConfig? config, bool isExtended) =>
-        (sections, IsGiven, IsExtended) = (config is null ? [] : Parsed.GetValue(config, Group), config is not null, isExtended);
+    internal TraefikSetup(TraefikConfig? config, TraefikSupport support) =>
+        (sections, IsGiven, Support) = (config is null ? [] : Parsed.GetValue(config, Group), config is not null, support);
 
-    /// <summary>
-    /// False while a manager has release 0.11.0. The labels that it does not understand then make no route here either, because Apply
-    /// compares the routes' claims, and all managers have to agree.
-    /// </summary>
-    internal bool IsExtended { get; }
+    internal TraefikSupport Support { get; }
+
+    internal bool IsExtended => Support >= TraefikSupport.Extended;
 
     /// <summary>See <see cref="ProxyConfig.Traefik"/>.</summary>
     internal bool IsGiven { get; }

@@ -12,9 +12,9 @@ public sealed class RequestWindowTests
 
     [Theory]
     [InlineData(100, 100, 100)]
-    [InlineData(100, 25, 25)]
-    [InlineData(100, 10, null)]
-    public void Requests_fail_from_a_fifth_on(int requests, int errors, int? percent)
+    [InlineData(100, 12, 12)]
+    [InlineData(100, 8, null)]
+    public void Requests_fail_from_a_tenth_on(int requests, int errors, int? percent)
     {
         Run(60, requests, errors);
         Assert.Equal(percent, stored?.Percent);
@@ -43,7 +43,7 @@ public sealed class RequestWindowTests
     [Fact]
     public void A_share_that_varies_is_stored_once_and_ends_soon_after_the_last_error()
     {
-        foreach (var errors in new[] { 30, 22, 15, 40, 10, 30 })
+        foreach (var errors in new[] { 30, 22, 15, 40, 5, 30 })
             Run(60, requests: 100, errors);
         Assert.Equal(1, changes);
         Run(35, requests: 100, errors: 0);

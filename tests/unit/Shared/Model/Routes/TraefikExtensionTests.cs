@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Cli.Commands.Swarms;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model.Routes;
@@ -73,9 +74,40 @@ public sealed class TraefikExtensionTests
         var found = Read(Config(Exposed), labels);
 
         Assert.Equal(($"a.test {options}", 0), (RoutedSpecs.Lines(found).Single(), found.Problems.Count));
-        var older = RouteLabels.Effective(RoutedSpecs.Labelled([.. labels.Select(Expand)]), new() { TraefikLabels = true }, null, false);
+        var older = RouteLabels.Effective(
+            RoutedSpecs.Labelled([.. labels.Select(Expand)]), new() { TraefikLabels = true }, null, TraefikSupport.Basic);
         Assert.DoesNotContain(older.Routes, route => route.HasExtendedOptions());
         Assert.NotEmpty(older.Problems);
+    }
+
+    [Theory]
+    [InlineData("^https://a.test/.*", "https://b.test/tonight", "false", true)]
+    [InlineData("^https://a.test/.*", "https://b.test/tonight", "true", false)]
+    [InlineData("^(https?://[^/]+)/admin$", "${1}/admin/", "false", true)]
+    public void A_redirect_is_permanent_only_if_its_label_says_so(string pattern, string to, string permanent, bool isTemporary)
+    {
+        var found = Read(
+            Config(Exposed), Site, Tls, Using, $"M.m.redirectregex.regex={pattern}", $"M.m.redirectregex.replacement={to}",
+            $"M.m.redirectregex.permanent={permanent}");
+        Assert.Equal(isTemporary, found.Routes.Single(route => route.Redirect is not null).HasTemporaryRedirect);
+    }
+
+    [Fact]
+    public void A_redirect_whose_first_group_matches_anything_also_holds_below_other_paths()
+    {
+        var found = Read(Config(Exposed), Site, Tls, Using, "M.m.redirectregex.regex=^(.*)/old$", "M.m.redirectregex.replacement=${1}/new");
+        Assert.Matches(Assert.Single(Assert.Single(found.Routes).RedirectRules).Pattern!, "https://a.test/api/old");
+    }
+
+    [Fact]
+    public void A_router_for_some_addresses_leaves_the_others_to_a_router_of_the_same_path_and_to_no_other()
+    {
+        var found = Read(
+            Config(Exposed), Site, Tls, "R.b.rule=Host(`a.test`) && ClientIP(`192.0.2.0/24`)", "R.b.tls=true",
+            "R.c.rule=Host(`a.test`) && PathPrefix(`/admin`) && ClientIP(`192.0.2.7`)", "R.c.tls=true");
+        Assert.Contains("a.test [client=192.0.2.0/24] conditions=client=192.0.2.0/24", RoutedSpecs.Lines(found));
+        Assert.Contains("a.test", RoutedSpecs.Lines(found));
+        Assert.Equal(["192.0.2.7"], found.Routes.Single(route => route.Path == "/admin").Allow);
     }
 
     [Theory]

@@ -75,9 +75,9 @@ public sealed class TraefikLabelTests
             $"M.m.redirectregex.replacement={replacement}").Routes);
 
     [Theory]
-    [InlineData("/admin", "^(.*)/admin$", "${1}/admin/", "a.test/admin match=prefix|a.test/admin match=exact redirect=/admin/")]
+    [InlineData("/admin", "^(https?://[^/]+)/admin$", "${1}/admin/", "a.test/admin match=prefix|a.test/admin match=exact redirect=/admin/")]
     [InlineData("/", "^https://([^/]+)/$", "https://$1/lists", "a.test|a.test/ match=exact redirect=/lists")]
-    [InlineData("/admin", "^(.*)/other$", "${1}/admin/", "a.test/admin match=prefix")]
+    [InlineData("/admin", "^(https?://[^/]+)/other$", "${1}/admin/", "a.test/admin match=prefix")]
     public void A_redirect_of_one_of_the_router_s_paths_is_a_further_route(string path, string pattern, string replacement, string routes)
     {
         string[] redirect = [$"M.m.redirectregex.regex={pattern}", $"M.m.redirectregex.replacement={replacement}"];

@@ -1,4 +1,4 @@
-namespace Orchestrator.Manager.Acme;
+namespace Orchestrator.Manager.State.RouteCertificates;
 
 /// <summary>A token bucket, as Let's Encrypt has for its limits. Its whole state is the time at which it is full again.</summary>
 /// <param name="Refill">The time in which it gains one token.</param>
@@ -9,6 +9,9 @@ internal sealed record RateBudget(int Capacity, TimeSpan Refill)
     /// is for orders that are placed some time after they were counted.
     /// </summary>
     internal static RateBudget NewOrders { get; } = new(250, TimeSpan.FromSeconds(36));
+
+    /// <summary>The calls of a DNS provider. Each takes some requests, of which Cloudflare allows 1,200 in five minutes.</summary>
+    internal static RateBudget DnsCalls { get; } = new(60, TimeSpan.FromSeconds(2));
 
     /// <summary>
     /// The certificates for one name, in case the authority suggests to renew each at once. Let's Encrypt allows 5, and one more every 34

@@ -1,0 +1,65 @@
+using System.Collections.ObjectModel;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Routes;
+
+namespace Orchestrator.Manager.DnsRecords;
+
+/// <summary>Finds out, when a provider is set, whether this manager's lexicon can use it.</summary>
+internal static class ProviderCheck
+{
+    /// <summary>Those of lexicon 3.25. They decide only while the manager has no lexicon to ask.</summary>
+    private const string KnownProviders = """
+        aliyun arvancloud aurora auto azure cloudflare cloudns cloudxns conoha constellix ddns desec devnomads digitalocean dinahosting
+        directadmin dnsimple dnsmadeeasy dnspark dnspod dnsservices dreamhost duckdns dynu easydns easyname euserv exoscale
+        flexibleengine gandi gehirn glesys godaddy googleclouddns gransy gratisdns henet hetzner hostingde hover httpnet infoblox
+        infomaniak internetbs inwx ionos joker linode linode4 localzone luadns memset misaka mythicbeasts namecheap namecom namesilo
+        netcup nfsn njalla nsone oci onapp online ovh plesk pointhq porkbun powerdns qcloud rackspace rage4 rcodezero regfish route53
+        safedns sakuracloud scaleway softlayer timeweb transip ultradns valuedomain vercel vultr wedos yandex yandexcloud zilore zonomi
+        """;
+
+    /// <summary>The first releases of lexicon with the API or the login that the provider has today, from its changelog.</summary>
+    private static readonly Dictionary<string, Version> MinVersions = new(StringComparer.Ordinal)
+    {
+        ["gandi"] = new(3, 18), ["porkbun"] = new(3, 19), ["hetzner"] = new(3, 24),
+    };
+
+    /// <summary>The reason to refuse the provider; null if there is none.</summary>
+    internal static async Task<string?> FindProblemAsync(string provider, Lexicon lexicon, CancellationToken stop)
+    {
+        if (provider is AcmeConfig.Rfc2136 or "ddns")
+            return null;
+        var known = RouteOptions.Split(KnownProviders);
+        if (!lexicon.Exists)
+            return known.Contains(provider, StringComparer.Ordinal) ? null : DescribeUnknown(provider, known);
+        try
+        {
+            return Judge(provider, await AskAsync("--version"), await AskAsync("--help"), known);
+        }
+        catch (DnsException failure)
+        {
+            return failure.Message;
+        }
+
+        Task<string> AskAsync(string flag) => lexicon.RunAsync("lexicon", [flag], ReadOnlyDictionary<string, string>.Empty, stop);
+    }
+
+    /// <param name="help">It lists the providers as <c>{aliyun,aurora,…}</c>.</param>
+    private static string? Judge(string provider, string versionLine, string help, string[] known)
+    {
+        var version = Version.TryParse(versionLine.Trim().Split(' ')[^1], out var parsed) ? parsed : null;
+        var isListed = help.Split(['{', ',', '}']).Contains(provider, StringComparer.Ordinal);
+        if (!isListed && !known.Contains(provider, StringComparer.Ordinal))
+            return DescribeUnknown(provider, known);
+        return !isListed || (version is not null && version < MinVersions.GetValueOrDefault(provider))
+            ? $"lexicon {version} is too old for the provider {provider}: name the image of a newer one with --acme-dns-image"
+            : null;
+    }
+
+    private static string DescribeUnknown(string provider, string[] known)
+    {
+        var near = provider == "pdns" ? "powerdns" : Spelling.Nearest(provider, [.. known, AcmeConfig.Rfc2136]);
+        return near is not null
+            ? $"lexicon has no DNS provider '{provider}': did you mean '{near}'?"
+            : $"lexicon has no DNS provider '{provider}': \"lexicon --help\" lists them";
+    }
+}

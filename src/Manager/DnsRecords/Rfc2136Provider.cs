@@ -1,0 +1,49 @@
+using System.Buffers.Binary;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Shared.Hosting;
+
+namespace Orchestrator.Manager.DnsRecords;
+
+/// <summary>Sends signed updates to the operator's own name server, over TCP.</summary>
+internal sealed class Rfc2136Provider(UpdateServer server, int ttl, TimeProvider time) : IDnsProvider
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    public Task AddAsync(DnsRecord record, CancellationToken stop) => SendAsync(record, ttl, stop);
+
+    public Task RemoveAsync(DnsRecord record, CancellationToken stop) => SendAsync(record, null, stop);
+
+    private async Task SendAsync(DnsRecord record, int? lifetime, CancellationToken stop)
+    {
+        if (record.Zone is null)
+            throw new DnsException($"the name server {server} does not respond, or has no zone for {record.Name}");
+        var id = (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue);
+        using var deadline = new Deadline(Timeout, time, stop);
+        try
+        {
+            var response = await ExchangeAsync(UpdateMessage.Write(id, record, lifetime, server, time.GetUtcNow()), deadline.Token);
+            if (UpdateMessage.FindRefusal(response, id) is { } refusal)
+                throw new DnsException($"the name server {server} has not changed {record.Name} in the zone {record.Zone}: {refusal}");
+        }
+        catch (Exception failure) when (failure is SocketException or IOException or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            var reason = failure is SocketException ? failure.Message : "no response";
+            throw new DnsException($"the name server {server} cannot be reached over TCP: {reason}", failure);
+        }
+    }
+
+    private async Task<byte[]> ExchangeAsync(byte[] request, CancellationToken stop)
+    {
+        using var client = new TcpClient(server.Address.AddressFamily);
+        await client.ConnectAsync(server.Address, stop);
+        var (stream, length) = (client.GetStream(), new byte[sizeof(ushort)]);
+        await stream.WriteAsync((byte[])[.. UpdateMessage.Short(request.Length), .. request], stop);
+        await stream.ReadExactlyAsync(length, stop);
+        var response = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
+        await stream.ReadExactlyAsync(response, stop);
+        return response;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Text;
+using Microsoft.Extensions.Time.Testing;
+using Orchestrator.Manager.DnsRecords;
+
+namespace Orchestrator.Tests.Unit.Manager.DnsRecords;
+
+/// <summary>A script stands in for lexicon, and for the client that runs its image.</summary>
+public sealed class LexiconTests : IDisposable
+{
+    private const string Login = "LEXICON_OVH_AUTH_TOKEN=sword/fish\nDNS_RESOLVERS=127.0.0.1:1\n";
+
+    private readonly string folder = Directory.CreateTempSubdirectory("orch-test-").FullName;
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    [Theory]
+    [InlineData("shop.example", null, "")]
+    [InlineData("wiki.shop.example", null, "--delegated=wiki.shop.example ")]
+    [InlineData(null, "dns:4", "run --rm --network=host --cap-drop=ALL --entrypoint=lexicon .*--env=LEXICON_OVH_AUTH_TOKEN -- dns:4 ")]
+    public async Task Lexicon_gets_the_record_and_its_zone_as_arguments_and_the_login_as_variables(
+        string? zone, string? image, string start)
+    {
+        await InstallAsync($"echo \"$* $LEXICON_OVH_AUTH_TOKEN\" > {folder}/call");
+        await AddAsync(Login, zone, image);
+        Assert.Matches(
+            $"^{start}ovh create wiki.shop.example TXT --name=_acme-challenge.wiki.shop.example. --content=-value --output=QUIET sword/fish\n",
+            await File.ReadAllTextAsync($"{folder}/call"));
+    }
+
+    [Theory]
+    [InlineData(Login, "the DNS provider ovh has failed with exit code 1: 403 for /?key=***")]
+    [InlineData("PYTHONPATH=/tmp", "line 1 of the secret with the DNS provider's login sets a variable that is not accepted")]
+    public async Task A_failure_names_its_cause_and_no_credential(string login, string expected)
+    {
+        await InstallAsync("echo '403 for /?key=sword%2Ffish' >&2; exit 1");
+        Assert.StartsWith(expected, (await Assert.ThrowsAsync<DnsException>(() => AddAsync(login))).Message);
+    }
+
+    [Fact]
+    public async Task A_manager_without_lexicon_says_how_to_install_it() =>
+        Assert.Contains("apt-get install lexicon", (await Assert.ThrowsAsync<DnsException>(() => AddAsync(Login))).Message);
+
+    [Theory]
+    [InlineData("3.11.7", "ovh", null)]
+    [InlineData("3.24.0", "hetzner", null)]
+    [InlineData("3.11.7", "hetzner", "lexicon 3.11.7 is too old for the provider hetzner")]
+    [InlineData("3.11.7", "desec", "lexicon 3.11.7 is too old for the provider desec")]
+    [InlineData("3.11.7", "pdns", "lexicon has no DNS provider 'pdns': did you mean 'powerdns'?")]
+    [InlineData(null, "ovh", null)]
+    [InlineData(null, "cloudfare", "lexicon has no DNS provider 'cloudfare': did you mean 'cloudflare'?")]
+    public async Task A_provider_that_is_unknown_or_too_old_is_refused(string? version, string provider, string? expected)
+    {
+        if (version is not null)
+            await InstallAsync($"[ $1 = --help ] && echo 'usage: {{hetzner,ovh,powerdns}}' || echo lexicon {version}");
+        var problem = await ProviderCheck.FindProblemAsync(provider, Create(null), TestContext.Current.CancellationToken);
+        Assert.Equal(expected, problem?[..(expected?.Length ?? problem.Length)]);
+    }
+
+    /// <summary>Another program writes the script: a process that is being started here could hold it open for writing.</summary>
+    private async Task InstallAsync(string script)
+    {
+        await File.WriteAllTextAsync($"{folder}/source", $"#!/bin/sh\n{script}\n");
+        using var install = System.Diagnostics.Process.Start("install", [$"{folder}/source", $"{folder}/lexicon"]);
+        await install.WaitForExitAsync();
+    }
+
+    private Lexicon Create(string? image) => new(image, [$"{folder}/lexicon"], new FakeTimeProvider()) { SearchPath = folder };
+
+    private Task AddAsync(string login, string? zone = null, string? image = null) =>
+        DnsAccess.Open("ovh", Encoding.UTF8.GetBytes(login), Create(image), new FakeTimeProvider()).Provider
+            .AddAsync(new(zone, "_acme-challenge.wiki.shop.example", RecordType.Txt, "-value"), TestContext.Current.CancellationToken);
+}
