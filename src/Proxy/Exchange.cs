@@ -17,12 +17,12 @@ internal sealed class Exchange
 {
     private readonly DefaultHttpContext http;
 
-    internal Exchange(IFeatureCollection features, MonotonicClock clock)
+    internal Exchange(IFeatureCollection features, MonotonicClock clock, CompressionBudget compressors)
     {
         (http, Clock) = (new(features), clock);
         Connection = features.GetRequiredFeature<ClientConnection>();
         Client = Connection.Peer;
-        Writer = new(this);
+        Writer = new(this, compressors);
     }
 
     internal HttpContext Http => http;
@@ -64,6 +64,11 @@ internal sealed class Exchange
 
     internal RequestTarget Target { get; set; }
 
+    internal string Url => $"{Scheme}://{http.Request.Headers.Host}{Target.Path}{Target.Query}";
+
+    /// <summary>The client asks for a page.</summary>
+    internal bool IsFromBrowser => HopByHop.Lists(http.Request.Headers.Accept.ToString(), "text/html");
+
     internal ServedRoute? Route { get; private set; }
 
     /// <summary>The client's <c>Origin</c>, before the route has changed the headers.</summary>
@@ -74,6 +79,9 @@ internal sealed class Exchange
 
     /// <summary>The cookies that forward authentication has set for the client.</summary>
     internal StringValues Cookies { get; set; }
+
+    /// <summary>The status of a response that was dropped, because the route's error service has the page for it.</summary>
+    internal int? ReplacedStatus { get; set; }
 
     /// <summary>The name that the client has sent for a route's password.</summary>
     internal string? User { get; set; }
@@ -106,7 +114,7 @@ internal sealed class Exchange
     {
         http.Uninitialize();
         (Target, Route, Backend, Failure, Error) = (default, null, null, null, null);
-        (Cookies, User, SentBytes) = (default, null, 0);
+        (Cookies, User, SentBytes, ReplacedStatus) = (default, null, 0, null);
         Guards.Clear();
     }
 
@@ -172,6 +180,14 @@ internal sealed class Exchange
         return RefuseAsync(503, "the site is down for maintenance", ErrorPages.Maintenance);
     }
 
+    /// <summary>After 301 or 302 a client may change the method to GET, and some old ones do not know 308.</summary>
+    internal Task RedirectAsync(string location, bool isPermanent)
+    {
+        http.Response.Headers.Location = location;
+        var (permanent, temporary) = http.Request.Method is "GET" or "HEAD" ? (301, 302) : (308, 307);
+        return RespondAsync(isPermanent ? permanent : temporary, "");
+    }
+
     internal Task RespondAsync(int status, string text, string type = "text/plain; charset=utf-8")
     {
         var (response, body) = (http.Response, Encoding.UTF8.GetBytes(text));
@@ -186,11 +202,11 @@ internal sealed class Exchange
         RequestHeaders.Remove(headers, (name, _) => names.Includes(name) && !ForwardAuth.IsReserved(name));
 
     /// <param name="page">For a browser, in place of the reason.</param>
-    private Task RefuseAsync(int status, string reason, string? page)
+    private Task RefuseAsync(int status, string reason, PageText? page)
     {
         Error = reason;
-        return page is not null && HopByHop.Lists(http.Request.Headers.Accept.ToString(), "text/html")
-            ? RespondAsync(status, page, "text/html; charset=utf-8")
+        return page is not null && IsFromBrowser
+            ? RespondAsync(status, ErrorPages.Render(Route?.ErrorPage, status, page), "text/html; charset=utf-8")
             : RespondAsync(status, reason + "\n");
     }
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Proxy.Responses;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http.Features;
@@ -7,13 +8,14 @@ using Orchestrator.Proxy.Telemetry;
 namespace Orchestrator.Proxy;
 
 /// <summary>Kestrel's entry for requests. It counts and logs each one after its response has ended.</summary>
-internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, MonotonicClock clock) : IHttpApplication<Exchange>
+internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, MonotonicClock clock, CompressionBudget compressors)
+    : IHttpApplication<Exchange>
 {
     public Exchange CreateContext(IFeatureCollection contextFeatures)
     {
         var exchange = contextFeatures is IHostContextContainer<Exchange> container
-            ? container.HostContext ??= new(contextFeatures, clock)
-            : new(contextFeatures, clock);
+            ? container.HostContext ??= new(contextFeatures, clock, compressors)
+            : new(contextFeatures, clock, compressors);
         exchange.Begin(contextFeatures);
         exchange.Connection.BeginRequest();
         return exchange;
@@ -26,6 +28,8 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
         var (now, request, status) = (clock.Now, context.Http.Request, context.Http.Response.StatusCode);
         var isBroken = exception is not null || context.Failure is { IsRouteError: true };
         context.Route?.Counters.Add(status, isBroken, (context.Responded ?? now) - context.Began);
+        if (context.Failure is { HasWaitedInVain: true })
+            context.Route?.Counters.AddClientTimeout();
         var path = context.Target.Path ?? context.RawTarget.Split('?')[0];
         log.Add(new(
             clock.Time.GetUtcNow(), now - context.Began, status, context.ClientText, AccessLog.Shorten(request.Method), context.Scheme,
@@ -40,7 +44,8 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
             && (!context.Http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
                 || context.Http.Features.GetRequiredFeature<IHttpRequestTrailersFeature>().Available))
             transport.ExpectRequest();
-        context.Connection.EndRequest(ReferenceEquals(context.Failure, ForwardFailure.ClientLeft));
+        var isCancelled = context.Failure is { HasWaitedInVain: false } && status == ForwardFailure.ClientLeft.Status;
+        context.Connection.EndRequest(isCancelled);
         context.End();
     }
 }

@@ -70,6 +70,7 @@ public static class ProxyHost
         var options = new ProxyOptions(directory)
         {
             MaxConnections = connections, MaxServiceRequests = Math.Min(connections / 2, ProxyOptions.DefaultMaxServiceRequests),
+            MaxCompressors = memory.MaxCompressors,
             IsShortOfMemory = memory.IsExceeded, DropPrivileges = Environment.IsPrivilegedProcess ? DropPrivileges : null,
             User = Environment.IsPrivilegedProcess ? Nobody : null,
 

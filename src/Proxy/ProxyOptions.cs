@@ -27,6 +27,8 @@ internal sealed record ProxyOptions(string Directory)
     /// </summary>
     internal int MaxServiceRequests { get; init; } = DefaultMaxServiceRequests;
 
+    internal int MaxCompressors { get; init; } = MemoryBudget.MinCompressors;
+
     /// <summary>The time for a connection's PROXY header, TLS handshake and first bytes.</summary>
     internal TimeSpan HandshakeTimeout { get; init; } = DefaultHandshakeTimeout;
 

@@ -126,7 +126,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private async Task OpenAsync()
     {
         var handler = new RequestHandler(parts.Table, new(options, parts.Clock), time);
-        await frontend.StartAsync(new(handler, parts.AccessLog, parts.Clock));
+        await frontend.StartAsync(new(handler, parts.AccessLog, parts.Clock, new(options.MaxCompressors)));
         await controller.OpenAsync(options.Directory);
         options.DropPrivileges?.Invoke();
         parts.FollowLogSetting();

@@ -15,6 +15,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
     private const string InvalidPath = "the path is invalid, or hides a dot segment";
 
     private readonly RouteGuards guards = new(table.Backends, forwarder, time);
+    private readonly ErrorServiceCall errors = new(table.Backends, forwarder);
 
     internal Task HandleAsync(Exchange exchange)
     {
@@ -96,8 +97,8 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
             return refusal.SendAsync(exchange);
         if (NeedsHttps(exchange, route) || (!exchange.IsHttps && exchange.Guards.Exists(guard => guard.Spec.Schemes == RouteSchemes.Https)))
             return RedirectToHttpsAsync(exchange);
-        if (exchange.Guards.Exists(guard => guard.IsInMaintenance))
-            return exchange.RefuseForMaintenanceAsync();
+        if (MaintenanceGuard.FindClosed(exchange) is { } closed)
+            return MaintenanceGuard.RespondAsync(exchange, closed);
         if (guards.CheckRates(exchange) is { } throttled)
             return throttled.SendAsync(exchange);
         return IsPreflight(exchange, route) ? route.Cors!.RespondToPreflightAsync(exchange) : AuthenticateAsync(exchange, route);
@@ -116,17 +117,22 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
     private Task ServeAsync(Exchange exchange, ServedRoute route, long maxBody)
     {
         var (http, target) = (exchange.Http, exchange.Target);
-        if (route.Spec.RedirectRules.Count > 0 && route.Rewriter!.FindRedirect(
-            $"{exchange.Scheme}://{http.Request.Headers.Host}{target.Path}{target.Query}", out var isPermanent) is { } location)
-            return RedirectAsync(exchange, location, isPermanent);
+        if (route.Spec.RedirectRules.Count > 0 && route.Rewriter!.FindRedirect(exchange.Url, out var isPermanent) is { } location)
+            return exchange.RedirectAsync(location, isPermanent);
         if (route.Spec.Redirect is { } destination)
-            return RedirectAsync(
-                exchange, destination.Contains('/', StringComparison.Ordinal) ? destination : Locate(exchange, destination));
+        {
+            return exchange.RedirectAsync(
+                destination.Contains('/', StringComparison.Ordinal) ? destination : Locate(exchange, destination),
+                isPermanent: !route.Spec.HasTemporaryRedirect);
+        }
+
         if (HttpMethods.IsConnect(exchange.Method))
             return exchange.RefuseAsync(405, "CONNECT is only for WebSockets");
         if ((route.Spec.RawPath ? FindRawPath(exchange) : Rewrite(exchange, route)) is not { } path)
             return exchange.RefuseAsync(400, route.Spec.RawPath ? InvalidPath : "the path has a dot segment after its prefix");
         RequestHeaders.Set(http.Request.Headers, route.Spec.RequestHeaders);
+        if (route.Spec.Compress)
+            ResponseCompression.PrepareRequest(http.Request.Headers, exchange.AcceptedCodings);
         var hasBody = !HttpMethods.IsConnect(http.Request.Method) && http.Request.ContentLength != 0
             && http.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
             && (exchange.Connection.Http1 is null || http.Request.ContentLength is not null
@@ -138,6 +144,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         return ForwardAsync(exchange, new(route.Balancer, request)
         {
             Body = hasBody ? new(http.Request.BodyReader, maxBody) : null,
+            Admit = route.Spec.ErrorService is null ? null : response => ErrorServiceCall.Takes(exchange, response.StatusCode),
             Sticky = route.Spec.StickyCookie is { } cookie ? http.Request.Cookies[cookie] : null,
         });
     }
@@ -163,11 +170,15 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
 
     private async Task ForwardAsync(Exchange exchange, ServiceCall call)
     {
-        if (await forwarder.ForwardAsync(exchange, call) is { } failure)
+        var failure = await forwarder.ForwardAsync(exchange, call);
+        if (exchange.Route!.Spec.ErrorService is not null && await errors.TryRespondAsync(exchange, failure))
+            return;
+        if (failure is not null)
             await exchange.FailAsync(failure);
     }
 
-    private Task RedirectToHttpsAsync(Exchange exchange) => RedirectAsync(exchange, Locate(exchange, exchange.Host, "https"));
+    private Task RedirectToHttpsAsync(Exchange exchange) =>
+        exchange.RedirectAsync(Locate(exchange, exchange.Host, "https"), isPermanent: !exchange.Route!.Spec.HasTemporaryHttpsRedirect);
 
     /// <summary>The request's URL on a host. Behind a load balancer the proxy's ports are not those of the clients.</summary>
     private string Locate(Exchange exchange, string host, string? scheme = null)
@@ -177,13 +188,5 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         var suffix = port == usual || exchange.IsTrusted || exchange.Connection.HasProxyHeader ? "" : $":{port}";
         var target = exchange.Route!.Spec.RawPath ? RequestTarget.ParseVerbatim(exchange.RawTarget)!.Value : exchange.Target;
         return $"{scheme}://{host}{suffix}{target.Path}{target.Query}";
-    }
-
-    /// <summary>After 301 or 302 a client may change the method to GET, and some old ones do not know 308.</summary>
-    private static Task RedirectAsync(Exchange exchange, string location, bool isPermanent = true)
-    {
-        exchange.Http.Response.Headers.Location = location;
-        return exchange.RespondAsync(
-            exchange.Http.Request.Method is "GET" or "HEAD" ? (isPermanent ? 301 : 302) : isPermanent ? 308 : 307, "");
     }
 }

@@ -12,8 +12,8 @@ internal enum FailureKind
     /// <summary>There was no connection to the task.</summary>
     Unreachable,
 
-    /// <summary>The task had closed the connection before the request arrived, or has refused its stream.</summary>
-    Stale,
+    /// <summary>The task has refused the request's HTTP/2 stream, so it has certainly not acted on it.</summary>
+    Refused,
 
     /// <summary>The connection ended without a response. The task may have acted on the request.</summary>
     Dropped,
@@ -43,7 +43,8 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
     internal static ForwardFailure BeforeResponse(Exception cause) => cause switch
     {
         _ when FindConnectProblem(cause) is { } problem => new(FailureKind.Unreachable, 502, problem),
-        _ when Find<StaleConnectionException>(cause) is { } stale => new(FailureKind.Stale, 502, stale.Message),
+        _ when Find<RefusedStreamException>(cause) is { } refused => new(FailureKind.Refused, 502, refused.Message),
+        _ when Find<StaleConnectionException>(cause) is { } stale => new(FailureKind.Dropped, 502, stale.Message) { IsExcused = true },
         InvalidResponseException or HttpRequestException
         {
             HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded

@@ -51,6 +51,9 @@ internal static class ForwardedHeaders
             headers[Port] = PortIn(headers.Host) ?? (exchange.IsHttps ? "443" : "80");
     }
 
+    /// <summary>After <see cref="Write"/>.</summary>
+    internal static IPAddress ReadClient(IHeaderDictionary headers) => IPAddress.Parse(headers[RealIp].ToString());
+
     /// <summary>Whether <see cref="Write"/> sets the header.</summary>
     internal static bool IsOwn(string name) => name is For or RealIp or Proto || Is(name, Host) || Is(name, Port);
 

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Routes;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy.Upstream;
@@ -7,11 +8,6 @@ namespace Orchestrator.Proxy.Forwarding;
 /// <summary>Sends a request to a task of a service, and to another one if that is safe.</summary>
 internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock clock)
 {
-    /// <summary>
-    /// The times that a request is sent again after a connection has ended. A request that kills tasks must not kill them all.
-    /// </summary>
-    internal const int MaxResends = 2;
-
     /// <summary>A client that leaves sooner, while no task accepts its request, may have left anyway.</summary>
     private static readonly TimeSpan MinOutageWait = TimeSpan.FromMilliseconds(500);
 
@@ -24,12 +20,13 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
             return new(FailureKind.Broken, 503, "the service has too many requests in flight");
         try
         {
-            var (began, resends, silence) = (clock.Now, 0, ChooseSilence(call.Request));
+            var (began, wasRepeated, silence) = (clock.Now, false, ChooseSilence(call.Request));
             var maxWait = balancer.ScalesToZero ? options.StartWait : options.BackendWait;
+            var sticky = exchange.Connection.Logins?.FindTask(balancer)?.StickyValue ?? call.Sticky;
             ForwardFailure? failure = null;
             for (var now = began; !http.RequestAborted.IsCancellationRequested; now = clock.Now)
             {
-                if (balancer.Acquire(call.Request.Route, call.Sticky, failed, now) is not { } target)
+                if (balancer.Acquire(call.Request.Route, sticky, failed, now) is not { } target)
                 {
                     // A task that has only closed a connection is asked again at once.
                     var mustWait = failed.Count == 0 || failure?.Kind == FailureKind.Unreachable;
@@ -43,8 +40,9 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
                 ForwardAttempt? attempt = null;
                 try
                 {
-                    attempt = new(exchange, call, await target.Connector.OpenAsync(call.Request, clock), silence, options);
-                    failure = await attempt.RunAsync();
+                    var own = LoginConnections.FindPool(exchange.Connection, call.Request, target);
+                    attempt = new(exchange, call, await target.Connector.OpenAsync(call.Request, own, clock), silence, options);
+                    failure = Excuse(await attempt.RunAsync(), call.Request, attempt.Status);
                 }
                 catch (ConnectFailedException refused)
                 {
@@ -56,10 +54,14 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
                 }
 
                 Count(target, failure, attempt?.Status ?? 0);
-                if (failure is null || attempt?.Status > 0 || call.Body?.CanReplay == false
-                    || !(failure.Kind == FailureKind.Unreachable ? clock.Now - began < maxWait
-                    : MayResend(failure, call) && resends++ < MaxResends))
+                if (failure is null || attempt?.Status > 0 || call.Body?.CanReplay == false)
                     return failure;
+                var wasSent = failure.Kind != FailureKind.Unreachable;
+
+                // A request that kills tasks must not kill them all (RFC 9110, section 9.2.2).
+                if (wasSent ? wasRepeated || !MayRepeat(failure, call.Request) : clock.Now - began >= maxWait)
+                    return failure;
+                wasRepeated |= wasSent;
                 failed.Add(target);
                 http.Response.Clear();
             }
@@ -87,7 +89,7 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
     /// <summary>Counts the end of an attempt for the target's health and for a canary.</summary>
     private void Count(BackendTarget target, ForwardFailure? failure, int status)
     {
-        if (failure is { Kind: not (FailureKind.Client or FailureKind.Stale), IsExcused: false })
+        if (failure is { Kind: not (FailureKind.Client or FailureKind.Refused), IsExcused: false })
         {
             target.Health.ReportFailure(failure, clock.Now);
             target.Backend.CountAttempt(isError: true);
@@ -95,13 +97,19 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
         else if (status > 0)
         {
             target.Health.ReportResponse();
-            target.Backend.CountAttempt(status >= 500);
+            target.Backend.CountAttempt(status is >= 500 and not (501 or 505)); // these two are about the request
         }
     }
 
-    /// <summary>The methods are the idempotent ones (RFC 9110, section 9.2.2).</summary>
-    private static bool MayResend(ForwardFailure failure, ServiceCall call) => failure.Kind == FailureKind.Stale
-        || (failure.Kind == FailureKind.Dropped && call.Request.Method is "GET" or "HEAD" or "OPTIONS" or "PUT" or "DELETE" or "TRACE");
+    private static bool MayRepeat(ForwardFailure failure, TaskRequest request) =>
+        failure.Kind == FailureKind.Refused || (failure.Kind == FailureKind.Dropped && request.IsIdempotent);
+
+    /// <summary>A task need not speak a protocol that only the client has asked for.</summary>
+    private static ForwardFailure? Excuse(ForwardFailure? failure, TaskRequest request, int status) =>
+        failure is { Kind: FailureKind.Dropped or FailureKind.Broken } && status == 0
+        && (request.Upgrade is not null || (request.Route.Protocol == BackendProtocol.Http && request.IsGrpc))
+            ? failure with { IsExcused = true }
+            : failure;
 
     private static ForwardFailure DescribeOutage(ServiceCall call) =>
         call.Balancer.Backends.Length == 0 ? new(FailureKind.Unreachable, 503, "the service has no running task")

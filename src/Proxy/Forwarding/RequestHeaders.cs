@@ -1,3 +1,4 @@
+using Orchestrator.Proxy.Guards;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -10,6 +11,8 @@ namespace Orchestrator.Proxy.Forwarding;
 /// <summary>Changes the headers of a client's request, in place, into those that routes, authentication servers and tasks see.</summary>
 internal static class RequestHeaders
 {
+    private static readonly HeaderNameSet BodyHeaders = new(["Content-Length", "Content-Type", "Expect", "Trailer"]);
+
     /// <summary>The proxy's own headers come last, so that a client cannot have them removed by naming them in <c>Connection</c>.</summary>
     internal static void Prepare(Exchange exchange)
     {
@@ -58,6 +61,19 @@ internal static class RequestHeaders
         }
 
         return kept.Count > 0 ? kept : null;
+    }
+
+    /// <summary>The headers for a GET that is about the request.</summary>
+    internal static HeaderDictionary CopyWithoutBody(IHeaderDictionary headers)
+    {
+        var copy = new HeaderDictionary();
+        foreach (var (name, values) in headers)
+        {
+            if (!BodyHeaders.Includes(name))
+                copy[name] = values;
+        }
+
+        return copy;
     }
 
     /// <summary>An empty value removes the header.</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Proxy.Upstream;
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>
-/// A request to one service, through all its attempts: the client's own request, or the question to an authentication server.
+/// A request to one service, through all its attempts: the client's own request, or one to an authentication or error service.
 /// </summary>
 internal sealed class ServiceCall(BackendBalancer balancer, TaskRequest request)
 {
@@ -18,7 +18,7 @@ internal sealed class ServiceCall(BackendBalancer balancer, TaskRequest request)
     /// <summary>The value of the client's sticky cookie.</summary>
     internal string? Sticky { get; init; }
 
-    /// <summary>Takes the head of an authentication server's response. True: the client does not get that response.</summary>
+    /// <summary>Takes the head of the response. True: the client does not get that response.</summary>
     internal Func<HttpResponse, bool>? Admit { get; init; }
 
     /// <summary>The target of the last attempt.</summary>

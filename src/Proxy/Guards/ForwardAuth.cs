@@ -1,3 +1,4 @@
+using Orchestrator.Proxy.Responses;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Orchestrator.Proxy.Forwarding;
@@ -12,10 +13,8 @@ internal sealed class ForwardAuth
 {
     internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>They belong to the body, or some servers would take them for the request's address.</summary>
-    private static readonly HeaderNameSet Omitted =
-        new(["Content-Length", "Content-Type", "Expect", "Trailer", "X-Original-*", "X-Rewrite-Url", "X-Forwarded-Method",
-            "X-Forwarded-Uri"]);
+    /// <summary>Some servers would take them for the request's address.</summary>
+    private static readonly HeaderNameSet Omitted = new(["X-Original-*", "X-Rewrite-Url", "X-Forwarded-Method", "X-Forwarded-Uri"]);
 
     private readonly ForwardAuthConfig config;
     private readonly HeaderNameSet granted;
@@ -35,16 +34,15 @@ internal sealed class ForwardAuth
     /// <summary>Whether the header stays in a request although a prefix of granted headers matches it.</summary>
     internal static bool IsReserved(string name) => ForwardedHeaders.IsOwn(name) || IsFraming(name);
 
-    /// <summary>The request has passed if the call does not fail, and the client has got no response.</summary>
+    /// <summary>The request has passed if the call does not fail, and no response is sent or replaced.</summary>
     internal ServiceCall Ask(Exchange exchange, BackendBalancer balancer)
     {
         var request = exchange.Http.Request;
-        var headers = new HeaderDictionary();
-        foreach (var (name, values) in request.Headers)
-        {
-            if (!Omitted.Includes(name))
-                headers[name] = values;
-        }
+        var headers = RequestHeaders.CopyWithoutBody(request.Headers);
+        RequestHeaders.Remove(headers, (name, _) => Omitted.Includes(name));
+
+        // oauth2-proxy takes a request whose two hosts are equal for one to itself.
+        headers["Host"] = config.Host ?? request.Headers.Host;
 
         // A load balancer may have passed on the client's X-Forwarded-Host, and the server's rules must see the host of the route.
         headers["X-Forwarded-Host"] = request.Headers.Host;
@@ -53,12 +51,26 @@ internal sealed class ForwardAuth
         return new(balancer, new(server, HttpMethods.Get, path, query, headers)) { Admit = response => Admit(exchange, response) };
     }
 
+    /// <summary>The URL at which a browser logs in and comes back; null if there is none, or for other clients.</summary>
+    internal string? FindLogin(Exchange exchange)
+    {
+        if (config.Login is not { } login || !exchange.IsFromBrowser || exchange.Method is not ("GET" or "HEAD"))
+            return null;
+        var back = Uri.EscapeDataString(exchange.Url);
+        if (login.Contains("{url}", StringComparison.Ordinal))
+            return login.Replace("{url}", back, StringComparison.Ordinal);
+        return $"{login}{(login.Contains('?', StringComparison.Ordinal) ? '&' : '?')}rd={back}";
+    }
+
     private bool Admit(Exchange exchange, HttpResponse response)
     {
         if (response.StatusCode is < 200 or > 299)
         {
             exchange.Error = "the forward authentication has not admitted the request";
-            return false;
+            if (response.StatusCode == StatusCodes.Status401Unauthorized && FindLogin(exchange) is not null)
+                exchange.ReplacedStatus = response.StatusCode;
+            return exchange.ReplacedStatus is not null
+                || (exchange.Route!.Spec.ErrorService is { CoversLogin: true } && ErrorServiceCall.Takes(exchange, response.StatusCode));
         }
 
         var headers = exchange.Http.Request.Headers;

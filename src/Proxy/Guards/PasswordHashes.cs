@@ -1,26 +1,14 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
 
 namespace Orchestrator.Proxy.Guards;
 
 /// <summary>The hashes of htpasswd files: bcrypt, Apache's MD5 and SHA-1.</summary>
-internal static partial class PasswordHashes
+internal static class PasswordHashes
 {
-    /// <summary>One check at this cost takes about a second, and each step doubles that.</summary>
-    internal const int MaxBcryptCost = 14;
-
     private const string Sha = "{SHA}";
     private const string Apr1 = "$apr1$";
     private const string Digits = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-
-    /// <summary>The reason why the hash cannot be used; null: it can.</summary>
-    internal static string? FindDefect(string hash) =>
-        !Format().IsMatch(hash) ? "its hash is not bcrypt, apr1 or SHA-1"
-        : hash[1] == '2' && int.Parse(hash.AsSpan(4, 2), CultureInfo.InvariantCulture) is < 4 or > MaxBcryptCost
-            ? $"its bcrypt cost is outside 4-{MaxBcryptCost}"
-        : null;
 
     /// <param name="hash">Without a defect.</param>
     internal static bool Verify(string hash, byte[] password)
@@ -69,9 +57,4 @@ internal static partial class PasswordHashes
         for (; digits > 0; digits--, value >>= 6)
             text.Append(Digits[value & 63]);
     }
-
-    [GeneratedRegex(
-        @"^(\$2[aby]\$[0-9]{2}\$[./0-9A-Za-z]{53}|\$apr1\$[!-#%-~]{0,8}\$[./0-9A-Za-z]{22}|\{SHA\}[+/0-9A-Za-z]{27}=)\z",
-        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Format();
 }

@@ -1,3 +1,6 @@
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Proxy.Responses;
+using Orchestrator.Shared.Model.Routes;
 using System.Globalization;
 using Orchestrator.Proxy.Forwarding;
 
@@ -8,6 +11,7 @@ internal sealed class RouteGuards(BackendTable backends, RequestForwarder forwar
 {
     private readonly RateLimiter rates = new();
     private readonly BasicAuthenticator logins = new(time);
+    private readonly ErrorServiceCall errors = new(backends, forwarder);
 
     /// <summary>The checks that come before a redirect to HTTPS.</summary>
     internal static GuardRefusal? CheckAccess(Exchange exchange)
@@ -16,7 +20,7 @@ internal sealed class RouteGuards(BackendTable backends, RequestForwarder forwar
         {
             if (guard.IsWithheld)
                 return new(503, "the route is not served, because its protection cannot be applied");
-            if (guard.Allow?.Contains(exchange.Client) == false)
+            if (guard.Allow?.Contains(exchange.Client) == false && guard.Spec.Satisfy == SatisfyRule.All)
                 return new(403, "the client's address is not allowed");
         }
 
@@ -41,13 +45,13 @@ internal sealed class RouteGuards(BackendTable backends, RequestForwarder forwar
         // All passwords come first, because a server of forward authentication may replace the client's Authorization.
         foreach (var guard in exchange.Guards)
         {
-            if (guard.Users is { } users && !await CheckPasswordAsync(exchange, users))
+            if (guard.Users is { } users && !guard.AdmitsByAddress(exchange.Client) && !await CheckPasswordAsync(exchange, users))
                 return false;
         }
 
         foreach (var guard in exchange.Guards)
         {
-            if (guard.Auth is { } auth && !await AskAsync(exchange, auth))
+            if (guard.Auth is { } auth && !guard.AdmitsByAddress(exchange.Client) && !await AskAsync(exchange, auth))
                 return false;
         }
 
@@ -75,6 +79,12 @@ internal sealed class RouteGuards(BackendTable backends, RequestForwarder forwar
         var failure = backends.Find(auth.Service) is { } balancer
             ? await forwarder.ForwardAsync(exchange, auth.Ask(exchange, balancer))
             : new(FailureKind.Unreachable, 503, "the service has no running task");
+        if (exchange.ReplacedStatus is not null)
+        {
+            await ReplaceRefusalAsync(exchange, auth);
+            return false;
+        }
+
         if (failure is not null)
             await exchange.FailAsync(
                 failure.Kind == FailureKind.Client ? failure : failure with { Reason = $"forward authentication: {failure.Reason}" });
@@ -82,6 +92,15 @@ internal sealed class RouteGuards(BackendTable backends, RequestForwarder forwar
             return false;
         exchange.Backend = null;
         return true;
+    }
+
+    private async Task ReplaceRefusalAsync(Exchange exchange, ForwardAuth auth)
+    {
+        exchange.Http.Response.Clear();
+        if (auth.FindLogin(exchange) is { } login)
+            await exchange.RedirectAsync(login, isPermanent: false);
+        else
+            await errors.TryRespondAsync(exchange, failure: null);
     }
 }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Proxy.Forwarding;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Orchestrator.Proxy.Guards;
@@ -9,8 +10,8 @@ namespace Orchestrator.Proxy.Listening;
 internal sealed class ClientConnection(ConnectionContext transport, ConnectionTable table)
 {
     /// <summary>
-    /// The cancelled requests from which on a connection is closed, if they are most of its requests. A reset of an HTTP/2 stream costs a
-    /// client nothing, and a task a request and a connection.
+    /// The requests, cancelled before their response, from which on a connection is closed if they are most of its requests. A reset of an
+    /// HTTP/2 stream costs a client nothing, and a task a request and a connection.
     /// </summary>
     internal const int MaxCancelled = 500;
 
@@ -35,6 +36,8 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
 
     /// <summary>Null for HTTP/2.</summary>
     internal Http1Transport? Http1 { get; set; }
+
+    internal LoginConnections? Logins { get; set; }
 
     /// <summary>The reason why the proxy has closed the connection.</summary>
     internal string? AbortReason { get; private set; }

@@ -12,6 +12,9 @@ internal static class ResponseCompression
     /// <summary>A shorter body fits into one packet either way.</summary>
     internal const int MinBytes = 1_024;
 
+    /// <summary>The compressors run on the threads that poll sockets, so they get fast levels.</summary>
+    private const int BrotliQuality = 2;
+
     private static readonly string[] Types =
     [
         "application/json", "application/javascript", "application/x-javascript", "application/xml", "application/wasm",
@@ -19,31 +22,49 @@ internal static class ResponseCompression
         "image/vnd.microsoft.icon",
     ];
 
-    /// <summary>The compressors run on the threads that poll sockets, so they get fast levels. Browsers take Brotli.</summary>
-    private static readonly BrotliCompressionOptions Brotli = new() { Quality = 2 };
+    /// <summary>The lowest level whose sizes are those of other proxies.</summary>
+    private static readonly ZLibCompressionOptions Gzip = new() { CompressionLevel = 4 };
 
-    private static readonly ZLibCompressionOptions Gzip = new() { CompressionLevel = 1 };
+    /// <summary>The gzip of no bytes (RFC 1952). <see cref="GZipStream"/> writes nothing for them.</summary>
+    internal static ReadOnlySpan<byte> EmptyGzip => [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 3, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+
+    /// <summary>
+    /// A compressed response keeps the task's validator, so that conditional writes work. A client could therefore continue compressed
+    /// bytes with a range of the task's, and gets the complete response instead.
+    /// </summary>
+    internal static void PrepareRequest(IHeaderDictionary headers, string accepted)
+    {
+        if (headers.IfRange.Count > 0 && Choose(accepted) is not null)
+            (headers.IfRange, headers.Range) = (default, default);
+    }
 
     /// <summary>Changes the response's headers, and returns the compressor; null if the body is passed on as it is.</summary>
     /// <param name="accepted">The client's <c>Accept-Encoding</c>.</param>
-    internal static Stream? Begin(HttpResponse response, string accepted, Stream output)
+    /// <param name="budget">The caller returns a compressor's part of it.</param>
+    internal static Stream? Begin(HttpResponse response, string accepted, Stream output, CompressionBudget budget)
     {
         var headers = response.Headers;
         if (headers.ContentEncoding.Count + headers.ContentRange.Count > 0 || response.ContentLength < MinBytes
             || !IsText(headers.ContentType.ToString()) || HopByHop.Lists(headers.CacheControl.ToString(), "no-transform"))
             return null;
+        AddVary(headers);
+        if (Choose(accepted) is not { } coding || !budget.TryTake())
+            return null;
+        (headers.ContentEncoding, headers.AcceptRanges, response.ContentLength) = (coding, default, null);
+        return coding == "br" ? new BrotliWriter(output, BrotliQuality) : new GZipStream(output, Gzip, leaveOpen: true);
+    }
+
+    internal static void AddVary(IHeaderDictionary headers)
+    {
         if (!HopByHop.Lists(headers.Vary.ToString(), "Accept-Encoding"))
             headers.Vary = StringValues.Concat(headers.Vary, "Accept-Encoding");
-        var (brotli, gzip) = (Weigh(accepted, "br"), Weigh(accepted, "gzip"));
-        if (brotli <= 0 && gzip <= 0)
-            return null;
-
-        // These are other bytes than the task's, so its ranges and its strong validator do not hold (RFC 9110, section 8.8.3.3).
-        (headers.ContentEncoding, headers.AcceptRanges, response.ContentLength) = (brotli >= gzip ? "br" : "gzip", default, null);
-        if (headers.ETag.ToString() is ['"', ..] strong)
-            headers.ETag = $"W/{strong}";
-        return brotli >= gzip ? new BrotliStream(output, Brotli, leaveOpen: true) : new GZipStream(output, Gzip, leaveOpen: true);
     }
+
+    private static string? Choose(string accepted) => (Weigh(accepted, "br"), Weigh(accepted, "gzip")) switch
+    {
+        (<= 0, <= 0) => null,
+        var (brotli, gzip) => brotli >= gzip ? "br" : "gzip",
+    };
 
     /// <summary>Server-sent events stay open, and would each keep the memory of a compressor.</summary>
     private static bool IsText(ReadOnlySpan<char> contentType)

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
@@ -10,7 +11,7 @@ namespace Orchestrator.Proxy.Responses;
 
 /// <summary>Writes the body of a task's response to the client. An exchange uses it for one response after the other.</summary>
 /// <remarks>It writes the chunks of HTTP/1.1 itself, because Kestrel's own end with no place for trailers.</remarks>
-internal sealed class ResponseWriter(Exchange exchange) : IDisposable
+internal sealed class ResponseWriter(Exchange exchange, CompressionBudget budget) : IDisposable
 {
     private Stream? compressor;
     private bool isChunked;
@@ -24,10 +25,12 @@ internal sealed class ResponseWriter(Exchange exchange) : IDisposable
     internal ResponseWriter Begin(bool hasBody)
     {
         (Unflushed, isChunked, isAbandoned) = (0, false, false);
+        if (exchange.Route!.Spec.Compress && Response.StatusCode == StatusCodes.Status304NotModified)
+            ResponseCompression.AddVary(Response.Headers);
         if (!hasBody)
             return this;
-        if (exchange.Route!.Spec.Compress)
-            compressor = ResponseCompression.Begin(Response, exchange.AcceptedCodings, new CompressedOutput(this));
+        if (exchange.Route.Spec.Compress)
+            compressor = ResponseCompression.Begin(Response, exchange.AcceptedCodings, new CompressedOutput(this), budget);
         isChunked = HttpProtocol.IsHttp11(exchange.Http.Request.Protocol)
             && (Response.ContentLength is null || Response.Headers.Trailer.Count > 0);
         if (isChunked)
@@ -72,8 +75,10 @@ internal sealed class ResponseWriter(Exchange exchange) : IDisposable
     {
         if (compressor is not null || isChunked)
             await Response.StartAsync(CancellationToken.None);
-        compressor?.Dispose();
-        compressor = null;
+        var isGzip = compressor is GZipStream;
+        EndCompression();
+        if (isGzip && exchange.SentBytes == 0)
+            Frame(ResponseCompression.EmptyGzip);
         if (isChunked)
             WriteLastChunk(Response.BodyWriter, trailers);
         else if (trailers is not null)
@@ -87,8 +92,16 @@ internal sealed class ResponseWriter(Exchange exchange) : IDisposable
     public void Dispose()
     {
         isAbandoned = true;
-        compressor?.Dispose();
+        EndCompression();
+    }
+
+    private void EndCompression()
+    {
+        if (compressor is not { } ending)
+            return;
         compressor = null;
+        budget.Return();
+        ending.Dispose();
     }
 
     private static void WriteLastChunk(PipeWriter output, IHeaderDictionary? trailers)

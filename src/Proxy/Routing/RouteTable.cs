@@ -98,6 +98,7 @@ internal sealed class RouteTable
             return new(spec, balancer, kept, isWithheld, CompileOnce)
             {
                 Position = position++, IsInMaintenance = service.IsInMaintenance, Identity = identity,
+                MaintenanceKey = service.MaintenanceKey, ErrorPage = service.ErrorPages?.GetValueOrDefault(spec.ErrorPage ?? ""),
             };
         }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
@@ -43,7 +44,7 @@ internal sealed class ServedRoute
         }
 
         IsWithheld = isWithheld || defect is not null;
-        Problem = isWithheld ? null : defect is null ? Users?.Problem : $"it is not served, because {defect}";
+        Problem = isWithheld || defect is null ? null : $"it is not served, because {defect}";
     }
 
     internal HttpRoute Spec { get; }
@@ -67,6 +68,10 @@ internal sealed class ServedRoute
     internal int Position { get; init; }
 
     internal bool IsInMaintenance { get; init; }
+
+    internal string? MaintenanceKey { get; init; }
+
+    internal string? ErrorPage { get; init; }
 
     /// <summary>The headers that forward authentication sets on any route of the service. The task cannot tell the routes apart.</summary>
     internal HeaderNameSet? Identity { get; init; }
@@ -92,6 +97,9 @@ internal sealed class ServedRoute
     internal bool IsGuarded => IsWithheld || IsInMaintenance || Allow is not null || Users is not null || Auth is not null
         || Spec.RateLimit is not null || Spec.MaxBody is not null;
 
+    /// <summary>Whether the client needs no login.</summary>
+    internal bool AdmitsByAddress(IPAddress client) => Spec.Satisfy == SatisfyRule.Any && Allow?.Contains(client) == true;
+
     internal bool Matches(RequestTarget target, HttpRequest request) => Spec.Match switch
     {
         PathMatch.Segments =>
@@ -116,7 +124,7 @@ internal sealed class ServedRoute
     {
         foreach (var matcher in matchers)
         {
-            if (!matcher.Matches(request, target, isLenient))
+            if (!matcher.Matches(request, target, isLenient) && !(Cors is not null && matcher.MatchesPreflight(request)))
                 return false;
         }
 

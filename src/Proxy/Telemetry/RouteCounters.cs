@@ -8,7 +8,8 @@ internal sealed class RouteCounters
     private const int ClientErrors = 0;
     private const int Errors = 1;
     private const int Ticks = 2;
-    private const int FirstBucket = 3;
+    private const int ClientTimeouts = 3;
+    private const int FirstBucket = 4;
 
     private static readonly long[] Limits = [.. RouteTraffic.LatencyLimits.Select(limit => (long)(limit * TimeSpan.TicksPerSecond))];
 
@@ -28,6 +29,9 @@ internal sealed class RouteCounters
             Interlocked.Increment(ref all[isBroken || status >= 500 ? Errors : ClientErrors]);
     }
 
+    /// <summary>Marks the error that was added last as a request whose client gave up waiting.</summary>
+    internal void AddClientTimeout() => Interlocked.Increment(ref values![ClientTimeouts]);
+
     /// <summary>The counters without the route's names. It must have had a request.</summary>
     internal RouteTraffic Read()
     {
@@ -35,7 +39,7 @@ internal sealed class RouteCounters
         return new()
         {
             Requests = all[FirstBucket..].Sum(), ClientErrors = all[ClientErrors], Errors = all[Errors], Latency = all[FirstBucket..],
-            LatencySum = new(all[Ticks]),
+            LatencySum = new(all[Ticks]), ClientTimeouts = all[ClientTimeouts],
         };
     }
 }

@@ -7,11 +7,10 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Proxy.Upstream;
 
 /// <summary>
-/// A connection to a task, which can prove that a request that failed has not reached the task. A task may close an idle connection
-/// while a request is on its way. Its FIN acknowledges all that it had received, so a request of which no byte is acknowledged came too
-/// late, and can be sent again whatever its method is. A reset without a FIN proves nothing.
+/// A connection to a task, which recognizes a request that has crossed the task's close of an idle connection: the FIN acknowledges no byte
+/// of it. That is no failure of the task. But it proves nothing about the request, because a task may go on reading after its FIN.
 /// </summary>
-/// <param name="isPlainHttp1">The proof needs this: with TLS or HTTP/2, a task sends bytes that are not a response.</param>
+/// <param name="isPlainHttp1">That needs this: with TLS or HTTP/2, a task sends bytes that are not a response.</param>
 internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncForwardStream
 {
     /// <summary>The kernel of a task takes at least this much without the task reading it.</summary>
@@ -38,6 +37,9 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
+
+    /// <summary>The kernel has a close, or bytes, that no read has reported yet.</summary>
+    internal bool HasInput => socket.Poll(0, SelectMode.SelectRead);
 
     internal void BeginRequest() => sentBeforeRequest = sent;
 
@@ -129,5 +131,5 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
     }
 }
 
-/// <summary>The task has certainly not acted on the request.</summary>
+/// <summary>The task had closed its side of the connection before the request arrived.</summary>
 internal sealed class StaleConnectionException(string message) : IOException(message);

@@ -6,16 +6,20 @@ internal sealed class ConnectionPool : IDisposable
     /// <summary>Below the 5 seconds after which Node.js, Apache and uvicorn close an idle connection.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>Below the shortest usual time, which is gunicorn's 2 seconds.</summary>
+    private static readonly TimeSpan SafeIdleTime = TimeSpan.FromMilliseconds(750);
+
     private readonly Lock guard = new();
     private readonly List<Http1Connection> idle = [];
     private bool isDisposed;
 
     /// <param name="serverName">See <see cref="Http1Connection.ServerName"/>.</param>
-    internal Http1Connection? TryTake(string? serverName)
+    /// <param name="isIdempotent">Another request cannot be repeated, so it gets no connection that the task may be closing.</param>
+    internal Http1Connection? TryTake(string? serverName, bool isIdempotent, MonotonicClock clock)
     {
-        while (TakeNewest(serverName) is { } connection)
+        while (TakeNewest(serverName, isIdempotent ? TimeSpan.MinValue : clock.Now - SafeIdleTime) is { } connection)
         {
-            if (connection.IsUsable)
+            if (isIdempotent ? connection.IsUsable : connection.IsCertainlyOpen)
                 return connection;
             connection.Dispose();
         }
@@ -58,11 +62,11 @@ internal sealed class ConnectionPool : IDisposable
             connection.Dispose();
     }
 
-    private Http1Connection? TakeNewest(string? serverName)
+    private Http1Connection? TakeNewest(string? serverName, TimeSpan usedAfter)
     {
         lock (guard)
         {
-            for (var at = idle.Count - 1; at >= 0; at--)
+            for (var at = idle.Count - 1; at >= 0 && idle[at].IdleSince > usedAfter; at--)
             {
                 if (idle[at] is var found && found.ServerName != serverName)
                     continue;

@@ -42,6 +42,9 @@ internal sealed partial class Http1Connection
     /// <summary>For a connection in the pool: the task has neither closed it nor sent anything.</summary>
     internal bool IsUsable => !readAhead.IsCompleted;
 
+    /// <summary>The same, but it asks the kernel.</summary>
+    internal bool IsCertainlyOpen => !socket.HasInput && IsUsable;
+
     /// <inheritdoc cref="ResponseParser.Upgrade"/>
     internal string? Upgrade => parser.Upgrade;
 

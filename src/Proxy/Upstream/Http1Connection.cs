@@ -22,6 +22,10 @@ internal sealed partial class Http1Connection(BackendStream socket, Stream strea
     /// <summary>The name in the TLS handshake; null without TLS.</summary>
     internal string? ServerName { get; init; }
 
+    internal TimeSpan IdleSince { get; private set; }
+
+    private MonotonicClock Clock { get; } = clock;
+
     internal override void Begin(TaskRequest request)
     {
         var headers = request.Headers;
@@ -111,6 +115,7 @@ internal sealed partial class Http1Connection(BackendStream socket, Stream strea
         readAhead = stream.ReadAsync(small, CancellationToken.None);
 #pragma warning restore CA2012
         hasReadAhead = true;
+        IdleSince = Clock.Now;
         pool.Return(this);
     }
 

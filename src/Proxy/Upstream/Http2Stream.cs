@@ -141,7 +141,7 @@ internal sealed class Http2Stream(HttpMessageInvoker client, string origin, Mono
         protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
         {
             if (Opened.Task.IsCompleted)
-                throw new StaleConnectionException("the task refused the request's HTTP/2 stream");
+                throw new RefusedStreamException();
             await stream.FlushAsync(cancellationToken); // the task may respond to the head alone
             Opened.SetResult(stream);
             await Ended.Task.WaitAsync(cancellationToken);
@@ -154,3 +154,6 @@ internal sealed class Http2Stream(HttpMessageInvoker client, string origin, Mono
         }
     }
 }
+
+/// <summary>The task has certainly not acted on the request (RFC 9113, section 8.7).</summary>
+internal sealed class RefusedStreamException() : IOException("the task refused the request's HTTP/2 stream");

@@ -22,11 +22,16 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
     /// <summary>The task has chosen HTTP/2 in a TLS handshake.</summary>
     private volatile bool prefersHttp2;
 
+    /// <param name="own">The connections of one client, in place of the shared ones.</param>
     /// <exception cref="ConnectFailedException">There is no connection.</exception>
-    internal ValueTask<TaskChannel> OpenAsync(TaskRequest request, MonotonicClock clock) =>
-        request.Upgrade is null && (isTls ? prefersHttp2 : request.Route.Protocol == BackendProtocol.H2c || request.IsGrpc)
-            ? new(OpenHttp2(clock))
-            : pool.TryTake(isTls ? request.ServerName : null) is { } kept ? new(kept) : new(ConnectAsync(request, clock));
+    internal ValueTask<TaskChannel> OpenAsync(TaskRequest request, ConnectionPool? own, MonotonicClock clock)
+    {
+        var wantsHttp2 = isTls ? prefersHttp2 && own is null : request.Route.Protocol == BackendProtocol.H2c || request.IsGrpc;
+        if (wantsHttp2 && request.Upgrade is null)
+            return new(OpenHttp2(clock));
+        var kept = (own ?? pool).TryTake(isTls ? request.ServerName : null, request.IsIdempotent, clock);
+        return kept is null ? new(ConnectAsync(request, own, clock)) : new(kept);
+    }
 
     public void Dispose()
     {
@@ -54,7 +59,7 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
         }
     }
 
-    private async Task<TaskChannel> ConnectAsync(TaskRequest request, MonotonicClock clock)
+    private async Task<TaskChannel> ConnectAsync(TaskRequest request, ConnectionPool? own, MonotonicClock clock)
     {
         using var deadline = new Deadline(options.ConnectTimeout, clock.Time, CancellationToken.None);
         Stream? stream = null;
@@ -62,11 +67,12 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
         {
             var socket = await OpenSocketAsync(isPlainHttp1: !isTls, deadline.Token);
             if (!isTls)
-                return new Http1Connection(socket, socket, pool, clock);
+                return new Http1Connection(socket, socket, own ?? pool, clock);
             var (tls, settings) = (new SslStream(socket), AnyCertificate());
             (stream, settings.TargetHost) = (tls, request.ServerName);
-            settings.ApplicationProtocols =
-                request.Upgrade is null ? [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11] : [SslApplicationProtocol.Http11];
+            settings.ApplicationProtocols = request.Upgrade is null && own is null
+                ? [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11]
+                : [SslApplicationProtocol.Http11];
             await tls.AuthenticateAsClientAsync(settings, deadline.Token);
             if (tls.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2)
             {
@@ -75,7 +81,7 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
             }
 
             stream = null;
-            return new Http1Connection(socket, tls, pool, clock) { ServerName = settings.TargetHost };
+            return new Http1Connection(socket, tls, own ?? pool, clock) { ServerName = settings.TargetHost };
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException or AuthenticationException or IOException)
         {

@@ -14,6 +14,13 @@ internal sealed record TaskRequest(HttpRoute Route, string Method, string Path, 
     /// <summary>The protocols to which the connection may switch; null if it may not.</summary>
     internal string? Upgrade { get; init; }
 
+    /// <summary>RFC 9110, section 9.2.2.</summary>
+    internal bool IsIdempotent => Method is "GET" or "HEAD" or "OPTIONS" or "PUT" or "DELETE" or "TRACE";
+
+    /// <summary>NTLM and Negotiate log the connection in, and not the request (RFC 4559, section 6).</summary>
+    internal bool LogsConnectionIn => Headers.Authorization is { Count: > 0 } sent && sent.Any(value =>
+        value!.StartsWith("NTLM", StringComparison.OrdinalIgnoreCase) || value.StartsWith("Negotiate", StringComparison.OrdinalIgnoreCase));
+
     internal bool IsGrpc =>
         Headers.ContentType.ToString() is var type && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
         && !type.Contains("grpc-web", StringComparison.OrdinalIgnoreCase);

@@ -56,6 +56,23 @@ public sealed class ForwardAuthTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("text/html", "https://auth.test/start", "302.*Location: https://auth.test/start\\?rd=http%3A%2F%2Fshop.test%2Fadmin\r")]
+    [InlineData("text/html", "/in?next={url}&a", "302.*Location: /in\\?next=http%3A%2F%2Fshop.test%2Fadmin&a\r")]
+    [InlineData("*/*", "https://auth.test/start", "401.*auth:9091")]
+    public async Task A_browser_is_sent_to_the_login_in_place_of_a_401_of_a_server_that_is_asked_by_its_own_name(
+        string accepted, string login, string expected)
+    {
+        await using var strict = await FakeTask.StartAsync(http =>
+        {
+            http.Response.StatusCode = 401;
+            return http.Response.WriteAsync(http.Request.Host.Value!);
+        });
+        await ServeAsync(Admin with { ForwardAuth = new() { Service = "auth", Host = "auth:9091", Login = login } });
+        await ServeAuthAsync(strict.Backend);
+        Assert.Matches($"(?s)^HTTP/1.1 {expected}", await proxy.GetAsync("/admin", $"Accept: {accepted}\r\n"));
+    }
+
+    [Theory]
     [InlineData("/ADMIN")]
     [InlineData("/admin%2Fx")]
     [InlineData("/x/../admin")]

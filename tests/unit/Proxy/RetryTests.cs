@@ -83,14 +83,14 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public async Task A_request_that_kills_its_tasks_is_given_up()
+    public async Task A_request_that_kills_its_tasks_is_repeated_once()
     {
         using var task = new RawTask().Listen();
         await using var proxy = await StartAsync();
         await proxy.ServeAsync(Plain, task.Backend);
         var response = proxy.GetAsync("/");
 
-        for (var attempt = 0; attempt <= RequestForwarder.MaxResends; attempt++)
+        for (var attempt = 0; attempt < 2; attempt++)
             (await task.AcceptAsync(HeadEnd, proxy.Deadline)).Dispose();
 
         Assert.StartsWith("HTTP/1.1 502", await response);
@@ -98,7 +98,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public async Task A_POST_that_crosses_the_close_of_an_idle_connection_is_sent_again()
+    public async Task A_request_that_crosses_the_close_of_an_idle_connection_is_sent_again_if_it_is_idempotent()
     {
         using var task = new RawTask().Listen();
         await using var proxy = await StartAsync();
@@ -110,7 +110,7 @@ public sealed class RetryTests
         await proxy.LogAsync(1);
 
         DropIncoming(idle);
-        var response = proxy.SendAsync("POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\nContent-Length: 4\r\n\r\nbody");
+        var response = proxy.SendAsync("PUT / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\nContent-Length: 4\r\n\r\nbody");
         await proxy.UntilAsync(async () => await proxy.InFlightAsync(task.Backend) == 1);
         idle.Shutdown(SocketShutdown.Send);
         using var fresh = await task.AcceptAsync($"{HeadEnd}body", proxy.Deadline);

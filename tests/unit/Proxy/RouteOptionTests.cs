@@ -136,8 +136,7 @@ public sealed class RouteOptionTests : IAsyncLifetime
             coding == "br" ? new BrotliStream(body, CompressionMode.Decompress)
             : coding == "gzip" ? new GZipStream(body, CompressionMode.Decompress)
             : body);
-        Assert.Equal(
-            (coding, coding is not null), (response.Content.Headers.ContentEncoding.SingleOrDefault(), response.Headers.ETag!.IsWeak));
+        Assert.Equal((coding, "\"1\""), (response.Content.Headers.ContentEncoding.SingleOrDefault(), $"{response.Headers.ETag}"));
         Assert.Equal(Text, await reader.ReadToEndAsync());
         Assert.Equal(coding is not null || accepted == "identity", response.Headers.Vary.Contains("Accept-Encoding"));
     }
@@ -179,6 +178,43 @@ public sealed class RouteOptionTests : IAsyncLifetime
 
         Assert.Matches("(?s)^HTTP/1.1 503.*Retry-After: 60.*Down for maintenance", await proxy.GetAsync("/", "Accept: text/html\r\n"));
         Assert.EndsWith("token.key", await proxy.GetAsync("/.well-known/acme-challenge/token"));
+    }
+
+    [Fact]
+    public async Task The_key_of_a_maintenance_becomes_a_cookie_that_passes_and_others_get_the_routes_own_page()
+    {
+        var changes = Service("web", [Route("error_page=page")], task.Backend);
+        var pages = new Dictionary<string, string>(StringComparer.Ordinal) { ["page"] = "<p>{status}: {title}" };
+        await proxy.ApplyAsync(changes with
+        {
+            Routes = [changes.Routes[0] with { IsInMaintenance = true, MaintenanceKey = "key", ErrorPages = pages }],
+        });
+
+        Assert.EndsWith("<p>503: Down for maintenance", await proxy.GetAsync("/?orch-maintenance=wrong", "Accept: text/html\r\n"));
+        Assert.Matches("(?s)^HTTP/1.1 302.*Location: /a\r.*Set-Cookie: orch-maintenance=key;", await proxy.GetAsync("/a?orch-maintenance=key"));
+        Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/a", "Cookie: orch-maintenance=key\r\n"));
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1", "", 200)]
+    [InlineData("192.0.2.1", "", 401)]
+    [InlineData("192.0.2.1", "Authorization: Basic YTph\r\n", 200)]
+    public async Task An_address_or_a_password_is_enough(string allowed, string headers, int status)
+    {
+        BasicAuthConfig users = new() { Users = ["a:{SHA}hvfkN/qlp/zhXR3cuerq6jd2Z7g="] };
+        await proxy.ServeAsync(Plain with { Allow = [allowed], BasicAuth = users, Satisfy = SatisfyRule.Any }, task.Backend);
+        Assert.StartsWith($"HTTP/1.1 {status}", await proxy.GetAsync("/", headers));
+    }
+
+    [Theory]
+    [InlineData("PUT", 204)]
+    [InlineData("DELETE", 404)]
+    public async Task A_preflight_matches_the_route_of_the_request_that_it_announces(string method, int status)
+    {
+        await ServeAsync("methods=GET,PUT match_headers.X-Api=1 cors=https://app.test");
+        Assert.StartsWith($"HTTP/1.1 {status}", await proxy.SendAsync(
+            "OPTIONS / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\nOrigin: https://app.test\r\n"
+            + $"Access-Control-Request-Method: {method}\r\nAccess-Control-Request-Headers: x-api\r\n\r\n"));
     }
 
     private static HttpRoute Route(string options)
