@@ -41,7 +41,7 @@ public sealed class RouteTests
             await lab.PowerOffAsync(lost);
             await Through(other).EventuallyAsync($"{Url}/own/session", "viewer");
             await lab.PowerOnAsync(lost);
-            await lab.AssertNodesReadyAsync(other);
+            await Wait.UntilAsync(() => lab.AssertNodesReadyAsync(other));
         }
 
         await ShowsHistoryAsync(browser);

@@ -18,6 +18,9 @@ internal sealed class LabAuthority(LabCluster lab, ScratchFolder folder)
     /// <summary>Pebble's own settings.</summary>
     internal string Variables { get; init; } = "PEBBLE_VA_NOSLEEP=1";
 
+    /// <summary>The name server at which it validates.</summary>
+    internal string Resolver { get; init; } = "127.0.0.1:8053";
+
     /// <summary>Serves its directory at <c>:14000/dir</c>.</summary>
     /// <param name="names">The alternative names of <see cref="ServerCertificate"/>, as OpenSSL takes them.</param>
     /// <param name="target">The address at which it validates every name.</param>
@@ -36,7 +39,7 @@ internal sealed class LabAuthority(LabCluster lab, ScratchFolder folder)
         await outside.SpawnAsync("pebble-challtestsrv -dns01 127.0.0.1:8053 -management 127.0.0.1:8055 -http01= -https01= -tlsalpn01= "
             + $"-defaultIPv6= -defaultIPv4 {target}");
         await outside.SpawnAsync(
-            $"env -i -C {folder.Path} {Variables} sh -c 'exec pebble -config pebble.json -dnsserver 127.0.0.1:8053 >pebble.log 2>&1'");
+            $"env -i -C {folder.Path} {Variables} sh -c 'exec pebble -config pebble.json -dnsserver {Resolver} >pebble.log 2>&1'");
         await outside.EventuallyAsync($"curl -fsS --noproxy * --cacert {ServerCertificate} -o {Root} https://127.0.0.1:15000/roots/0");
     }
 }
