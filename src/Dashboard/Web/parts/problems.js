@@ -36,9 +36,18 @@ function row(problem, index) {
                 href === location.pathname ? h('b', title) : h('a', { href }, title),
                 silencedUntil && h('span.tag', 'silenced'), problem.Since && h('span.soft', time(problem.Since))),
             h('p', sentence(problem.Message, problem), ' ', h('span.soft', sentence(problem.Advice, problem))),
-            problem.Effects && h('ul.effects', { key: 'effects' }, problem.Effects.map(effect => h('li', worded(effect, problem)))),
+            problem.Effects && effectList(problem),
             task && index < maxLogs && needsPerson(problem) && problem.Remedies?.includes('log') && lastLines(problem.Key, task),
             buttons.length === 0 && problem.Command && command(problem.Command),
             notes.length > 0 && h('p.soft', { key: 'notes' }, notes)),
         h('div.actions', buttons));
+}
+
+/** A volume keeps its buttons: when its node does not return, a person has to decide about its data. */
+function effectList(cause) {
+    const volumes = allProblems().filter(one => one.CausedBy === cause.Key && one.Kind === 'volume');
+    return h('ul.effects', { key: 'effects' }, cause.Effects.map(line => {
+        const volume = volumes.find(one => line.startsWith(one.Summary));
+        return h('li', { key: line }, worded(line, cause), volume && h('div.actions', fixButtons(volume)));
+    }));
 }
