@@ -35,7 +35,7 @@ internal sealed class RequestSampler(TimeProvider time)
         }
     }
 
-    /// <summary>The samples since the last call; null if there are none.</summary>
+    /// <summary>Returns the samples that were collected since the last call. Returns null in place of an empty list.</summary>
     internal IReadOnlyList<RequestSample>? Take()
     {
         lock (guard)

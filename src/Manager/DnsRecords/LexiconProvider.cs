@@ -10,7 +10,7 @@ internal sealed class LexiconProvider(Lexicon lexicon, string provider, Provider
 
     public Task RemoveAsync(DnsRecord record, CancellationToken stop) => RunAsync("delete", record, stop);
 
-    /// <summary>lexicon takes the registered domain for the zone, unless it is told of a delegation.</summary>
+    /// <summary>lexicon assumes that the zone is the registered domain. A deeper zone needs the flag <c>--delegated</c>.</summary>
     private async Task RunAsync(string action, DnsRecord record, CancellationToken stop)
     {
         var domain = record.Name.StartsWith("*.", StringComparison.Ordinal) ? record.Name[2..] : record.Name;

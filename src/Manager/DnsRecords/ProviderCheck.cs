@@ -23,7 +23,7 @@ internal static class ProviderCheck
         ["gandi"] = new(3, 18), ["porkbun"] = new(3, 19), ["hetzner"] = new(3, 24),
     };
 
-    /// <summary>The reason to refuse the provider; null if there is none.</summary>
+    /// <summary>Returns the reason to refuse the provider. Returns null if the provider is accepted.</summary>
     internal static async Task<string?> FindProblemAsync(string provider, Lexicon lexicon, CancellationToken stop)
     {
         if (provider is AcmeConfig.Rfc2136 or "ddns")

@@ -51,7 +51,7 @@ internal sealed class ForwardAuth
         return new(balancer, new(server, HttpMethods.Get, path, query, headers)) { Admit = response => Admit(exchange, response) };
     }
 
-    /// <summary>The URL at which a browser logs in and comes back; null if there is none, or for other clients.</summary>
+    /// <summary>Returns the login URL for a browser's GET or HEAD. Returns null for other requests, or if the route has none.</summary>
     internal string? FindLogin(Exchange exchange)
     {
         if (config.Login is not { } login || !exchange.IsFromBrowser || exchange.Method is not ("GET" or "HEAD"))

@@ -19,7 +19,7 @@ public interface IApiForwarding
     /// <summary>The requests to canaries since the last call; null if there were none.</summary>
     IReadOnlyList<CanarySample>? TakeCanarySamples();
 
-    /// <summary>The requests of services with recent errors since the last call; null if there are none.</summary>
+    /// <summary>Returns the new request counts of the services that had errors recently. Returns null in place of an empty list.</summary>
     IReadOnlyList<RequestSample>? TakeRequestSamples();
 
     /// <summary>The requests of autoscaled services since the last call; null if the proxy does not respond.</summary>

@@ -14,7 +14,7 @@ internal sealed record HistorySubject(string Kind, string Name, IReadOnlyList<Se
     internal const int MaxKeys = 200;
 
     /// <summary>A deployer finds only the services and routes of its stacks.</summary>
-    /// <exception cref="ApiException">A subject does not exist, or there are none or too many.</exception>
+    /// <exception cref="ApiException">The request names an unknown subject, no subject, or too many subjects.</exception>
     internal static List<HistorySubject> Read(ApiRequest request, ClusterState state)
     {
         List<HistorySubject> subjects =

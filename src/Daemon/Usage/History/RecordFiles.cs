@@ -95,7 +95,7 @@ internal sealed class RecordFiles(string folder, long maxBytes)
         }
     }
 
-    /// <summary>Counts hours that have a file, so a clock that jumps ahead deletes no more than a clock that runs.</summary>
+    /// <summary>Keeps the newest files by their count, and not by their age. So a jump of the clock does not delete the history.</summary>
     private void DeleteOld(long present, long allowed)
     {
         olderBytes = 0;

@@ -12,7 +12,8 @@ public static class Recurrence
     public static TimeSpan QuietTime(TimeSpan interval) => interval * 2 > MinQuietTime ? interval * 2 : MinQuietTime;
 
     /// <summary>
-    /// The usual time between the failures: two in a short time are a loop, and three in a long one. Null: they are none.
+    /// Returns the usual time between recurring failures, or null if the failures do not recur. Two failures recur if they are within the
+    /// crash loop window. Three failures recur if each gap is at most <see cref="MaxInterval"/>.
     /// </summary>
     /// <param name="times">The last one first.</param>
     public static TimeSpan? FindInterval(IReadOnlyList<DateTimeOffset> times)

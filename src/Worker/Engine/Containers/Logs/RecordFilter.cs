@@ -13,7 +13,7 @@ internal sealed class RecordFilter(LogCodec codec, LogSearch search)
     private byte[] folded = [];
     private int length;
 
-    /// <summary>The next occurrence in the block; its length if there is none.</summary>
+    /// <summary>The offset of the next match in the block. After the last match, it is the block's length.</summary>
     private int next;
 
     internal void UseBlock(ReadOnlySpan<byte> block)
