@@ -51,7 +51,11 @@ internal static class AddressRecordPlan
         if (found is null || (own.Count < found.Count && (records.Owner != RecordOwner.Cluster || own.Count == 0)))
             return new() { Host = records.Host, Owner = RecordOwner.Other, Served = own };
         if (records.Owner == RecordOwner.Cluster)
-            return now - records.ChangedAt < CheckInterval ? records : Correct(records, own);
+        {
+            // Without a pending change, the error was that of an earlier lookup.
+            var observed = records.Pending.Count > 0 ? records : records with { Error = null };
+            return now - records.ChangedAt < CheckInterval ? observed : Correct(observed, own);
+        }
 
         // The addresses may be a wildcard's, so adopted ones are added like new ones.
         return own.Count == 0 || state.Swarm!.Spec.Acme!.DnsRecords == AcmeConfig.AdoptRecords
@@ -68,7 +72,7 @@ internal static class AddressRecordPlan
         var served = own.Count == 0 ? "no node" : string.Join(", ", own);
         return records with
         {
-            Served = own, Error = records.Pending.Count > 0 ? records.Error : null,
+            Served = own,
             Mismatch = isSame ? null : $"the zone's servers had {served} in place of {string.Join(", ", records.Served)}",
         };
     }
