@@ -36,7 +36,7 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
         foreach (var host in changed.Count > 0 ? [] : queue.TakeDue(now).Where(host => !running.ContainsKey(host)))
         {
             var stored = state.AddressRecords.GetValueOrDefault(host);
-            var next = Plan(state, stored ?? new() { Host = host }, now, stop);
+            var next = Advance(state, stored ?? new() { Host = host }, now, stop);
             if (next is null && stored is not null)
                 removed.Add(host);
             else if (next is not null && !next.HasSameContent(stored ?? new() { Host = host }))
@@ -83,7 +83,7 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
     }
 
     /// <summary>Starts the name's next step if it is due. Returns the records to store; null if the name is forgotten.</summary>
-    private AddressRecords? Plan(ClusterState state, AddressRecords records, DateTimeOffset now, CancellationToken stop)
+    private AddressRecords? Advance(ClusterState state, AddressRecords records, DateTimeOffset now, CancellationToken stop)
     {
         var (host, isOwn) = (records.Host, records.Owner == RecordOwner.Cluster);
         var name = names.TryGetValue(host, out var known) ? known : names[host] = new();

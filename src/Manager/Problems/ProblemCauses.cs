@@ -58,14 +58,15 @@ internal sealed class ProblemCauses
     /// <summary>The problem by which the node runs nothing, or writes nothing.</summary>
     internal ClusterProblem? FindOutage(NodeId id) => OfNode(id, ConditionTypes.DiskFull) ?? FindAbsence(id);
 
+    private IEnumerable<ClusterProblem> ListAbsences() => WithCode(NodeDown.Code).Concat(WithCode(NodeRestarting.Code));
+
     private ClusterProblem? OfNode(NodeId id, string code) =>
         About(ProblemSubject.Node, id.Value).FirstOrDefault(problem => problem.Code == code);
 
     private ClusterProblem? FindCause(ClusterProblem effect) => effect.Kind switch
     {
         ProblemSubject.Cluster when effect.Type == QuorumAtRisk && effect.Argument("lost") is null =>
-            WithCode(NodeDown.Code).Concat(WithCode(NodeRestarting.Code))
-                .FirstOrDefault(away => state.NodeIndex.Managers.ContainsKey(new(away.SubjectId))),
+            ListAbsences().FirstOrDefault(away => state.NodeIndex.Managers.ContainsKey(new(away.SubjectId))),
         ProblemSubject.Node => FindForNode(effect, new(effect.SubjectId)),
         ProblemSubject.Volume when !effect.IsPast => FindForVolume(effect),
         ProblemSubject.Service or ProblemSubject.Route => services.FindCause(effect),
@@ -98,7 +99,7 @@ internal sealed class ProblemCauses
                 volume.Standbys.Select(FindOutage).FirstOrDefault(one => one is not null),
             nameof(VolumeMoveFailing) when volume.Move is { } move => FindOutage(move.Target),
             nameof(StandbyImpossible) when effect.Argument("older") is null && state.Nodes.Count > volume.Policy.Copies =>
-                WithCode(NodeDown.Code).Concat(WithCode(NodeRestarting.Code)).FirstOrDefault(),
+                ListAbsences().FirstOrDefault(),
             _ => null,
         };
     }
