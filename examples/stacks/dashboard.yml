@@ -16,7 +16,7 @@ services:
       - /lib64:/lib64:ro
       - ${SOCKET:-/run/orch/orch.sock}:/run/orch/orch.sock
     secrets: [cert, key, password]
-    healthcheck: # a daemon that starts again makes a new socket, which only a new task sees
+    healthcheck: # replaces a task that cannot reach the daemon
       test: [CMD, /usr/bin/orch, version]
       interval: 15s
     deploy:
