@@ -7,11 +7,15 @@ namespace Orchestrator.Shared.Security;
 /// </summary>
 /// <remarks>
 /// Only CPU time is limited: a handshake that waits for its peer holds nothing, so slow clients cannot keep others out. Begun handshakes
-/// go first. Of the others the newest goes first (adaptive LIFO), because under overload the oldest is about to be given up by its client.
+/// go first, and the others in their order. Only in a long queue does the newest go first (adaptive LIFO): under overload the oldest is
+/// about to be given up by its client, while in a short queue that is steadily refilled it would never get its turn.
 /// </remarks>
 /// <param name="schedule">Puts an item at the end of the pool's queue.</param>
 internal sealed class HandshakeQueue(int maxThreads, Action<IThreadPoolWorkItem> schedule) : IThreadPoolWorkItem
 {
+    /// <summary>A queue of this length is served within a fraction of a client's timeout.</summary>
+    internal const int MaxOrdered = 32;
+
     private readonly Lock guard = new();
     private readonly LinkedList<TaskCompletionSource> begun = [];
     private readonly LinkedList<TaskCompletionSource> fresh = [];
@@ -36,7 +40,7 @@ internal sealed class HandshakeQueue(int maxThreads, Action<IThreadPoolWorkItem>
         LinkedListNode<TaskCompletionSource>? step;
         lock (guard)
         {
-            step = begun.First ?? fresh.Last;
+            step = begun.First ?? (fresh.Count > MaxOrdered ? fresh.Last : fresh.First);
             if (step is null)
             {
                 threads--;

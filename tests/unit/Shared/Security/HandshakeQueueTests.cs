@@ -11,12 +11,21 @@ public sealed class HandshakeQueueTests
     public HandshakeQueueTests() => queue = new(maxThreads: 2, pool.Add);
 
     [Fact]
-    public async Task Begun_handshakes_go_first_and_then_the_newest()
+    public async Task Begun_handshakes_go_first_and_then_the_oldest()
     {
         Task[] steps = [StepAsync("old", true), StepAsync("begun 1", false), StepAsync("new", true), StepAsync("begun 2", false)];
         await DrainAsync();
         await Task.WhenAll(steps);
-        Assert.Equal(["begun 1", "begun 2", "new", "old"], ran);
+        Assert.Equal(["begun 1", "begun 2", "old", "new"], ran);
+    }
+
+    [Fact]
+    public async Task In_a_long_queue_the_newest_go_first()
+    {
+        var steps = Enumerable.Range(1, HandshakeQueue.MaxOrdered + 2).Select(n => StepAsync($"{n}", true)).ToList();
+        await DrainAsync();
+        await Task.WhenAll(steps);
+        Assert.Equal(["34", "33", "1", "2"], ran.Take(4));
     }
 
     [Fact]
