@@ -88,7 +88,8 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
 
     /// <summary>The task is on its way and nothing is wrong.</summary>
     private static bool IsTransient(ServiceTaskStatus status) =>
-        status is { State: <= TaskState.Starting, Err: null, ContainerStatus: null, NextAttempt: null };
+        status is { State: <= TaskState.Starting, Err: null, NextAttempt: null }
+            and ({ ContainerStatus: null } or { AwaitsListener: true });
 
     /// <summary>Waits while all pending states are transient, for <see cref="TransientDelay"/> at most.</summary>
     private Task HoldAsync(CancellationToken stop) =>

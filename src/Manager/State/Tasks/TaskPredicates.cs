@@ -33,9 +33,13 @@ internal static class TaskPredicates
             : task.UpdatedAt > task.RunningSince ? task.UpdatedAt - task.RunningSince.Value
             : TimeSpan.Zero;
 
-        /// <summary>Its container was started and its hooks have ended, or it has completed.</summary>
+        /// <summary>
+        /// Its container was started and its hooks have ended, or it has completed. A program gets a short time to listen, after which its
+        /// task says what it waits for.
+        /// </summary>
         internal bool HasStarted => task.Status.State switch
         {
+            TaskState.Starting when task.Status is { AwaitsListener: true, Err: null } => false,
             TaskState.Starting => task is { Status: { ContainerStatus: not null, RunsHooks: false }, DesiredState: TaskState.Running },
             TaskState.Running => task.DesiredState == TaskState.Running,
             TaskState.Complete => true,

@@ -146,15 +146,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                     listening = health.State == HealthState.Unchecked && readiness.IsReady // else its readiness check decides
                         ? await ReadinessProbe.BeginAsync(services, assignment, start.At, stop)
                         : null;
-                    if (listening is null || hookState != HookState.Done)
-                    {
-                        await ReportStartAsync(start.Container, stop);
-                        return;
-                    }
-
-                    // The container is reported only if the wait takes long: services that depend on this one start when it is.
-                    await ReportAsync(TaskState.Starting, "starting", stop);
-                    status = status with { ContainerStatus = start.Container };
+                    await ReportStartAsync(start.Container, stop);
                 }, stop);
                 break;
             case TaskAction.Watch:
