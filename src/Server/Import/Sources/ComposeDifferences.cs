@@ -21,14 +21,10 @@ internal static class ComposeDifferences
             yield return $"the names of containers, such as {first.Name}, no longer resolve: use the names of their services";
         var closed = running.Where(c => !networks.Any(network => network.EnableIpv6 && Joins(c, network)))
             .SelectMany(c => c.Inspect.NetworkSettings.Ports.Values)
-            .Where(bindings => bindings?.Any(binding => binding.HostIp == "::") == true)
-            .SelectMany(bindings => bindings!.Where(binding => binding.HostIp is "" or "0.0.0.0")).Select(binding => binding.HostPort)
+            .SelectMany(bindings => bindings ?? []).Where(binding => binding.HostIp == "::").Select(binding => binding.HostPort)
             .OfType<string>().Distinct().ToList();
         if (closed.Count > 0)
-        {
-            yield return $"these ports take IPv6 clients only on nodes with the setting ipv6: {ImportText.Join(closed)}. "
-                + "Switch that on, or publish them on [::]";
-        }
+            yield return $"these ports take IPv6 clients only on nodes with the setting ipv6: {ImportText.Join(closed)}. Switch that on";
     }
 
     private static bool Joins(ComposeContainer container, Network network) =>

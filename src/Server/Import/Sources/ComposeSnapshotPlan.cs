@@ -141,7 +141,7 @@ internal static class ComposeSnapshotPlan
                 TargetPort = int.Parse(key.Split('/')[0], CultureInfo.InvariantCulture),
                 Protocol = key.Split('/').ElementAtOrDefault(1) ?? "tcp",
                 PublishedPort = int.TryParse(binding.HostPort, CultureInfo.InvariantCulture, out var number) ? number : 0,
-                HostIp = binding.HostIp is "" or "0.0.0.0" ? null : binding.HostIp,
+                HostIp = binding.HostIp is "" or "0.0.0.0" or "::" ? null : binding.HostIp,
             });
         }
 
