@@ -275,6 +275,18 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
 
     private static T Read<T>(JsonElement body, Func<JsonElement, JsonContract, IReadOnlyList<Problem>> find)
     {
+        try
+        {
+            return Convert<T>(body, find);
+        }
+        catch (InvalidOperationException e) when (!JsonErrorMessage.IsUnicode(body))
+        {
+            throw new ApiException(400, $"the body is not a valid {NameOf<T>()}: it has a key or a text that is not valid Unicode", inner: e);
+        }
+    }
+
+    private static T Convert<T>(JsonElement body, Func<JsonElement, JsonContract, IReadOnlyList<Problem>> find)
+    {
         var type = ModelJson.Contract(typeof(T));
         var problems = find(body, type);
         if (problems.Count > 0)

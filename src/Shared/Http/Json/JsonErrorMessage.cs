@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
 
@@ -15,6 +16,26 @@ internal static class JsonErrorMessage
         if (JsonErrors.Reason(failure) is { } reason)
             return $"{path}: {reason}";
         return At(body, failure.Path ?? "$") is { } found ? $"{path} can't be {Show(found)}" : $"{path} has a value of the wrong type";
+    }
+
+    /// <summary>The parser accepts invalid UTF-8 and half a surrogate pair. Only the reading of such a key or text fails.</summary>
+    internal static bool IsUnicode(JsonElement body)
+    {
+        var reader = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(body));
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.String)
+                    _ = reader.GetString();
+            }
+
+            return true;
+        }
+        catch (InvalidOperationException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Null when the path has a key with dots or brackets, which this cannot follow.</summary>

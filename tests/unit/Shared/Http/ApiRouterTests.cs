@@ -173,6 +173,7 @@ public sealed class ApiRouterTests
     [InlineData("""{"Labels":{"a.b":{}}}""", "the body is not a valid NodeSpec: Labels['a.b'] has a value of the wrong type")]
     [InlineData("""{"Role":7}""", "the body is not a valid NodeSpec: Role can't be 7")]
     [InlineData("[]", "the body is not a valid NodeSpec: the body can't be a list")]
+    [InlineData("""{"\ud800":1}""", "the body is not a valid NodeSpec: it has a key or a text that is not valid Unicode")]
     public async Task A_value_that_does_not_fit_is_named_in_the_callers_words(string body, string sentence)
     {
         var router = ApiCall.Router();
