@@ -18,7 +18,7 @@ public static class Confidential
     public const string Hidden = "(hidden)";
 
     /// <summary>Parts of the names of labels that hold password hashes, headers for a backend, or a repository's login.</summary>
-    private static readonly string[] Labels = ["auth", "header", "password", "secret", "token", VolumeLabels.BackupTo];
+    private static readonly string[] Labels = ["auth", "header", "key", "password", "secret", "token", VolumeLabels.BackupTo];
 
     /// <summary>The attributes of events that hold errors.</summary>
     private static readonly string[] ErrorAttributes = ["error", "reason", "condition.subject", "condition.message"];
@@ -48,8 +48,8 @@ public static class Confidential
             "Options" when owner == typeof(Network) || owner == typeof(NetworkCreateRequest) => null,
             "Options" or "Config" or "DriverOpts" or "RequestHeaders" or "ResponseHeaders" when isMap =>
                 (_, value) => HideValues(value, _ => true),
-            "Labels" when isMap => (_, value) => HideValues(value, IsLabel),
-            "Attributes" when isMap => (_, value) => HideValues(value, name => ErrorAttributes.Contains(name) || IsLabel(name)),
+            "Labels" when isMap => (_, value) => HideLabels(value, IsLabel),
+            "Attributes" when isMap => (_, value) => HideLabels(value, name => ErrorAttributes.Contains(name) || IsLabel(name)),
             "Data" when property.Type == typeof(byte[]) => (_, _) => null,
             "JoinTokens" => (_, _) => null,
             "Users" when owner == typeof(BasicAuthConfig) => (_, value) => ((IReadOnlyList<string>)value).Select(_ => Hidden).ToList(),
@@ -147,6 +147,11 @@ public static class Confidential
         && (ShownSettings.Any(start => key.StartsWith(start, StringComparison.Ordinal))
             || (key.StartsWith("volumes", StringComparison.Ordinal)
                 && ShownVolumeSettings.Any(end => key.EndsWith(end, StringComparison.Ordinal))));
+
+    /// <summary>A rule of Traefik that matches a header has that header's value.</summary>
+    private static Dictionary<string, string> HideLabels(object map, Func<string, bool> isHidden) => HideValues(map, name => isHidden(name)
+        || (name.EndsWith(".rule", StringComparison.OrdinalIgnoreCase)
+            && ((IReadOnlyDictionary<string, string>)map)[name].Contains("Header", StringComparison.OrdinalIgnoreCase)));
 
     private static Dictionary<string, string> HideValues(object map, Func<string, bool> isHidden) =>
         ((IReadOnlyDictionary<string, string>)map).ToDictionary(

@@ -30,7 +30,8 @@ public sealed class ViewerTests
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service()));
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service(
             "'Env':['A=hunter2'],'Hooks':{'PostStart':[{'Command':['id'],'Env':['B=hunter2']}]},"
-            + "'Labels':{'traefik.http.middlewares.a.basicauth.users':'ann:hunter2'},"
+            + "'Labels':{'traefik.http.middlewares.a.basicauth.users':'ann:hunter2','api-key':'hunter2',"
+            + "'traefik.http.routers.a.rule':'Header(`X-Origin`,`hunter2`)'},"
             + "'Mounts':[{'Type':'volume','Source':'data','Target':'/x',"
             + "'VolumeOptions':{'DriverConfig':{'Options':{'o':'password=hunter2'}}}}]",
             service: "'Orch':{'Routes':[{'Host':'shop.example','Port':80,'RequestHeaders':{'X-Key':'hunter2'},"
