@@ -26,6 +26,11 @@ internal sealed class ClusterAccessLog(
 
     private readonly Dictionary<NodeId, LogPosition> logs = [];
 
+    /// <summary>
+    /// Selects the entries that the reader may see; null: all. The nodes cannot, so they then send every entry that they keep.
+    /// </summary>
+    internal Func<AccessLogEntry, bool>? IsVisible { get; init; }
+
     internal async IAsyncEnumerable<AccessLogEntry> ReadAsync(AccessLogQuery query, [EnumeratorCancellation] CancellationToken stop)
     {
         var byNode = await new NodeFanOut(PastTimeout, time).AskEvenDownAsync(
@@ -51,7 +56,8 @@ internal sealed class ClusterAccessLog(
         }
     }
 
-    private LogPosition LogOf(Node node, AccessLogQuery query) => logs.GetValueOrDefault(node.Id) ?? (logs[node.Id] = new(node, query));
+    private LogPosition LogOf(Node node, AccessLogQuery query) =>
+        logs.GetValueOrDefault(node.Id) ?? (logs[node.Id] = new(node, IsVisible is null ? query : query with { Tail = null }));
 
     private async Task<List<AccessLogEntry>> ReadPastAsync(LogPosition log, CancellationToken stop)
     {
@@ -88,7 +94,8 @@ internal sealed class ClusterAccessLog(
             {
                 var entry = ModelJson.Read<AccessLogEntry>(Encoding.UTF8.GetBytes(line));
                 (log.Next, log.HasFailed) = (log.Next with { Tail = null, Since = entry.Time }, false);
-                await send(entry with { Node = log.Name });
+                if (IsVisible?.Invoke(entry) != false)
+                    await send(entry with { Node = log.Name });
             }
         }
         catch (Exception failure) when (failure is NodeUnreachableException or JsonException)

@@ -31,12 +31,12 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<RemoteEngineClient?>
             var query = ProxyApi.ReadQuery(request, time.GetUtcNow());
             using var either = CancellationTokenSource.CreateLinkedTokenSource(request.Stop, client.Stopping);
             var lines = await request.LinesAsync();
-            var log = new ClusterAccessLog(() => cluster.Current, client.ReadLinesAsync, time);
-            await foreach (var entry in log.ReadAsync(query, either.Token))
+            var log = new ClusterAccessLog(() => cluster.Current, client.ReadLinesAsync, time)
             {
-                if (entry.Problem is not null || UserAccess.MaySee(request, cluster.Current, entry.Service))
-                    await lines.WriteAsync(entry, request.Stop);
-            }
+                IsVisible = request.Deployer is null ? null : entry => UserAccess.MaySee(request, cluster.Current, entry.Service),
+            };
+            await foreach (var entry in log.ReadAsync(query, either.Token))
+                await lines.WriteAsync(entry, request.Stop);
         });
     }
 

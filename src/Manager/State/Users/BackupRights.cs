@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model.Users;
 namespace Orchestrator.Manager.State.Users;
 
 /// <summary>
-/// Decides what a deployer may do with backups. It replaces only the volumes of its stacks, and reads those that it may mount. It uses the
-/// repositories of their settings, so it chooses neither a place on a host nor a secret.
+/// Decides what a deployer may do with backups. It replaces or makes only volumes of its stacks, and reads those that it may mount.
+/// It uses the repositories of their settings, so it chooses neither a place on a host nor a secret.
 /// </summary>
 internal static class BackupRights
 {
@@ -17,7 +17,7 @@ internal static class BackupRights
         {
             RestoreVolume restore =>
             [
-                restore is { From: null, Node: null } ? null : OnlyAdmin,
+                restore.From is null && IsOwnNode(state, restore) ? null : OnlyAdmin,
                 .. restore.Parts().Select(part => RefuseChange(state, user, part.Name)),
                 .. restore.Parts().Select(part => part.SourceVolume).OfType<string>().Select(name => RefuseRead(state, user, name)),
             ],
@@ -31,9 +31,16 @@ internal static class BackupRights
     internal static string? RefuseRead(ClusterState state, UserSpec user, string volume) => Owns(state, user, volume) ? null
         : UserGrants.Refuse(user, $"volume {volume} is not one of the user's stacks, and", $"{UserGrants.Volume}:{volume}");
 
+    /// <summary>A restore may make a new volume with a name of the deployer's stacks.</summary>
     internal static string? RefuseChange(ClusterState state, UserSpec user, string volume) =>
-        Owns(state, user, volume) ? null : $"volume {volume} is not part of a stack of user {user.Name}";
+        new DeployerScope(state, user).HasVolume(volume)
+            ? null
+            : $"volume {volume} is not part of a stack of user {user.Name}. The name of a new volume begins with {user.Stacks[0]}_";
+
+    /// <summary>The node of the source is no choice: only it can read a repository that is a folder.</summary>
+    private static bool IsOwnNode(ClusterState state, RestoreVolume restore) =>
+        restore.Node is null || restore.Node == state.Volumes.GetValueOrDefault(restore.SourceVolume ?? restore.Name)?.Primary;
 
     private static bool Owns(ClusterState state, UserSpec user, string volume) =>
-        state.Volumes.ContainsKey(volume) && new DeployerScope(state, user).OwnsVolume(volume) == true;
+        state.Volumes.ContainsKey(volume) && new DeployerScope(state, user).HasVolume(volume);
 }

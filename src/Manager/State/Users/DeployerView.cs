@@ -32,7 +32,7 @@ internal static class DeployerView
         Copy(StoredKinds.Configs, state.Configs.Values.Where(IsVisible));
         Copy(StoredKinds.RetiredPayloads, state.RetiredPayloads.Values.Where(retired => IsVisible(retired.Payload)));
         var scope = new DeployerScope(state, user);
-        Copy(StoredKinds.Volumes, state.Volumes.Values.Where(volume => scope.OwnsVolume(volume.Name) == true));
+        Copy(StoredKinds.Volumes, state.Volumes.Values.Where(volume => scope.HasVolume(volume.Name)));
         return view;
 
         bool IsVisible(StoredPayload payload) =>

@@ -43,11 +43,19 @@ internal static class UserPolicy
             .. changes.SelectMany(change => CheckChange(scope, after, change, isOfStack: stack is not null)
                 .Select(problem => stack is null ? problem : problem with { Where = $"{Locate(change)}.{problem.Where}".Trim('.') })),
             .. RoutePolicy.CheckOthers(scope, after),
-            .. command is RunJob run && !scope.IsInApply && before.Services.GetValueOrDefault(run.Id) is { } job
+            .. !scope.IsInApply && FindJob(before, command) is { } job
                 ? ServicePolicy.CheckEntry(scope, job, job.Spec.TaskTemplate)
                 : [],
         ];
     }
+
+    /// <summary>The job that a command runs, or whose schedule it pauses or resumes.</summary>
+    private static Service? FindJob(ClusterState state, Command command) => command switch
+    {
+        RunJob run => state.Services.GetValueOrDefault(run.Id),
+        ControlUpdate control when state.Services.GetValueOrDefault(control.Id) is { Spec.Mode.IsJob: true } job => job,
+        _ => null,
+    };
 
     /// <summary>The stack of a command that changes no spec, and that each of its deployers may give.</summary>
     private static string? FindStackOfSetting(Command command) => command switch

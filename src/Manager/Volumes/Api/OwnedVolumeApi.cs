@@ -86,7 +86,12 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
                 ? CheckSource($"With[{at}].", part.Snapshot, part.SourceVolume)
                 : [new($"With[{at}]", "expected a Name and a Snapshot")]),
         ]);
-        await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, FindNode(wanted.Node), wanted.From)
+
+        // A deployer's new volume is made beside its source, because the deployer's constraints may exclude other nodes.
+        var volumes = access.State.Volumes;
+        var source = request.Deployer is null || volumes.ContainsKey(name) ? null : volumes.GetValueOrDefault(wanted.SourceVolume ?? name);
+        var node = FindNode(wanted.Node) ?? source?.Primary;
+        await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, node, wanted.From)
         {
             At = access.Now, SourceVolume = wanted.SourceVolume == name ? null : wanted.SourceVolume, With = parts,
         });

@@ -34,6 +34,14 @@ public sealed class ClusterAccessLogTests
         Assert.Equal(["", "/1", "/11", "/12", "/2", "/3", "/4"], entries.Select(entry => entry.Path).Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public async Task The_tail_counts_only_the_entries_that_the_reader_may_see()
+    {
+        var log = new ClusterAccessLog(() => scene.State, ReadLinesAsync, TimeProvider.System) { IsVisible = entry => entry.Path == "/1" };
+        var stop = TestContext.Current.CancellationToken;
+        Assert.Equal(["", "/1"], (await log.ReadAsync(new() { Tail = 1 }, stop).ToListAsync(stop)).Select(entry => entry.Path));
+    }
+
     private IAsyncEnumerable<AccessLogEntry> Read(AccessLogQuery query) =>
         new ClusterAccessLog(() => scene.State, ReadLinesAsync, TimeProvider.System)
             .ReadAsync(query, TestContext.Current.CancellationToken);

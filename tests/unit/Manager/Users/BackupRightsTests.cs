@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Tests.Unit.Manager.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
@@ -22,15 +24,31 @@ public sealed class BackupRightsTests
     [InlineData("prod_data/backup", null, "not part of a stack of user ci")]
     [InlineData("prod_data/verify", null, "not part of a stack of user ci")]
     [InlineData("prod_data/restore", "{}", "not part of a stack of user ci")]
-    [InlineData("shop_new/restore", "{'SourceVolume':'shop_data'}", "not part of a stack of user ci")]
+    [InlineData("prod_new/restore", "{'SourceVolume':'shop_data'}", "The name of a new volume begins with shop_")]
     [InlineData("shop_data/restore", "{'SourceVolume':'prod_log'}", "--grant-add volume:prod_log")]
     [InlineData("shop_data/restore", "{'SourceVolume':'shop_of_another_cluster'}", "needs a grant")]
     [InlineData("shop_data/restore", "{'With':[{'Name':'shop_log','Snapshot':'aa','SourceVolume':'prod_log'}]}", "needs a grant")]
     [InlineData("shop_data/restore", "{'From':{'To':'/backups/prod','Password':'prod-password'}}", "only an admin")]
-    [InlineData("shop_data/restore", "{'Node':'host-1'}", "only an admin")]
     [InlineData("shop_data/backup?init=1", null, "only an admin")]
     public async Task A_deployer_changes_no_other_volume_and_reads_no_other_snapshot(string path, string? body, string refusal) =>
         await (await CreateAsync()).RefusedAsync("POST", $"/orch/volumes/{path}", body, refusal);
+
+    [Fact]
+    public async Task A_deployer_restores_a_backup_beside_its_volume_and_sees_the_new_one()
+    {
+        var scene = await CreateAsync();
+        await scene.SucceedAsync("ci", "POST", "/orch/volumes/shop_yesterday/restore", "{'SourceVolume':'shop_data'}");
+        await scene.SucceedAsync("ci", "GET", "/orch/volumes/shop_yesterday");
+        Assert.Equal(scene.Volume("shop_data").Primary, scene.Volume("shop_yesterday").Primary);
+    }
+
+    [Fact]
+    public async Task A_deployer_chooses_no_other_node_than_that_of_the_volume()
+    {
+        var scene = await CreateAsync();
+        var restore = new RestoreVolume("shop_data", "id", "aaaaaaaa", new("node-2"), From: null) { At = default };
+        Assert.Equal([BackupRights.OnlyAdmin], BackupRights.Refuse(scene.State, scene.User("ci").Spec, restore));
+    }
 
     [Fact]
     public async Task A_viewer_requests_nothing()

@@ -142,6 +142,15 @@ public sealed class OwnershipTests
     }
 
     [Fact]
+    public async Task A_deployer_cannot_pause_the_schedule_of_a_job_with_more_rights()
+    {
+        var scene = await CreateAsync();
+        var job = Service(HostBind, service: "'Mode':{'ReplicatedJob':{}},'Orch':{'Schedule':{'Cron':'@daily'}}");
+        await scene.AdminAsync("POST", "/services/create", job);
+        await scene.RefusedAsync("POST", "/orch/services/shop_web/pause", null, "bind:/srv");
+    }
+
+    [Fact]
     public async Task A_middleware_that_a_deployer_has_named_is_defined_elsewhere_only_with_a_grant()
     {
         var scene = await WithTraefikAsync();
