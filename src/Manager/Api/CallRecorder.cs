@@ -26,7 +26,10 @@ public sealed class CallRecorder(Func<ICluster?> cluster, TimeProvider time)
     public void Add(AuditedCall call)
     {
         if (cluster() is not null && Describe(call) is var (type, action, name))
-            Add(new AuditRecord(0, call.At, call.Client, type, action, name, name) { ClientAddress = call.Address });
+        {
+            var shown = call.IsRefused ? call.Text : call.SubjectName ?? name;
+            Add(new AuditRecord(0, call.At, call.Client, type, action, name, shown) { ClientAddress = call.Address });
+        }
     }
 
     public void Add(UserUse use)
@@ -76,7 +79,7 @@ public sealed class CallRecorder(Func<ICluster?> cluster, TimeProvider time)
 
     /// <summary>Null for a call that has failed, or whose change Apply records.</summary>
     private static (string Type, string Action, string Name)? Describe(AuditedCall call) =>
-        call.IsRefused ? ("api", "refuse", call.Request)
+        call.IsRefused ? ("api", AuditRecord.Refuse, call.Request)
         : call.Status >= 400 ? null
         : call.Route switch
         {

@@ -12,6 +12,9 @@ namespace Orchestrator.Manager.State;
 /// <param name="Action">Such as <c>create</c>, <c>update</c>, <c>remove</c> or <c>exec</c>.</param>
 internal sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, string Type, string Action, string Id, string Name)
 {
+    /// <summary>The action of a call that was refused.</summary>
+    internal const string Refuse = "refuse";
+
     /// <inheritdoc cref="Command.ClientAddress"/>
     public string? ClientAddress { get; init; }
 
@@ -24,7 +27,8 @@ internal sealed record ClientAction(string Type, string Action, string Id, strin
 
 /// <summary>
 /// The newest records of each client. A full trail drops the oldest record of the client that has the most, so a client that fills the
-/// trail loses its own records and not those of others.
+/// trail loses its own records and not those of others. A client's refusals count as a client of their own: they cost nothing to cause, and
+/// must not push out what it has done.
 /// </summary>
 internal sealed record AuditTrail
 {
@@ -49,7 +53,8 @@ internal sealed record AuditTrail
     /// <param name="isFair">False under the rules of older releases.</param>
     internal AuditTrail Add(AuditRecord record, bool isFair = true)
     {
-        var own = Clients.GetValueOrDefault(record.By) ?? new(record.By, [], 0);
+        var key = record.Action == AuditRecord.Refuse ? $"{record.By}\n{AuditRecord.Refuse}" : record.By;
+        var own = Clients.GetValueOrDefault(key) ?? new(key, [], 0);
         var (clients, count) = (Clients.SetItem(own.By, new(own.By, own.Entries.Enqueue(new(Added, record)), own.Count + 1)), Count + 1);
         for (; count > (isFair ? Capacity : ReleasedCapacity); count--)
         {

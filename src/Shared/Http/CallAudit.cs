@@ -13,7 +13,16 @@ public sealed record AuditedCall(DateTimeOffset At, string Client, string Addres
     /// <summary>Its method and path, without the query, which may hold the values of build arguments.</summary>
     public required string Request { get; init; }
 
-    public bool IsRefused => Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
+    /// <summary>The name of the task or container that <see cref="Subject"/> meant at the time of the call.</summary>
+    public string? SubjectName { get; init; }
+
+    /// <summary>The response was "not found", because the subject is not the deployer's.</summary>
+    public bool IsHidden { get; init; }
+
+    public bool IsRefused => IsHidden || Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
+
+    /// <summary>The request with the subject's name, which outlasts an id.</summary>
+    public string Text => SubjectName is null || SubjectName == Subject ? Request : $"{Request} ({SubjectName})";
 }
 
 /// <summary>Writes one line of the daemon's log for each <see cref="AuditedCall"/>.</summary>
@@ -35,6 +44,12 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
 
     /// <summary>Gets every call of a user, also one that only reads.</summary>
     public Action<UserUse> Used { get; set; } = _ => { };
+
+    /// <summary>Returns the name of the container that a reference means; null if there is none.</summary>
+    public Func<string, string?> NameContainer { get; set; } = _ => null;
+
+    /// <summary>Whether a reference means an object that exists, and that the deployer may not see.</summary>
+    public Func<UserSpec, string, bool> IsHidden { get; set; } = (_, _) => false;
 
     public static string? FindClient(HttpContext http) =>
         http.Features.Get<ApiUser>()?.User.CallerName ?? http.Features.Get<ICallerFeature>()?.Name;
@@ -64,11 +79,20 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
         }
 
         await serving;
-        if (isRecorded || http.Response.StatusCode == StatusCodes.Status403Forbidden)
-            Write((call ?? Describe()) with { Status = http.Response.StatusCode });
+        var status = http.Response.StatusCode;
+        var isHidden = status == StatusCodes.Status404NotFound && request.Deployer is { } deployer
+            && IsHidden(deployer.Spec, FindSubject(request, route));
+        if (isRecorded || isHidden || status == StatusCodes.Status403Forbidden)
+            Write((call ?? Describe()) with { Status = status, IsHidden = isHidden });
 
-        AuditedCall Describe() => this.Describe(
-            http, FindClient(http) ?? Unknown, $"{route.Method} /{string.Join('/', route.Template)}", FindSubject(request, route));
+        AuditedCall Describe()
+        {
+            var subject = FindSubject(request, route);
+            return this.Describe(http, FindClient(http) ?? Unknown, $"{route.Method} /{string.Join('/', route.Template)}", subject) with
+            {
+                SubjectName = route.Template is ["containers", "{id}", ..] ? NameContainer(subject) : null,
+            };
+        }
     }
 
     private static string FindSubject(ApiRequest request, ApiRoute route) => Array.Find(route.Template, part => part[0] == '{') is { } name
@@ -97,11 +121,11 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
     private void Write(AuditedCall call)
     {
         if (call.IsRefused)
-            log.CallRefused(call.Client, call.Address, call.Request);
+            log.CallRefused(call.Client, call.Address, call.Text);
         else if (call.Status is { } status)
-            log.CallEnded(call.Client, call.Address, call.Request, status);
+            log.CallEnded(call.Client, call.Address, call.Text, status);
         else
-            log.CallContinues(call.Client, call.Address, call.Request);
+            log.CallContinues(call.Client, call.Address, call.Text);
         Recorded(call);
     }
 }

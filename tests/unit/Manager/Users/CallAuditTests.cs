@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State;
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -25,9 +26,10 @@ public sealed class CallAuditTests : IAsyncLifetime
         scene = await UserScene.CreateAsync();
         recorder = new(() => scene.Node, time);
         using var lines = new ConsoleLog(log, time);
+        var subjects = new AuditSubjects(() => scene.Node, reference => reference == "0123abcd" ? "portainer" : null);
         var audit = new CallAudit(lines.Factory(new(LogLevel.Error)).CreateLogger(LogFilter.AuditCategory), time)
         {
-            Recorded = recorder.Add, Used = recorder.Add,
+            Recorded = recorder.Add, Used = recorder.Add, NameContainer = subjects.NameContainer, IsHidden = subjects.IsHidden,
         };
         router = new("", time, NullLogger<ApiRouter>.Instance) { Audit = audit };
         foreach (var route in RouteList.All())
@@ -89,6 +91,35 @@ public sealed class CallAuditTests : IAsyncLifetime
         for (var number = 0; number < 200; number++)
             await CallAsync("DELETE", FormattableString.Invariant($"/nodes/{number}"));
         Assert.Equal((50, 200), ((await TrailAsync()).Count, log.ToString().Count(c => c == '\n')));
+    }
+
+    [Theory]
+    [InlineData("/containers/0123abcd/json", "api refuse GET /containers/0123abcd/json (portainer)")]
+    [InlineData("/services/theirs_db", "api refuse GET /services/theirs_db")]
+    [InlineData("/containers/theirs_db/json", "api refuse GET /containers/theirs_db/json")]
+    [InlineData("/services/mistyped", null)]
+    public async Task Not_found_is_a_refusal_if_the_object_exists_and_is_not_the_deployers(string path, string? record)
+    {
+        await scene.AdminAsync("POST", "/services/create", """{"Name":"theirs_db","TaskTemplate":{"ContainerSpec":{"Image":"x"}}}""");
+        response = Task.FromException(new ApiException(404, "not found"));
+        await CallAsync("GET", path);
+        Assert.Equal(record, (await TrailAsync()).Find(one => one.StartsWith("user:ci", StringComparison.Ordinal))?["user:ci 192.0.2.7 ".Length..]);
+    }
+
+    [Fact]
+    public async Task A_record_has_the_name_of_a_container_that_the_call_names_by_its_id()
+    {
+        await CallAsync("POST", "/containers/0123abcd/exec");
+        Assert.Equal(["user:ci 192.0.2.7 container exec portainer"], await TrailAsync());
+    }
+
+    [Fact]
+    public void A_clients_refusals_do_not_push_out_what_it_has_done()
+    {
+        var exec = new AuditRecord(1, Scene.Start, "user:ci", "container", "exec", "", "");
+        var trail = Enumerable.Range(0, AuditTrail.Capacity + 1)
+            .Aggregate(AuditTrail.Empty.Add(exec), (all, _) => all.Add(exec with { Action = AuditRecord.Refuse }));
+        Assert.Equal(exec, trail.Records.First());
     }
 
     private Task<ApiCall> CallAsync(string method, string path)
