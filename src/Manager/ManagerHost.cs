@@ -51,6 +51,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     private readonly ClusterVolumeLoop? clusterVolumes;
     private readonly ImageReplicaLoop? images;
     private readonly DeliveryLoop deliveries;
+    private readonly HeartbeatLoop heartbeat;
     private readonly LeaderLossLoop leaderLoss;
     private readonly LeaderLoops leaderLoops;
     private readonly RpcPeerNetwork? rpc;
@@ -131,6 +132,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         images = options.Images is { } open ? new(For<ImageReplicaLoop>(), node => open(cluster.Current, node, peers.Channel(node))) : null;
         var (webhooks, alertLog) = (new WebhookSender(options.Time), options.Logs.CreateLogger<AlertLoop>());
         deliveries = new(For<AlertLoop>(), webhooks);
+        heartbeat = new(For<AlertLoop>(), webhooks);
         Finder = new(() => cluster.Current, () => managers.View, options.Time);
         leaderLoss = new(Finder, () => managers.View, webhooks, options.Time, alertLog)
         {
@@ -147,6 +149,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("alerts", new AlertLoop(For<AlertLoop>(), Finder).RunAsync), ("notifications", deliveries.RunAsync),
+                ("heartbeat", heartbeat.RunAsync),
                 ("encryption between nodes", new WireGuardLoop(For<WireGuardLoop>()).RunAsync),
                 ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
                 ("roles", new RoleLoop(new(cluster, options.Time, log), managers).RunAsync),
@@ -230,7 +233,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     }
 
     /// <summary>The receivers of alerts that do not take this manager's notifications, by id.</summary>
-    public IEnumerable<(string Subject, string Message)> FailingReceivers => deliveries.Failures;
+    public IEnumerable<(string Subject, string Message)> FailingReceivers => deliveries.Failures.Concat(heartbeat.Failures);
 
     /// <summary>The reason why writes wait for the journal's server; null: they do not.</summary>
     public string? JournalProblem => options.Outage.Reason;

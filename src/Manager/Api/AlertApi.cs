@@ -25,7 +25,7 @@ internal sealed class AlertApi(ClusterAccess access, WebhookSender sender)
             Alerts = [.. AlertKeys.InOrder(state.Alerts.Values)],
             Receivers =
             [
-                .. from receiver in state.Swarm?.Spec.Notifications?.Receivers ?? []
+                .. from receiver in state.Swarm?.Spec.Notifications?.ListWebhooks() ?? []
                    let id = receiver.Id
                    select new ReceiverStatus
                    {
@@ -43,7 +43,7 @@ internal sealed class AlertApi(ClusterAccess access, WebhookSender sender)
         var config = state.Swarm?.Spec.Notifications
             ?? throw new ApiException(409, "the cluster has no receiver of alerts: name one with \"orch swarm update --notify URL\"");
         var message = WebhookMessage.Create(state, $"test-{ClusterAccess.NewId()}", new(0, access.Now));
-        var results = await Task.WhenAll(config.Receivers.Select(async receiver => new ReceiverStatus
+        var results = await Task.WhenAll(config.ListWebhooks().Select(async receiver => new ReceiverStatus
         {
             Host = receiver.Host, Format = receiver.Format, Error = (await sender.SendOnceAsync(receiver, message, request.Stop))?.Reason,
         }));

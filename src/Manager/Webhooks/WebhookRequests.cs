@@ -18,13 +18,15 @@ internal static class WebhookRequests
     private const string Markdown = @"\*_~`|<>[]#@";
     private const string ZeroWidthSpace = "\u200b";
 
-    internal static HttpRequestMessage Build(WebhookReceiver receiver, WebhookMessage message)
+    /// <param name="message">Null for a heartbeat, which has no body.</param>
+    internal static HttpRequestMessage Build(WebhookReceiver receiver, WebhookMessage? message)
     {
         var url = new Uri(receiver.Url);
         var request = new HttpRequestMessage(HttpMethod.Post, new UriBuilder(url) { UserName = "", Password = "" }.Uri)
         {
             Content = receiver.Format switch
             {
+                _ when message is null => null,
                 WebhookFormat.Slack => Json(json => WriteSlack(json, message)),
                 WebhookFormat.Discord => Json(json => WriteDiscord(json, message)),
                 WebhookFormat.Ntfy => new StringContent(WebhookText.Body(message, line => line, NtfyLimit)),
@@ -32,13 +34,15 @@ internal static class WebhookRequests
             },
         };
         request.Headers.UserAgent.Add(new("orch", Release.Version));
-        request.Headers.Add("Idempotency-Key", message.Id);
         if (url.UserInfo is { Length: > 0 } login)
         {
             var pair = Uri.UnescapeDataString(login.Contains(':', StringComparison.Ordinal) ? login : $"{login}:");
             request.Headers.Authorization = new("Basic", Base64(pair));
         }
 
+        if (message is null)
+            return request;
+        request.Headers.Add("Idempotency-Key", message.Id);
         if (receiver.Format == WebhookFormat.Ntfy)
         {
             // RFC 2047, which ntfy decodes. Every title is encoded, so that none is decoded by accident.

@@ -58,7 +58,7 @@ internal sealed class WebhookSender(TimeProvider time)
         }
     }
 
-    internal async Task<WebhookFailure?> SendOnceAsync(WebhookReceiver receiver, WebhookMessage message, CancellationToken stop)
+    internal async Task<WebhookFailure?> SendOnceAsync(WebhookReceiver receiver, WebhookMessage? message, CancellationToken stop)
     {
         using var deadline = new Deadline(Timeout, time, stop);
         using var http = new HttpMessageInvoker(Connect());

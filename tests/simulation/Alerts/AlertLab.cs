@@ -20,7 +20,7 @@ internal sealed record Delivery(string Host, DateTimeOffset At, string Id, strin
 /// <summary>Two managers with the loops of alerts, four nodes and the receivers, all in virtual time.</summary>
 internal sealed class AlertLab
 {
-    internal const string First = "first.example", Second = "second.example";
+    internal const string First = "first.example", Second = "second.example", Monitor = "monitor.example";
 
     private readonly World world = new();
     private readonly SharedLog log;
@@ -52,6 +52,9 @@ internal sealed class AlertLab
 
     /// <summary>The times of all requests.</summary>
     internal List<DateTimeOffset> Attempts { get; } = [];
+
+    /// <summary>The paths of the calls to the heartbeat's monitor.</summary>
+    internal List<string> Heartbeats { get; } = [];
 
     /// <summary>The response of a host; null: it hangs.</summary>
     internal Func<string, HttpResponseMessage?> Respond { get; set; } = _ => new(HttpStatusCode.OK);
@@ -120,8 +123,13 @@ internal sealed class AlertLab
         managers.Add((seat, deliveries));
         var finder = new ProblemFinder(() => cluster.Current, () => View(number), world.Time);
         var alerts = new AlertLoop(new(cluster, world.Time, NullLogger.Instance), finder);
+        var heartbeat = new HeartbeatLoop(new(cluster, world.Time, NullLogger.Instance), sender);
         var loops = new LeaderLoops(
-            seat, [("alerts", s => CheckedAsync(alerts.RunAsync, s)), ("notifications", s => CheckedAsync(deliveries.RunAsync, s))],
+            seat,
+            [
+                ("alerts", s => CheckedAsync(alerts.RunAsync, s)), ("notifications", s => CheckedAsync(deliveries.RunAsync, s)),
+                ("heartbeat", s => CheckedAsync(heartbeat.RunAsync, s)),
+            ],
             world.Time, NullLogger.Instance);
         world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);
         var directory = Path.Combine(Root ?? "/nonexistent", $"{number}");
@@ -148,7 +156,11 @@ internal sealed class AlertLab
     {
         Attempts.Add(Now);
         var response = Respond(request.RequestUri!.Host);
-        if (response is { IsSuccessStatusCode: true })
+        if (request.RequestUri.Host == Monitor)
+        {
+            Heartbeats.Add(request.RequestUri.PathAndQuery);
+        }
+        else if (response is { IsSuccessStatusCode: true })
         {
             using var json = JsonDocument.Parse(await request.Content!.ReadAsByteArrayAsync(stop));
             var root = json.RootElement;

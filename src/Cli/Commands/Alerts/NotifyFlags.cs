@@ -14,8 +14,10 @@ internal sealed class NotifyFlags
     private readonly Option<string?> after = Flags.Text(
         "--notify-after", "Time that a problem lasts before its alert fires (default 30s)", "duration");
     private readonly Option<string?> name = Flags.Text("--notify-name", "Name of the cluster in notifications (default orch)");
+    private readonly Option<string?> heartbeat = Flags.Text(
+        "--notify-heartbeat", $"Call this monitor each minute, and its /fail while an alert fires ({Off}: stop)", "url");
 
-    internal IEnumerable<Option> All => [urls, after, name];
+    internal IEnumerable<Option> All => [urls, after, name, heartbeat];
 
     /// <summary>Without a format, the URL's host decides. No message repeats the URL, because it is a credential.</summary>
     internal static WebhookReceiver ParseReceiver(string text)
@@ -41,8 +43,14 @@ internal sealed class NotifyFlags
     {
         if (!All.Any(call.Has))
             return spec;
+        var monitor = call.Get(heartbeat) switch
+        {
+            null => null,
+            Off => new WebhookReceiver { Url = "" },
+            var url => new WebhookReceiver { Url = url },
+        };
         if (call.Get(urls) is [Off])
-            return spec with { Notifications = new() };
+            return spec with { Notifications = new() { Heartbeat = monitor } };
         var old = spec.Notifications ?? new();
         var config = new NotificationConfig
         {
@@ -53,8 +61,9 @@ internal sealed class NotifyFlags
                 var given => given ?? old.After,
             },
             ClusterName = call.Get(name) ?? old.ClusterName,
+            Heartbeat = monitor ?? old.Heartbeat,
         };
-        return config.Receivers.Count == 0
+        return config is { Receivers.Count: 0, Heartbeat: null }
             ? throw new CommandException("the cluster has no receiver of alerts: name one with --notify URL")
             : spec with { Notifications = config };
     }
@@ -63,9 +72,13 @@ internal sealed class NotifyFlags
     /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
     internal async Task VerifyAsync(Invocation call, CancellationToken stop)
     {
-        if (!call.Has(urls) || call.Get(urls) is [Off])
+        var addsMonitor = call.Get(heartbeat) is not (null or Off);
+        if (!addsMonitor && (!call.Has(urls) || call.Get(urls) is [Off]))
             return;
-        if ((await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Notifications is null)
+        var stored = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Notifications;
+        if (addsMonitor && stored?.Heartbeat is null)
+            throw new CommandException("--notify-heartbeat had no effect: it needs orch 0.13.0 on every manager");
+        if (stored is null)
             throw new CommandException("--notify had no effect: it needs orch 0.11.0 on every manager");
         foreach (var result in await AlertCommands.TestAsync(call, stop))
             await call.Shell.Error.WriteLineAsync((result.Error is null ? "" : "WARNING: ") + AlertCommands.Describe(result));

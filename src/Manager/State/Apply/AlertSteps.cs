@@ -81,8 +81,9 @@ internal static class AlertSteps
         foreach (var stored in draft.State.Notifications.Values)
             RemoveReceivers(draft, stored, before.Except(after, StringComparer.Ordinal));
         Enqueue(draft, [.. draft.State.Alerts.Values], [], [.. after.Except(before, StringComparer.Ordinal)]);
-        if (after.Count > 0)
-            return wanted;
+        var monitor = (config.Heartbeat ?? old.Notifications?.Heartbeat) is { Url.Length: > 0 } kept ? kept : null;
+        if (after.Count > 0 || monitor is not null)
+            return wanted with { Notifications = config with { Heartbeat = monitor } };
         foreach (var key in draft.State.Alerts.Keys)
             draft.Remove(StoredKinds.Alerts, key);
         return wanted with { Notifications = null };

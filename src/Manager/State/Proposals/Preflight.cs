@@ -121,10 +121,13 @@ internal static class Preflight
             ? ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values, "Orchestration.Rebalance")
             : [];
 
-    private static IReadOnlyList<Problem> Receivers(ClusterState state, SwarmSpec spec) =>
-        spec.Notifications is { Receivers.Count: > 0 } && state.Swarm?.Spec.Notifications is null
-            ? ClusterCapabilities.Notifications.Check(state.NodeIndex.Outdated.Values, "Notifications")
-            : [];
+    private static IReadOnlyList<Problem> Receivers(ClusterState state, SwarmSpec spec) => spec.Notifications switch
+    {
+        { Heartbeat: not null } => ClusterCapabilities.AlertHeartbeat.Check(state.NodeIndex.Outdated.Values, "Notifications.Heartbeat"),
+        { Receivers.Count: > 0 } when state.Swarm?.Spec.Notifications is null =>
+            ClusterCapabilities.Notifications.Check(state.NodeIndex.Outdated.Values, "Notifications"),
+        _ => [],
+    };
 
     private static IReadOnlyList<Problem> NeedsRoutes(ClusterState state, object? setting, string where) =>
         setting is null ? [] : ClusterCapabilities.Routes.Check(state.NodeIndex.Outdated.Values, where);

@@ -18,6 +18,14 @@ public sealed record NotificationConfig
 
     /// <summary>The cluster's name in notifications; null: <c>orch</c>.</summary>
     public string? ClusterName { get; init; }
+
+    /// <summary>
+    /// A monitor outside of the cluster that expects a call each minute. In an update, null keeps it, and an empty URL removes it.
+    /// </summary>
+    public WebhookReceiver? Heartbeat { get; init; }
+
+    /// <summary>The receivers, and then the heartbeat's monitor.</summary>
+    public IEnumerable<WebhookReceiver> ListWebhooks() => Heartbeat is { Url.Length: > 0 } monitor ? Receivers.Append(monitor) : Receivers;
 }
 
 /// <summary>A webhook. Its URL is a credential: only <see cref="Host"/> may be shown or logged.</summary>

@@ -320,6 +320,11 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Acme.DnsImage", "Acme.DnsRecords", "snapshot.AddressRecords", "(kind=address-records)"],
     });
 
+    public static ClusterCapability AlertHeartbeat { get; } = Add(new("--notify-heartbeat", Release13, Managers)
+    {
+        StoredProperties = ["Notifications.Heartbeat"],
+    });
+
     /// <summary>A node selects the lines of a log that have a text.</summary>
     public static ClusterCapability LogSearch { get; } = Add(new("a search in logs", Release13, OneNode));
 

@@ -8,6 +8,8 @@ internal static class NotificationValidation
     private const int MaxUrlLength = 2048;
     private const int MaxNameLength = 60;
 
+    private static string ExpectedUrl => $"expected an http:// or https:// URL of at most {MaxUrlLength} characters, without spaces";
+
     internal static void Check(ProblemCollector found, NotificationConfig? config, string path)
     {
         if (config is null)
@@ -19,11 +21,13 @@ internal static class NotificationValidation
         {
             var where = FormattableString.Invariant($"{path}.Receivers[{index}].Url");
             if (receiver is not { Url: { Length: <= MaxUrlLength } text } || !IsHttpUrl(text))
-                found.Add(where, $"expected an http:// or https:// URL of at most {MaxUrlLength} characters, without spaces");
+                found.Add(where, ExpectedUrl);
             else
                 found.When(!seen.Add(text), where, "this URL is given twice");
         }
 
+        found.When(config.Heartbeat is { Url: { Length: > 0 } monitor } && (monitor.Length > MaxUrlLength || !IsHttpUrl(monitor)),
+            $"{path}.Heartbeat.Url", ExpectedUrl);
         found.When(config.After < TimeSpan.FromSeconds(1) || config.After > TimeSpan.FromHours(1), $"{path}.After",
             "the time until an alert fires must be from 1s to 1h");
         found.When(config.ClusterName is { } name && (name.Length is 0 or > MaxNameLength || name.Any(char.IsControl)),
