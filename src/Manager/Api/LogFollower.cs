@@ -11,8 +11,8 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>
-/// Follows the logs of all current tasks at once, and of tasks that are created later, until the client disconnects. The logs of a job's
-/// run end with the last line of its tasks.
+/// Follows the logs of all current tasks at once, and of tasks that are created later, until the client disconnects. The logs of one task
+/// or of a job's run end with their last line.
 /// </summary>
 internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope scope, LogQuery query, LoopServices services)
 {

@@ -15,7 +15,10 @@ internal sealed record LogScope(ServiceId Service, TaskId? Task = null)
     internal IEnumerable<ServiceTask> Tasks(ClusterState state) =>
         Task is not { } id ? state.Tasks.OfService(Service).Where(Includes) : state.Tasks.Find(id) is { } task ? [task] : [];
 
-    /// <summary>The scope is a run that gets no further task.</summary>
-    internal bool HasEnded(ClusterState state) => Run is not null
+    /// <summary>The scope is a task that has ended, or a run that gets no further task.</summary>
+    internal bool HasEnded(ClusterState state) =>
+        Task is { } id ? state.Tasks.Find(id)?.Status.State.IsTerminal() != false : HasRunEnded(state);
+
+    private bool HasRunEnded(ClusterState state) => Run is not null
         && state.Services.GetValueOrDefault(Service)?.ScheduleStatus?.Runs.Any(run => run.JobIteration == Run && !run.HasEnded) != true;
 }

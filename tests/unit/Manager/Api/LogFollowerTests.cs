@@ -39,6 +39,18 @@ public sealed class LogFollowerTests
     }
 
     [Fact]
+    public async Task The_followed_log_of_a_task_that_has_ended_ends()
+    {
+        var ended = Task1 with { Status = Task1.Status with { State = TaskState.Complete } };
+        var node = new FakeNode { Current = Cluster.State([Cluster.Service("s1", "web")], [ended]) };
+        node.Logs[ended.Id] = [At(1, "migrated")];
+        var follower = new LogFollower(
+            node, node, new(ended.ServiceId, ended.Id), new() { Follow = true }, new(new HastyClock(), NullLogger.Instance));
+        var lines = await follower.ReadAsync(TestContext.Current.CancellationToken).ToListAsync(TestContext.Current.CancellationToken);
+        Assert.Equal("migrated", Encoding.UTF8.GetString(Assert.Single(lines).Record.Line.Span));
+    }
+
+    [Fact]
     public async Task A_task_that_was_deleted_is_skipped_and_a_new_one_is_followed_from_its_first_line()
     {
         var service = Cluster.Service("s1", "web");
