@@ -64,7 +64,7 @@ internal sealed class ApiSocket : IDisposable
     }
 
     /// <summary>Lets root and a group use the socket.</summary>
-    /// <param name="named">The group's name or id; null: <c>docker</c>, otherwise <c>orch</c>, if there is one.</param>
+    /// <param name="named">The group's name or id; null: <c>docker</c> and <c>orch</c>, as far as they exist.</param>
     /// <exception cref="DaemonException">There is no such group.</exception>
     private static void Share(string path, string? named = null, string groupFile = "/etc/group")
     {
@@ -76,6 +76,10 @@ internal sealed class ApiSocket : IDisposable
         if (id is { } group)
             FileOwner.SetGroup(path, group);
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite);
+
+        // Setup has put its users into the group orch, and Docker's package may be installed later.
+        if (named is null && GroupId(groups, "orch") is { } own && own != id)
+            SocketAcl.AddGroup(path, own);
     }
 
     /// <summary>The id of a group; null if it does not exist. A number is an id already.</summary>

@@ -31,8 +31,15 @@ internal sealed class ClientConfig(string folder)
 
     internal string FilePath => Path.Combine(folder, "config.json");
 
-    /// <summary>The context that <c>context use</c> chose; null: the default one.</summary>
-    internal string? CurrentContext => Text(CurrentContextKey);
+    /// <summary>A file of its own, because docker drops the keys of <c>config.json</c> that it does not know.</summary>
+    internal string OwnContextPath => Path.Combine(folder, "orch-context");
+
+    /// <summary>The context that <c>orch context use</c> or <c>orch setup</c> has chosen; null if neither has run.</summary>
+    internal string? OwnContext =>
+        File.Exists(OwnContextPath) && InputFile.ReadText(OwnContextPath).Trim() is { Length: > 0 } name ? name : null;
+
+    /// <summary>Docker's current context; null: the default one.</summary>
+    internal string? DockerContext => Text(CurrentContextKey);
 
     /// <summary>A setting that is a text; null: it is not set, or empty.</summary>
     /// <exception cref="InvalidDataException">The file is not valid JSON, or the setting is not a text.</exception>
@@ -43,9 +50,15 @@ internal sealed class ClientConfig(string folder)
         _ => throw new InvalidDataException($"{FilePath}: {setting} must be a string"),
     };
 
-    internal void SetCurrentContext(string? name)
+    internal void SetOwnContext(string name)
     {
-        if (CurrentContext == name)
+        PrivateFiles.CreateDirectory(folder);
+        AtomicFile.Replace(OwnContextPath, System.Text.Encoding.UTF8.GetBytes($"{name}\n"), suffix: $".{Environment.ProcessId}.new");
+    }
+
+    internal void SetDockerContext(string? name)
+    {
+        if (DockerContext == name)
             return;
         var config = Read();
         if (name is null)

@@ -27,6 +27,9 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
     /// <summary>The other host, which ssh connects to; null for the other two.</summary>
     internal SshAddress? Ssh { get; init; }
 
+    /// <summary>The context that has the other managers for <see cref="Ssh"/>; null if only that server is meant.</summary>
+    internal SavedContext? Context { get; init; }
+
     /// <summary>This program has no daemon that the user could start.</summary>
     internal bool IsForClientProgram { get; init; }
 
@@ -87,12 +90,13 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
         var files = System.IO.Path.Combine(store.TlsFolder(choice.Name), ContextStore.Endpoint);
         if (context.SkipsVerify)
             throw new EngineUnreachableException($"{chosenBy} skips the check of the daemon's certificate, which is refused: another host could pose as the daemon and read every secret. Give it the daemon's CA: orch context update {ShellQuoting.Quote(choice.Name)} --docker host={ShellQuoting.Quote(context.Host)},ca=FILE,cert=FILE,key=FILE");
-        return Parse(context.Host, chosenBy, flags with
+        var address = Parse(context.Host, chosenBy, flags with
         {
             Authority = flags.Authority ?? Own("ca.pem"),
             Certificate = flags.Certificate ?? Own("cert.pem"),
             Key = flags.Key ?? Own("key.pem"),
         }, environment);
+        return flags.IsForOneHost ? address : address with { Context = new(store, context) };
 
         string? Own(string file) =>
             ApiAddress.IsTcp(context.Host) && System.IO.Path.Combine(files, file) is var path && File.Exists(path) ? path : null;
@@ -107,8 +111,9 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
         if (text.StartsWith(SshAddress.Scheme, StringComparison.Ordinal))
             return new EngineAddress("", chosenBy)
             {
-                Ssh = SshAddress.Parse(text)
-                    ?? throw new EngineUnreachableException(
+                Ssh = SshAddress.Parse(text) is { } ssh
+                    ? ssh with { Options = flags.SshOptions }
+                    : throw new EngineUnreachableException(
                         $"{chosenBy} is '{text}', which is not an address: write ssh://[USER@]HOST[:PORT][/PATH-OF-THE-SOCKET]"),
             };
         if (!ApiAddress.IsTcp(text))

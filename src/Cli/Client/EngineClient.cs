@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Client.Ssh;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
@@ -19,20 +20,29 @@ internal sealed class EngineClient : IDisposable
     private readonly AsyncLocal<string?> actingToken = new();
     private readonly EngineSsh? ssh;
     private readonly Lock guard = new();
+    private readonly PrefetchedResponses prefetched = new();
     private HttpClient? http;
     private volatile int reachable;
 
     /// <param name="time">The clock for checking certificates; null for the system's.</param>
     /// <param name="sshProgram">For an address with <c>ssh://</c>.</param>
-    internal EngineClient(EngineAddress address, TimeProvider? time = null, string sshProgram = "ssh")
+    internal EngineClient(EngineAddress address, TimeProvider? time = null, SshProgram? sshProgram = null)
     {
         Address = address;
-        ssh = address.Ssh is { } sshAddress ? new EngineSsh(sshAddress, sshProgram) : null;
+        ssh = address.Ssh is { } sshAddress ? new EngineSsh(sshAddress, address.Context, sshProgram ?? new("ssh")) : null;
         managers = address.Tcp is null ? [] : CreateTls(address, time ?? TimeProvider.System);
         wire = new BlockingHttpClient(Dial);
     }
 
     internal EngineAddress Address { get; }
+
+    /// <summary>The server to which ssh has logged in, which may be another manager than that of <see cref="Address"/>.</summary>
+    internal SshAddress? Server => ssh?.Current;
+
+    internal bool CanPrefetch => ssh is { IsMultiplexed: true } && ActingToken is null;
+
+    /// <summary>Opens the connections in place of the address's own way; null: that way is used.</summary>
+    internal Func<DaemonConnection>? Dialer { get; init; }
 
     /// <summary>Receives a line for each call; null: calls are not traced.</summary>
     internal Action<string>? Trace { get; init; }
@@ -64,6 +74,11 @@ internal sealed class EngineClient : IDisposable
     /// <param name="credentials">Credentials for a registry, if the daemon has to ask one.</param>
     internal Task<T> GetAsync<T>(string path, CancellationToken stop, RegistryHeader? credentials = null) =>
         AsTask(() => Read<T>(Send(HttpMethod.Get, path, null, stop, credentials), path));
+
+    /// <summary>Does nothing unless the daemon is far away and further connections to it are free, as in one ssh login.</summary>
+    internal Task PrefetchAsync(IEnumerable<GetRequest> requests, CancellationToken stop) => CanPrefetch
+        ? prefetched.FetchAsync(requests, request => Exchange(HttpMethod.Get, request.Path, null, request.Credentials, stop), stop)
+        : Task.CompletedTask;
 
     /// <summary>The unchanged JSON of the response, for <c>inspect</c>. It includes fields that the model does not know.</summary>
     internal Task<JsonElement> GetJsonAsync(string path, CancellationToken stop) => AsTask(() =>
@@ -102,6 +117,7 @@ internal sealed class EngineClient : IDisposable
     internal Task<Stream> PostAsync(string path, byte[] archive, RegistryHeader credentials, CancellationToken stop) =>
         AsTask<Stream>(() => TranslateErrors(() =>
         {
+            prefetched.Clear();
             var request = BlockingHttpClient.Request(
                 HttpMethod.Post, path, archive, AccessLines + credentials.Line, "application/x-tar");
             var (wireResponse, refusal) = StreamingResponse.Open(Dial(stop), request, stop);
@@ -186,13 +202,15 @@ internal sealed class EngineClient : IDisposable
 
     private byte[] Send(HttpMethod method, string path, byte[]? body, CancellationToken stop, RegistryHeader? credentials = null)
     {
-        var wireResponse = TranslateErrors(
-            () => wire.Send(method, path, body, stop, AccessLines + credentials?.Line));
+        var wireResponse = prefetched.Take(method, new(path, credentials)) ?? Exchange(method, path, body, credentials, stop);
         Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
         return wireResponse.Status is (>= 200 and < 300) or 304
             ? wireResponse.Body
             : throw Error(wireResponse.Status, wireResponse.Reason, wireResponse.Body);
     }
+
+    private BufferedResponse Exchange(HttpMethod method, string path, byte[]? body, RegistryHeader? credentials, CancellationToken stop) =>
+        TranslateErrors(() => wire.Send(method, path, body, stop, AccessLines + credentials?.Line));
 
     private T TranslateErrors<T>(Func<T> call)
     {
@@ -213,6 +231,7 @@ internal sealed class EngineClient : IDisposable
     private async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, HttpContent? body, CancellationToken stop, RegistryHeader? credentials = null)
     {
+        prefetched.Clear();
         using var request = new HttpRequestMessage(method, path) { Content = body };
         if (credentials is not null)
             request.Headers.Add(credentials.Name, credentials.Value);
@@ -242,8 +261,8 @@ internal sealed class EngineClient : IDisposable
             return response;
         using (response)
         {
-            // The response to HEAD has no body. GET returns the same error with its message.
-            if (method == HttpMethod.Head)
+            // The response to HEAD has no body. GET returns the same error with its message, which "not found" does not need.
+            if (method == HttpMethod.Head && response.StatusCode != System.Net.HttpStatusCode.NotFound)
                 (await SendAsync(HttpMethod.Get, path, null, stop)).Dispose();
             throw await ErrorAsync(response, stop);
         }
@@ -270,9 +289,9 @@ internal sealed class EngineClient : IDisposable
     private DaemonConnection Dial(CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        return ssh is not null
-            ? ssh.Dial()
-            : managers is [] ? SocketConnection.Unix(Address.Path) : DialTlsAsync(stop).GetAwaiter().GetResult();
+        if ((Dialer?.Invoke() ?? ssh?.Dial(stop)) is { } connection)
+            return connection;
+        return managers is [] ? SocketConnection.Unix(Address.Path) : DialTlsAsync(stop).GetAwaiter().GetResult();
     }
 
     private static EngineTls[] CreateTls(EngineAddress address, TimeProvider time) =>

@@ -18,6 +18,12 @@ internal sealed record EngineFlags(
     /// <summary>Use TLS, as TCP always does.</summary>
     internal bool Tls { get; init; }
 
+    /// <summary>The command acts on the daemon's own host, so no other manager may stand in for the server of a context.</summary>
+    internal bool IsForOneHost { get; init; }
+
+    /// <summary>Options of ssh_config(5) for an address with <c>ssh://</c>.</summary>
+    internal IReadOnlyList<string> SshOptions { get; init; } = [];
+
     /// <summary>Print each call to the daemon.</summary>
     internal bool Debug { get; init; }
 }

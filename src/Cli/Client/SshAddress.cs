@@ -8,6 +8,9 @@ internal sealed record SshAddress(string Url, string Host, int? Port, string? Us
 {
     internal const string Scheme = "ssh://";
 
+    /// <summary>The option for a login that has an alternative, so that a dead server does not hold up the command for long.</summary>
+    internal const string ShortTimeout = "ConnectTimeout=10";
+
     /// <summary>Null: not such an address. Passwords are refused, because every process of this host could read them.</summary>
     internal static SshAddress? Parse(string text)
     {
@@ -23,36 +26,24 @@ internal sealed record SshAddress(string Url, string Host, int? Port, string? Us
             url.UserInfo.Length > 0 ? Uri.UnescapeDataString(url.UserInfo) : null, path.Length > 0 ? path : null);
     }
 
+    /// <summary>The address without its scheme, for messages.</summary>
+    internal string Name => Url[Scheme.Length..];
+
     /// <summary>Options of ssh_config(5), each <c>KEY=VALUE</c>.</summary>
     internal IReadOnlyList<string> Options { get; init; } = [];
 
-    /// <summary>The prefix of the remote client's command if the user must become root first: <c>sudo -n </c>.</summary>
-    internal string Sudo { get; init; } = "";
-
-    /// <summary>The remote client does not print its errors: the caller expects the daemon to be away at times.</summary>
-    internal bool IsQuiet { get; init; }
-
-    /// <summary>The arguments of ssh before the command.</summary>
+    /// <summary>The arguments of ssh before the command. ssh takes the first value of each option.</summary>
     internal IReadOnlyList<string> Login =>
     [
         .. Options.SelectMany(o => (string[])["-o", o]),
-        "-o", "ConnectTimeout=30", "-T",
+        "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=20", "-T",
         .. User is null ? (string[])[] : ["-l", User],
         .. Port is null ? (string[])[] : ["-p", Port.Value.ToString(CultureInfo.InvariantCulture)],
         "--", Host,
     ];
 
-    /// <summary>
-    /// The arguments of ssh. The other host runs its own client, which passes our bytes to its daemon: orch's, or docker's on a host
-    /// without orch.
-    /// </summary>
-    internal IReadOnlyList<string> Arguments
-    {
-        get
-        {
-            var host = Socket is null ? "" : $" -H '{("unix://" + Socket).Replace("'", "'\\''", StringComparison.Ordinal)}'";
-            var quiet = IsQuiet ? " 2>/dev/null" : "";
-            return [.. Login, $"if command -v orch >/dev/null 2>&1; then exec {Sudo}orch{host} system dial-stdio; else exec {Sudo}docker{host} system dial-stdio; fi{quiet}"];
-        }
-    }
+    /// <summary>Writes <c>[USER@]HOST[:PORT]</c>.</summary>
+    internal static string Format(string? user, string host, int? port) =>
+        (user is null ? "" : Uri.EscapeDataString(user) + "@") + (host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)
+        + (port is { } number ? string.Create(CultureInfo.InvariantCulture, $":{number}") : "");
 }

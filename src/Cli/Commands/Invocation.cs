@@ -62,6 +62,13 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
 
     internal bool Has(Option option) => parsed.GetResult(option) is { Implicit: false };
 
+    /// <summary>The next use of <see cref="Client"/> connects again, perhaps to another manager of the context.</summary>
+    internal void Reconnect()
+    {
+        client?.Dispose();
+        client = null;
+    }
+
     public void Dispose() => client?.Dispose();
 }
 

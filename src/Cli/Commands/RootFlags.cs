@@ -41,6 +41,7 @@ internal static class RootFlags
         {
             Context = Text("--context"),
             Config = Text("--config"),
+            IsForOneHost = ActsOnOneHost(parsed.CommandResult.Command),
             Tls = Switch("--tls") ?? false,
             Debug = Switch("--debug") is true || level == "debug",
         };
@@ -56,4 +57,13 @@ internal static class RootFlags
                 ? result
                 : null;
     }
+
+    /// <summary>The commands for a host's membership, and for the containers that it runs outside of services.</summary>
+    private static bool ActsOnOneHost(Command command) => (command.Parents.FirstOrDefault()?.Name, command.Name) switch
+    {
+        ("swarm", "init" or "join" or "leave" or "unlock" or "restore") or ("plugin", _) or ("container", "prune") => true,
+        (CommandTable.Program or "container", var name) => name is "run" or "create" or "ps" or "ls" or "start" or "stop" or "restart"
+            or "kill" or "rm" or "pause" or "unpause" or "rename" or "update" or "commit",
+        _ => false,
+    };
 }

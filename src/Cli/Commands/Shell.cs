@@ -1,3 +1,5 @@
+using Orchestrator.Cli.Client.Ssh;
+using Orchestrator.Cli.Commands.Terminals;
 using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Local;
@@ -63,10 +65,16 @@ internal sealed record Shell
     /// <summary>The escaping of the values that a template prints. Null outside of a terminal: a script needs them as they are.</summary>
     internal Func<string, string>? TemplateEscape => IsTerminal ? ControlCharacters.EscapeKeepingLines : null;
 
+    /// <summary>One for the whole command, so that it asks for each password once.</summary>
+    internal SshProgram Ssh => field ??= new(PathOf("ssh"))
+    {
+        AskPassword = InputIsTerminal ? AskPasswordAsync : null, Warn = line => Error.WriteLine(line),
+    };
+
     internal EngineClient Connect(EngineFlags flags)
     {
         var address = EngineAddress.Find(flags, Environment) with { IsForClientProgram = !IsServerProgram };
-        return new(address, Time, address.Ssh is null ? "" : PathOf("ssh")) { Trace = flags.Debug ? Error.WriteLine : null };
+        return new(address, Time, address.Ssh is null ? null : Ssh) { Trace = flags.Debug ? Error.WriteLine : null };
     }
 
     /// <summary>The path of a program in PATH; its name if it is not there.</summary>
@@ -96,6 +104,12 @@ internal sealed record Shell
             ErrorIsTerminal = terminal.IsTerminal(LocalTerminal.Error),
             InputIsTerminal = terminal.IsTerminal(LocalTerminal.Input),
         };
+    }
+
+    private async Task<string> AskPasswordAsync(string prompt)
+    {
+        await Error.WriteAsync(prompt);
+        return await PasswordPrompt.ReadAsync(this);
     }
 
     /// <summary>An empty NO_COLOR counts as not set (no-color.org).</summary>

@@ -219,7 +219,8 @@ public sealed class DaemonHost
         parts.Add("changes in progress", async () => await changes.CancelAsync());
         await node.ResumeAsync(stop);
         await PolicyRestarts.WaitAsync(worker.Containers, time, stop);
-        await listeners.ListenApiAsync(users.ServeTrustedAsync, sockets, worker.Conditions, stop);
+        var api = new MultiplexApi(users.ServeTrustedAsync, () => membership.Manager, logs);
+        await listeners.ListenApiAsync(api.ServeAsync, sockets, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
         StartExport(new(worker, proxy, membership, router.Requests), worker.Conditions);
@@ -275,7 +276,7 @@ public sealed class DaemonHost
     {
         var recorder = new CallRecorder(() => membership.Manager?.Cluster, time);
         StartLoop("audit trail", recorder.RunAsync);
-        var audit = new CallAudit(logs.CreateLogger(LogFilter.AuditCategory), time) { Recorded = recorder.Add, Used = recorder.Add };
+        var audit = HostAudit.Create(recorder, membership, worker.Containers, logs, time);
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>()) { Shutdown = shutdown, Audit = audit };
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
         {

@@ -28,7 +28,7 @@ public static class DaemonSettings
         {
             Alias = "-H", HelpName = "list",
         },
-        new("--group", "group", SettingKind.Text, "Group for the unix socket (default: docker, or orch if there is no such group)",
+        new("--group", "group", SettingKind.Text, "Group for the unix socket (default: docker and orch, where they exist)",
             (o, v) => o with { Group = v[0] }),
         new("--tlsverify", "tlsverify", SettingKind.Switch, "Use TLS and verify the certificates of clients (required for TCP)",
             (o, v) => o with { TlsVerify = IsOn(v) }),

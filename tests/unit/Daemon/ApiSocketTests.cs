@@ -48,6 +48,17 @@ public sealed class ApiSocketTests : IDisposable
     }
 
     [Fact]
+    public void The_kernel_takes_a_second_group_and_keeps_the_mode()
+    {
+        using var own = ApiSocket.Open(Socket, Group);
+        SocketAcl.AddGroup(Socket, 4711);
+        var list = ExtendedAttributes.Get(Socket, "system.posix_acl_access");
+        Assert.NotNull(list);
+        Assert.Contains("0800060067120000", Convert.ToHexString(list), StringComparison.Ordinal); // a named group, rw, 4711
+        Assert.Equal("660", Convert.ToString(FileOps.Status(Socket)!.Value.Permissions, 8));
+    }
+
+    [Fact]
     public void The_socket_of_a_program_that_has_taken_the_path_stays()
     {
         using var own = ApiSocket.Open(Socket, Group);

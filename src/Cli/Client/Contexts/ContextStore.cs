@@ -16,7 +16,6 @@ internal sealed class ContextStore(string folder)
 {
     internal const string Endpoint = "docker";
 
-
     private string Meta => Path.Combine(folder, "contexts", "meta");
 
     internal string MetaFolder(string name) => Path.Combine(Meta, Id(name));
@@ -37,7 +36,7 @@ internal sealed class ContextStore(string folder)
     internal void Save(EngineContext context)
     {
         var path = Path.Combine(Directory.CreateDirectory(MetaFolder(context.Name)).FullName, "meta.json");
-        AtomicFile.Replace(path, Encoding.UTF8.GetBytes(context.Json.ToJsonString()));
+        AtomicFile.Replace(path, Encoding.UTF8.GetBytes(context.Json.ToJsonString()), suffix: $".{Environment.ProcessId}.new");
     }
 
     /// <summary>The names of the TLS files of each endpoint.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Orchestrator.Cli.Client.Contexts;
@@ -5,6 +6,9 @@ namespace Orchestrator.Cli.Client.Contexts;
 /// <summary>The content of a context's <c>meta.json</c>. Fields that only docker or its plugins know stay as they are.</summary>
 internal sealed class EngineContext(JsonObject json)
 {
+    /// <summary>A key of the context's metadata, in which docker keeps the keys that it does not know.</summary>
+    private const string ClusterKey = "orch.cluster";
+
     internal JsonObject Json => json;
 
     internal string Name
@@ -19,16 +23,44 @@ internal sealed class EngineContext(JsonObject json)
         set => Part(json, "Metadata")[nameof(Description)] = value;
     }
 
-    /// <summary>The daemon's address, as in <c>-H</c>. Empty: the default socket.</summary>
+    /// <summary>The daemon's address, as in <c>-H</c>. Empty: the default socket. A new address may lead to another cluster.</summary>
     internal string Host
     {
         get => (string?)Endpoint?[nameof(Host)] ?? "";
-        set => Part(json, "Endpoints")[ContextStore.Endpoint] = new JsonObject { [nameof(Host)] = value, ["SkipTLSVerify"] = false };
+        set
+        {
+            Part(json, "Endpoints")[ContextStore.Endpoint] = new JsonObject { [nameof(Host)] = value, ["SkipTLSVerify"] = false };
+            Cluster = null;
+        }
+    }
+
+    internal ContextCluster? Cluster
+    {
+        get => (json["Metadata"] as JsonObject)?[ClusterKey] is JsonObject stored ? ReadCluster(stored) : null;
+        set
+        {
+            if (value is null)
+                (json["Metadata"] as JsonObject)?.Remove(ClusterKey);
+            else
+                Part(json, "Metadata")[ClusterKey] = WriteCluster(value);
+        }
     }
 
     internal bool SkipsVerify => (bool?)Endpoint?["SkipTLSVerify"] ?? false;
 
     private JsonObject? Endpoint => (json["Endpoints"] as JsonObject)?[ContextStore.Endpoint] as JsonObject;
+
+    private static ContextCluster ReadCluster(JsonObject stored) => new(
+        $"{stored["Id"]}", $"{stored["NodeId"]}", [.. (stored["Managers"] as JsonArray ?? []).Select(manager => $"{manager}")],
+        stored["IsHostAway"]?.GetValueKind() == JsonValueKind.True);
+
+    private static JsonObject WriteCluster(ContextCluster cluster) => new()
+    {
+        ["Id"] = cluster.Id,
+        ["NodeId"] = cluster.NodeId,
+        ["Managers"] = new JsonArray([.. cluster.Managers.Select(url => (JsonNode?)url)]),
+        ["IsHostAway"] = cluster.IsHostAway,
+    };
 
     private static JsonObject Part(JsonObject parent, string name)
     {

@@ -14,7 +14,7 @@ internal static class ContextCommands
     private const string Table = "table {{.Name}}{{if .Current}} *{{end}}\t{{.Description}}\t{{.DockerEndpoint}}\t{{.Error}}";
 
     internal static Command Create(Shell shell) => Flags.Group(
-        "context", "Manage contexts, which orch and docker share",
+        "context", "Choose the cluster that commands go to",
         ContextEditCommands.Create(shell), ContextTransfer.Export(shell), ContextTransfer.Import(shell), Inspect(shell), List(shell),
         Remove(shell), Show(shell), ContextEditCommands.Update(shell), Use(shell));
 
@@ -67,17 +67,36 @@ internal static class ContextCommands
     private static Command Use(Shell shell)
     {
         var name = Flags.One("CONTEXT");
-        return new Command("use", "Set the default context, also for docker").WithAction(shell, [name], async (call, _) =>
+        return new Command("use", "Set the current context; also for docker, unless the context uses ssh").WithAction(shell, [name], async (call, _) =>
         {
             var wanted = call.Get(name);
-            call.Contexts().Named(wanted);
-            call.Config.SetCurrentContext(wanted == SelectedContext.Default ? null : wanted);
+            Select(call, call.Contexts().Named(wanted));
             await shell.Out.WriteLineAsync(wanted);
             await shell.Error.WriteLineAsync($"Current context is now \"{wanted}\"");
             if (wanted != SelectedContext.Default)
                 await WarnAsync(call, call.Context, $"To use \"{wanted}\",");
             return 0;
         });
+    }
+
+    /// <summary>
+    /// Through ssh, docker needs a program of its own on the server, and would fail without it. A return to the default takes docker along
+    /// only from a context that both have used.
+    /// </summary>
+    private static void Select(Invocation call, EngineContext context)
+    {
+        var config = call.Config;
+        if (context.Name == SelectedContext.Default)
+        {
+            if (config.DockerContext == (config.OwnContext ?? config.DockerContext))
+                config.SetDockerContext(null);
+        }
+        else if (!context.Host.StartsWith(SshAddress.Scheme, StringComparison.Ordinal))
+        {
+            config.SetDockerContext(context.Name);
+        }
+
+        config.SetOwnContext(context.Name);
     }
 
     private static Command Remove(Shell shell)
@@ -101,8 +120,10 @@ internal static class ContextCommands
                     continue;
                 }
 
-                if (call.Config.CurrentContext == name)
-                    call.Config.SetCurrentContext(null);
+                if (call.Config.DockerContext == name)
+                    call.Config.SetDockerContext(null);
+                if (call.Config.OwnContext == name)
+                    call.Config.SetOwnContext(SelectedContext.Default);
                 store.Remove(name);
                 await shell.Out.WriteLineAsync(name);
             }

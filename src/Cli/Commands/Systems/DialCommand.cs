@@ -5,7 +5,7 @@ namespace Orchestrator.Cli.Commands.Systems;
 
 /// <summary>
 /// <c>orch system dial-stdio</c>: connects stdin and stdout to the daemon. Clients on other hosts call it through ssh
-/// (<see cref="EngineSsh"/>), docker's too.
+/// (<see cref="Client.Ssh.EngineSsh"/>), docker's too.
 /// </summary>
 internal static class DialCommand
 {

@@ -114,7 +114,7 @@ internal sealed class DockerHosts : IDisposable
     }
 
     private EngineClient Connect(string text, EngineAddress? manager) =>
-        new(Resolve(text, manager, shell.Environment), shell.Time, shell.PathOf("ssh"));
+        new(Resolve(text, manager, shell.Environment), shell.Time, shell.Ssh);
 }
 
 /// <summary>The part of a daemon's <c>GET /info</c> that an import needs.</summary>

@@ -1,6 +1,4 @@
 using System.IO.Pipelines;
-using System.Net;
-using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -12,56 +10,26 @@ namespace Orchestrator.Shared.Http.Hijacking;
 /// Speaks HTTP/2 on connections that calls have taken over, because Kestrel cannot change to it on a connection that began with HTTP/1.1.
 /// It has no address of its own.
 /// </summary>
-public sealed class HijackedHttp2Server : IConnectionListenerFactory, IConnectionListener
+public sealed class HijackedHttp2Server
 {
-    private readonly Channel<ConnectionContext> waiting = Channel.CreateUnbounded<ConnectionContext>();
+    private readonly MemoryListener listener;
 
-    private HijackedHttp2Server()
-    {
-    }
+    private HijackedHttp2Server(MemoryListener listener) => this.listener = listener;
 
-    public EndPoint EndPoint { get; } = new NoEndPoint();
-
-    /// <summary>Starts a server that lasts as long as the process. It costs nothing while it has no connection.</summary>
+    /// <inheritdoc cref="MemoryListener.StartAsync"/>
     public static async Task<HijackedHttp2Server> StartAsync(
-        Action<KestrelServerOptions> configure, RequestDelegate handle, ILoggerFactory logs)
-    {
-        var own = new HijackedHttp2Server();
-        await HttpHost.StartAsync(
-            options =>
-            {
-                configure(options);
-                options.Listen(own.EndPoint, endpoint => endpoint.Protocols = HttpProtocols.Http2);
-            },
-            own, handle, logs, CancellationToken.None);
-        return own;
-    }
+        Action<KestrelServerOptions> configure, RequestDelegate handle, ILoggerFactory logs) =>
+        new(await MemoryListener.StartAsync(configure, endpoint => endpoint.Protocols = HttpProtocols.Http2, handle, logs));
 
     /// <summary>Serves a connection until the client closes it or the outer server stops.</summary>
-    public async Task ServeAsync(HijackedConnection taken)
+    /// <param name="caller">The client, for the handler of its calls.</param>
+    public async Task ServeAsync(HijackedConnection taken, ICallerFeature? caller = null)
     {
         var connection = new Connection(taken);
+        connection.Features.Set(caller);
         await using var stopping = taken.Stopping.UnsafeRegister(static c => ((Connection)c!).Abort(), connection);
-        await waiting.Writer.WriteAsync(connection);
+        await listener.AddAsync(connection);
         await connection.Ended;
-    }
-
-    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) => new(this);
-
-    public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
-        await waiting.Reader.WaitToReadAsync(cancellationToken) && waiting.Reader.TryRead(out var next) ? next : null;
-
-    public ValueTask UnbindAsync(CancellationToken cancellationToken = default)
-    {
-        waiting.Writer.TryComplete();
-        return ValueTask.CompletedTask;
-    }
-
-    public ValueTask DisposeAsync() => UnbindAsync();
-
-    private sealed class NoEndPoint : EndPoint
-    {
-        public override string ToString() => "connections that were taken over";
     }
 
     private sealed class Connection : DefaultConnectionContext

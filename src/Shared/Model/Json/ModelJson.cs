@@ -32,7 +32,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(IReadOnlyList<NodePruneReport>), typeof(Protocol.OnlyCopyQuery), typeof(Protocol.OnlyCopyList),
     typeof(Protocol.ServiceImagesQuery), typeof(Protocol.ServiceImagesReply), typeof(Protocol.ImageCheckRequest),
     typeof(Protocol.ImageCheckReply), typeof(Protocol.ImageFetchRequest), typeof(Protocol.ImageLocationQuery), typeof(DiskUsageReply),
-    typeof(UsageHistory), typeof(HistoryMark),
+    typeof(UsageHistory), typeof(HistoryMark), typeof(ManagerListing),
     typeof(IReadOnlyList<NodeStorage>), typeof(UsageReport), typeof(Secret), typeof(SecretSpec), typeof(IReadOnlyList<Secret>),
     typeof(Config), typeof(ConfigSpec), typeof(IReadOnlyList<Config>), typeof(ImageInspect), typeof(IReadOnlyList<ImageSummary>),
     typeof(IReadOnlyList<ImageDeleteItem>), typeof(IReadOnlyList<ImageHistoryItem>), typeof(IReadOnlyList<ImageSearchResult>),

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Client.Ssh;
 using Orchestrator.Cli.Client;
 
 namespace Orchestrator.Tests.Unit.Cli.Client;
@@ -5,12 +6,14 @@ namespace Orchestrator.Tests.Unit.Cli.Client;
 public sealed class SshAddressTests
 {
     [Fact]
-    public void The_other_host_runs_its_client_on_the_socket_in_the_address()
+    public void The_host_comes_after_all_options() => Assert.Equal(
+        ["-T", "-l", "me", "-p", "2222", "--", "box.example"], SshAddress.Parse("ssh://me@box.example:2222/run/a.sock")!.Login.TakeLast(7));
+
+    [Fact]
+    public void The_remote_commands_have_nothing_that_fish_or_csh_reads_in_single_quotes()
     {
-        var address = SshAddress.Parse("ssh://me@box.example:2222/run/it's.sock")!;
-        Assert.Equal(["-o", "ConnectTimeout=30", "-T", "-l", "me", "-p", "2222", "--", "box.example"], address.Arguments.SkipLast(1));
-        Assert.Contains("exec orch -H 'unix:///run/it'\\''s.sock' system dial-stdio", address.Arguments[^1], StringComparison.Ordinal);
-        Assert.Contains("exec docker system dial-stdio", SshAddress.Parse("ssh://box")!.Arguments[^1], StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"[\\\n]|![^ =]", RemoteCommands.DialDaemon(socket: null) + RemoteCommands.RootShell("marker"));
+        Assert.EndsWith(" sh '/run/it'\\''s.sock'", RemoteCommands.DialDaemon("/run/it's.sock"), StringComparison.Ordinal);
     }
 
     [Theory]
