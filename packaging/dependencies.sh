@@ -44,15 +44,25 @@ missing_libraries() { # COLUMN
     done
 }
 
-# shellcheck disable=SC2046 # each line is a package
-install_libraries() {
-    [ -n "$(missing_libraries 1)" ] || return 0
+# The caller checks whether it has what it needs afterwards.
+# shellcheck disable=SC2086 # each word is a package
+install_packages() { # FOR-APT FOR-DNF
     if command -v apt-get >/dev/null; then
         finish_dpkg
         apt_update
-        apt_install --no-install-recommends $(missing_libraries 2) || true
+        apt_install --no-install-recommends $1 || true
     elif command -v dnf >/dev/null; then
-        when_unlocked dnf install -y $(missing_libraries 3) || true
+        when_unlocked dnf install -y $2 || true
     fi
+}
+
+need_program() { # PROGRAM FOR-APT FOR-DNF
+    command -v "$1" >/dev/null || install_packages "$2" "$3"
+    command -v "$1" >/dev/null || fail "$1 cannot be installed"
+}
+
+install_libraries() {
+    [ -n "$(missing_libraries 1)" ] || return 0
+    install_packages "$(missing_libraries 2)" "$(missing_libraries 3)"
     [ -z "$(missing_libraries 1)" ] || fail "install these libraries first: $(missing_libraries 1 | xargs)"
 }

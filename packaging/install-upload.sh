@@ -65,8 +65,10 @@ install_file() {
     *.rpm) install_rpm ;;
     *.tar.gz)
         mkdir unpacked
+        build=$(tar -tzf "$file" | sed -n '1s/^orch-\(.*\)-linux-.*/\1/p')
         tar -xzmf "$file" -C unpacked --strip-components 1 --no-same-owner || fail "the tarball cannot be unpacked"
         install_directory unpacked
+        echo "$build" >/usr/local/share/orch/build # for the next upgrade, because builds of one version print the same version
         ;;
     *) install_directory . ;;
     esac

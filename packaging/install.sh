@@ -125,7 +125,7 @@ remove_all() { # remove|purge
         delete_data
     fi
     if [ -e $unit ] && command -v systemctl >/dev/null; then systemctl disable --quiet orch.service; fi
-    rm -rf $unit $containers_unit "$program" "$completion" "$manual" "$profiles/orch.ufw" "$profiles/orch.xml"
+    rm -rf $unit $containers_unit "$program" "$completion" "$manual" "$profiles/orch.ufw" "$profiles/orch.xml" "$profiles/build"
     rm -f $restart_scripts/orch.service $restart_scripts/orch-proxy.service
     rmdir "$profiles" 2>/dev/null || true
     remove_pages

@@ -69,7 +69,8 @@ prepare_native() { # linux-x64|linux-arm64|host
 write_program() { # NAME publish|pack PROJECT DIRECTORY OPTION…
     local log=$root/build/$1.log
     command -v dotnet >/dev/null || { say "the .NET 10 SDK is needed to build orch: no 'dotnet' on PATH"; exit 1; }
-    compile "$2" "$root/src/$3/$3.csproj" -o "$4" -p:ArtifactsPath="$root/build/$1.parts" "${@:5}" >"$log" 2>&1 </dev/null && return
+    compile "$2" "$root/src/$3/$3.csproj" -o "$4" -p:ArtifactsPath="$root/build/$1.parts" -p:Servers=none "${@:5}" \
+        >"$log" 2>&1 </dev/null && return
     cat "$log" >&2
     say "the build failed; its output is above and in $log"
     exit 1

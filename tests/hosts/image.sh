@@ -33,7 +33,7 @@ image_build() {
 image_install() { # RELEASE TREE
     local mirror suite unused excluded=()
     local packages=(linux-image-amd64 systemd-sysv udev dbus kmod procps apparmor ufw firewalld nftables iproute2 openssh-server ca-certificates
-        busybox-static curl tcpdump e2fsprogs libsqlite3-0 libzstd1 restic rpm wireguard-tools xfsprogs)
+        busybox-static curl tcpdump e2fsprogs libsqlite3-0 libzstd1 restic rpm sudo wireguard-tools xfsprogs)
     case $1 in
     12) suite=bookworm ;;
     13) suite=trixie packages+=(linux-sysctl-defaults) ;; # a normal installation has it, because systemd recommends it

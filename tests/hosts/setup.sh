@@ -12,6 +12,20 @@ part_setup() {
     prove_three_servers
 }
 
+# The quick start as a user with sudo, on a laptop whose docker has a context of its own. --client names the client of the quick start's
+# build, which finds the servers' program by itself.
+part_quickstart() {
+    need_packages pebble openssh-client openssl
+    lan_create
+    require "an empty server accepts ssh" first_day_prepare 13 || return 0
+    require "it has a user with sudo" on 13 sh -ec 'useradd -m -s /bin/bash admin; usermod -p "*" admin; cp -r .ssh ~admin
+        chown -R admin ~admin; echo "admin ALL=(ALL) NOPASSWD:ALL" >/etc/sudoers.d/admin' || return 0
+    laptop sh -c 'mkdir ~/.docker && echo "{\"currentContext\": \"desktop-linux\"}" >~/.docker/config.json'
+    laptop_release=
+    prove_first_day admin@10.213.0.13
+    claim "docker keeps its context" prints desktop-linux cat "$work/laptop/.docker/config.json"
+}
+
 prove_one_server() {
     lan_create
     require "an empty server accepts ssh" first_day_prepare 12 || return 0
@@ -22,7 +36,7 @@ prove_one_server() {
     claim "setup and dpkg are killed while the package is unpacked" setup_killed kills_dpkg 14 "${servers[@]:1}"
     claim "setup is killed while the ports are opened" setup_killed adds_rule 14 "${servers[@]:1}"
     claim "setup is killed after the first join" setup_killed after 'is ready as' "${servers[@]:1}"
-    require "the same command completes the cluster" laptop orch setup --yes "${servers[@]:1}" || return 0
+    require "the same command completes the cluster" laptop orch setup --yes --name debian12 "${servers[@]:1}" || return 0
     prove_three_managers
 }
 
@@ -59,7 +73,7 @@ laptop() {
     local transcript=${ORCH_TRANSCRIPT:-/dev/null}
     echo "\$ $*" >>"$transcript"
     client env -i -C "$work/laptop/shop" "HOME=$work/laptop" "PATH=$work/laptop/bin:/usr/bin" "DOTNET_ROOT=$dotnet_root" \
-        "ORCH_RELEASE=$work/release" "$@" 2>&1 </dev/null | tee -a "$transcript"
+        "ORCH_RELEASE=${laptop_release-$work/release}" "$@" 2>&1 </dev/null | tee -a "$transcript"
 }
 
 first_day_prepare() { laptop_create && pebble_start && servers_prepare "$@"; }
@@ -114,7 +128,7 @@ refuses_without_terminal() {
 setup_killed() {
     local running status=0
     rm -f "$work/setup.pid"
-    laptop setsid -w sh -c 'echo $$ >"$0"; exec orch setup --yes "$@"' "$work/setup.pid" "${@:3}" >"$work/setup.log" &
+    laptop setsid -w sh -c 'echo $$ >"$0"; exec orch setup --yes --name debian12 "$@"' "$work/setup.pid" "${@:3}" >"$work/setup.log" &
     running=$!
     "$1" "$2" && kill -KILL -- "-$(<"$work/setup.pid")" || status=$?
     wait "$running"

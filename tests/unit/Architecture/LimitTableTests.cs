@@ -134,7 +134,7 @@ public sealed partial class LimitTableTests
         ["RenderBudget.MaxSteps", "RenderBudget.MaxCharacters"],
         ["Printf.MaxWidth"],
         ["NodeRestart.Timeout"],
-        ["ReleaseSite.IdleTimeout"],
+        ["ReleaseSite.IdleTimeout", "ReleaseSite.MaxPackageBytes"],
     ];
 
     [Fact]

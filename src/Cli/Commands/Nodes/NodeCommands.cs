@@ -16,9 +16,9 @@ namespace Orchestrator.Cli.Commands.Nodes;
 internal static class NodeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "node", "Manage Swarm nodes", List(shell), InspectCommand.For(shell, "node", "nodes"), Tasks(shell), NodeAddCommand.Create(shell),
-        Update(shell), NodeUpgradeCommand.Create(shell), Remove(shell),
-        ChangeRole(shell, "promote", NodeRole.Manager), ChangeRole(shell, "demote", NodeRole.Worker));
+        "node", "Add, drain, upgrade and replace the cluster's nodes", List(shell), InspectCommand.For(shell, "node", "nodes"), Tasks(shell),
+        NodeAddCommand.Create(shell), Update(shell), NodeUpgradeCommand.Create(shell), Setup.NodeReplaceCommand.Create(shell),
+        Remove(shell), ChangeRole(shell, "promote", NodeRole.Manager), ChangeRole(shell, "demote", NodeRole.Worker));
 
     private static Listing<Node> Listing(string self) => new(
         [

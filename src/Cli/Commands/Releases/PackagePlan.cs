@@ -35,9 +35,12 @@ internal sealed record PackagePlan(ReleaseFile? File, string? Problem, bool IsRu
             : $"the release has no {Describe(wanted)} for {host.Machine}");
     }
 
-    /// <summary>Two builds can have one version, so the version decides only if the release does not state the program's digest.</summary>
+    /// <summary>
+    /// Two builds can have one version. Without the program's digest, the whole version decides: that of the package, or
+    /// that which the tarball's installation has recorded.
+    /// </summary>
     private static bool Runs(RemoteHostFacts host, ReleaseFile file) => host.Active && !host.IsUnfinished
-        && (file.ProgramDigest is { } digest ? digest == host.Digest : file.Version == host.Version && !host.IsRestartPending);
+        && (file.ProgramDigest is { } digest ? digest == host.Digest : file.Build == host.Build && !host.IsRestartPending);
 
     private static PackagePlan Refuse(string problem) => new(null, problem, IsRunning: false);
 

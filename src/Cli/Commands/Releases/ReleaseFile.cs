@@ -11,4 +11,7 @@ internal sealed record ReleaseFile(string Name, PackageFormat? Format, string Ma
 {
     /// <summary>The version as <c>orch --version</c> prints it; null if it is unknown.</summary>
     internal string? Version { get; init; }
+
+    /// <summary>The version in the file's name, as its package manager reports it. It tells the builds of one version apart.</summary>
+    internal string? Build { get; init; }
 }

@@ -11,6 +11,11 @@ internal sealed class ReleaseFlags
     /// <summary>The runtime setting in which <c>scripts/dist</c> gives a client the address of its own release.</summary>
     private const string OwnReleaseSetting = "Orchestrator.ReleaseUrl";
 
+    /// <summary>The setting in which a build from a clone gives the client the directory of the servers' programs.</summary>
+    private const string OwnProgramsSetting = "Orchestrator.ServerPrograms";
+
+    private const string ProgramsFolder = "orch-servers", ProgramPattern = "orch-linux-*";
+
     private readonly Option<string?> release = Flags.Text(
         "--release", $"Directory or URL of the release to install (default: ${Variable}, or the release of this program)", "dir|url");
 
@@ -28,12 +33,12 @@ internal sealed class ReleaseFlags
         if (call.Get(program) is { } file)
             return call.Has(release)
                 ? throw new CommandException("--release and --program cannot be combined")
-                : ReleaseSource.OpenProgram(Path.GetFullPath(file, shell.Folder));
+                : ReleaseSource.OpenPrograms([Path.GetFullPath(file, shell.Folder)]);
         var location = call.Get(release) ?? shell.Environment.GetValueOrDefault(Variable);
         if (string.IsNullOrEmpty(location))
             location = AppContext.GetData(OwnReleaseSetting) as string;
         if (string.IsNullOrEmpty(location))
-            return OpenRunningProgram(shell);
+            return OpenOwnPrograms(shell);
         if (!location.Contains("://", StringComparison.Ordinal))
             return await ReleaseSource.OpenDirectoryAsync(Path.GetFullPath(location, shell.Folder), stop);
         if (!Uri.TryCreate(location, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http" or "file")
@@ -47,17 +52,25 @@ internal sealed class ReleaseFlags
         return await ReleaseSource.OpenUrlAsync(url, shell, stop);
     }
 
-    /// <summary>A development build is a directory of files, and needs .NET.</summary>
-    private static ReleaseSource OpenRunningProgram(Shell shell)
+    /// <summary>
+    /// A development build is a directory of files, and needs .NET. The client's programs are beside it, or else where they were built.
+    /// </summary>
+    private static ReleaseSource OpenOwnPrograms(Shell shell)
     {
         if (shell.IsServerProgram && Environment.ProcessPath is { } path
             && !File.Exists(Path.Combine(AppContext.BaseDirectory, "orch.dll")))
-            return ReleaseSource.OpenProgram(path, Release.Version);
+            return ReleaseSource.OpenPrograms([path], Release.Version);
+        string?[] folders = [Path.Combine(AppContext.BaseDirectory, ProgramsFolder), AppContext.GetData(OwnProgramsSetting) as string];
+        foreach (var folder in folders.Where(Directory.Exists))
+        {
+            if (Directory.GetFiles(folder!, ProgramPattern) is [_, ..] programs)
+                return ReleaseSource.OpenPrograms([.. programs.Order(StringComparer.Ordinal)], Release.Version);
+        }
+
         throw new CommandException($"""
-            this build of orch cannot run a server, and knows no release: name a directory or URL with --release or {Variable}.
-            Without a release, build the servers' program in a clone of orch (for arm64 servers: -r linux-arm64):
-              dotnet publish src/Server -r linux-x64 -p:Portable=true -o build/server
-            and add: --program build/server/orch
+            this build of orch has no program for servers: name a release with --release or {Variable}, or build the client and the
+            servers' programs in a clone of orch, and use build/bin/orch:
+              dotnet publish src/Client -o build/bin
             """);
     }
 }

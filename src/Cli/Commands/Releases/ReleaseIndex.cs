@@ -55,7 +55,10 @@ internal static partial class ReleaseIndex
             };
             var version = match.Groups["version"].Value;
             var machine = match.Groups["machine"].Value is "amd64" or "x86_64" ? "x86_64" : "aarch64";
-            var file = new ReleaseFile(name, format, machine, sum, programs.GetValueOrDefault(name)) { Version = version };
+            var file = new ReleaseFile(name, format, machine, sum, programs.GetValueOrDefault(name))
+            {
+                Version = version, Build = match.Groups["build"].Value,
+            };
             if (files.Find(f => f.Version != file.Version || (f.Format == format && f.Machine == machine)) is { } other)
                 throw new CommandException($"{origin} has packages of several versions, such as {other.Name} and {name}: keep one version");
             files.Add(file);
@@ -68,7 +71,7 @@ internal static partial class ReleaseIndex
     private static partial Regex Line();
 
     [GeneratedRegex(
-        @"^orch[_-](?<version>[0-9]+\.[0-9]+\.[0-9]+)([~+.-][A-Za-z0-9.+~-]*)?"
+        @"^orch[_-](?<build>(?<version>[0-9]+\.[0-9]+\.[0-9]+)([~+.-][A-Za-z0-9.+~-]*)?)"
             + @"(_(?<machine>amd64|arm64)\.deb|\.(?<machine>x86_64|aarch64)\.rpm|-linux-(?<machine>amd64|arm64)\.tar\.gz)$",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Package();

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Streams;
 using System.Net;
 using System.Security.Authentication;
 using System.Text;
@@ -9,6 +10,9 @@ namespace Orchestrator.Cli.Commands.Releases;
 internal sealed class ReleaseSite : IDisposable
 {
     internal static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>Several times the size of the largest package.</summary>
+    private const long MaxPackageBytes = 1L << 30;
 
     private readonly HttpClient http;
     private readonly TimeProvider time;
@@ -40,6 +44,7 @@ internal sealed class ReleaseSite : IDisposable
     {
         var url = $"{Url}/{Uri.EscapeDataString(name)}";
         var path = Path.Combine(downloads.FullName, name);
+        var limit = name.StartsWith(ReleaseIndex.Checksums, StringComparison.Ordinal) ? InputFile.MaxBytes : MaxPackageBytes;
         using var idle = new CancellationTokenSource(IdleTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, idle.Token);
         try
@@ -52,6 +57,8 @@ internal sealed class ReleaseSite : IDisposable
             var chunk = new byte[1 << 16];
             while (await body.ReadAsync(chunk, either.Token) is > 0 and var count)
             {
+                if (Math.Max(file.Position + count, response.Content.Headers.ContentLength ?? 0) > limit)
+                    throw new CommandException($"{url} cannot be downloaded: it is longer than {limit >> 20} MiB");
                 await file.WriteAsync(chunk.AsMemory(0, count), stop);
                 idle.CancelAfter(IdleTimeout);
             }

@@ -56,17 +56,13 @@ internal sealed class ReleaseSource : IDisposable
         }
     }
 
-    /// <param name="version">The program's version, if the caller knows it.</param>
-    internal static ReleaseSource OpenProgram(string path, string? version = null)
+    /// <param name="paths">One program for each CPU, all in one directory.</param>
+    /// <param name="version">Their version, if the caller knows it.</param>
+    internal static ReleaseSource OpenPrograms(IReadOnlyList<string> paths, string? version = null)
     {
-        if (!File.Exists(path))
-            throw new CommandException($"{path} is not a file: --program takes the servers' program, --release a directory");
-        using var file = File.OpenRead(path);
-        var machine = ReadMachine(file) ?? throw new CommandException($"{path} is not a Linux program for x86-64 or arm64");
-        file.Position = 0;
-        var digest = Convert.ToHexStringLower(SHA256.HashData(file));
-        return new(path, [new(Path.GetFileName(path), null, machine, digest, digest) { Version = version }],
-            (_, _) => Task.FromResult(path), site: null);
+        var folder = Path.GetDirectoryName(paths[0])!;
+        return new(paths is [var only] ? only : folder, [.. paths.Select(path => ReadProgram(path) with { Version = version })],
+            (name, _) => Task.FromResult(Path.Combine(folder, name)), site: null);
     }
 
     /// <summary>Returns the local path of the verified file. Concurrent and later calls share one download.</summary>
@@ -107,6 +103,17 @@ internal sealed class ReleaseSource : IDisposable
         throw new CommandException(InputFile.Text(InputFile.ReadUpTo(file, 256)).TrimStart().StartsWith('<')
             ? $"{name} of {origin} is a web page, not the file that {ReleaseIndex.Checksums} lists"
             : $"{name} of {origin} is damaged or was changed: its SHA-256 is {actual}, but should be {expected}");
+    }
+
+    private static ReleaseFile ReadProgram(string path)
+    {
+        if (!File.Exists(path))
+            throw new CommandException($"{path} is not a file: --program takes the servers' program, --release a directory");
+        using var file = File.OpenRead(path);
+        var machine = ReadMachine(file) ?? throw new CommandException($"{path} is not a Linux program for x86-64 or arm64");
+        file.Position = 0;
+        var digest = Convert.ToHexStringLower(SHA256.HashData(file));
+        return new(Path.GetFileName(path), null, machine, digest, digest);
     }
 
     /// <summary>Reads <c>e_machine</c> from the program's header, see elf(5).</summary>

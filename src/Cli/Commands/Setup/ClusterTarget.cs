@@ -1,21 +1,18 @@
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Client.Contexts;
-using Orchestrator.Cli.Commands.Contexts;
-using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Setup;
 
 /// <summary>The cluster that setup works on.</summary>
 internal sealed record ClusterTarget
 {
-    private const string Separate = "For a separate cluster, give --name with a new name";
-
     /// <summary>A client of one of its managers; null for a new cluster.</summary>
     internal EngineClient? Client { get; init; }
 
     /// <summary>The saved context that leads to the cluster.</summary>
     internal string? Context { get; init; }
+
+    /// <summary>No manager responds through <see cref="Context"/>, so it needs a new address.</summary>
+    internal bool IsContextStale { get; init; }
 
     /// <summary>The value of <c>--name</c>, if no context has that name.</summary>
     internal string? NewName { get; init; }
@@ -28,91 +25,25 @@ internal sealed record ClusterTarget
 
     internal string? Warning { get; init; }
 
-    /// <summary>
-    /// Takes the first of these: the context that <c>--name</c> names; the cluster that a flag or a variable names; a context whose address
-    /// is a named server; the current context. Where that is no cluster of orch, a named manager decides, or else the cluster is new.
-    /// </summary>
-    /// <exception cref="CommandException">The choice is uncertain, and a wrong cluster could be made or joined.</exception>
-    internal static async Task<ClusterTarget> FindAsync(Invocation call, string? name, ServerLogins logins, CancellationToken stop)
+    internal static bool IsChosenExplicitly(Invocation call) => call.Context.IsExplicit || HasToken(call);
+
+    /// <summary>The cluster that the command's own client leads to.</summary>
+    internal static ClusterTarget FromClient(Invocation call) => new()
     {
-        var (store, selected) = (call.Contexts(), call.Context);
-        var hasToken = !string.IsNullOrEmpty(call.Shell.Environment.GetValueOrDefault(EngineAddress.TokenVariable));
-        var isExplicit = name is null
-            && (hasToken || (selected.ChosenBy != SelectedContext.Default && selected.ChosenBy != call.Config.FilePath));
-        var context = name is not null ? store.Find(name)
-            : isExplicit ? null
-            : store.List().Where(saved => logins.Servers.Any(server => server.Url == saved.Host))
-                .OrderByDescending(saved => saved.Name == selected.Name).FirstOrDefault() ?? store.Find(selected.Name);
-        if (name is not null && context is null)
-            return FromServers(logins) with { NewName = name };
-
-        if (logins.Servers.FirstOrDefault(server => server.Url == context?.Host) is { } own)
-        {
-            return FromServers(logins, own) with
-            {
-                Context = context!.Name,
-                Warning = own.IsNew && logins.Servers.All(server => server.IsNew)
-                    ? $"{own.Name} was in the cluster of the context {context.Name}. If that cluster still runs, name a manager of it too"
-                    : null,
-            };
-        }
-
-        var chosenBy = context is not null ? $"the context {context.Name}" : hasToken ? EngineAddress.TokenVariable
-            : isExplicit ? selected.ChosenBy : "this machine";
-        if (await ConnectAsync(call, context, logins, chosenBy, stop) is not { } client)
-        {
-            return name is null
-                ? FromServers(logins)
-                : throw new CommandException($"the context {name} exists, and leads to no cluster of orch: choose another --name");
-        }
-
-        if (!isExplicit && context is null && !logins.Servers.Any(server => server.IsLocal))
-        {
-            throw new CommandException("this machine is a manager of a cluster itself. To add the servers to that cluster, write "
-                + $"'orch -H unix://{EngineAddress.DefaultPath} setup'. {Separate}");
-        }
-
-        return new() { Client = client, Context = context?.Name, IsExplicit = isExplicit, ChosenBy = chosenBy };
-    }
-
-    private static ClusterTarget FromServers(ServerLogins logins, Server? preferred = null) => new()
-    {
-        Client = logins.Servers.OrderByDescending(server => server == preferred)
-            .FirstOrDefault(server => server.Swarm is { ControlAvailable: true, LocalNodeState: LocalNodeState.Active }) is { } manager
-            ? logins.ClientOf(manager)
-            : null,
+        Client = call.Client,
+        Context = IsChosenExplicitly(call) || call.Context.IsDefault ? null : call.Context.Name,
+        IsExplicit = IsChosenExplicitly(call) || call.Context.IsDefault,
+        ChosenBy = Describe(call),
     };
 
-    /// <summary>Null if the address leads to Docker, to a host outside of any cluster, or to a local socket without a daemon.</summary>
-    private static async Task<EngineClient?> ConnectAsync(
-        Invocation call, EngineContext? context, ServerLogins logins, string chosenBy, CancellationToken stop)
+    internal static string Describe(Invocation call) => call.Context switch
     {
-        // Docker Desktop makes its pipe the current context.
-        if (context?.Host.StartsWith("npipe:", StringComparison.Ordinal) == true)
-            return null;
-        var client = context is null ? call.Client : logins.Connect(context.Name, call.Config.Folder);
-        InfoReply info;
-        try
-        {
-            info = await client.GetAsync<InfoReply>("/info", stop);
-        }
-        catch (EngineUnreachableException) when (client.Address is { Ssh: null, Tcp: null })
-        {
-            return null;
-        }
-        catch (EngineUnreachableException failure)
-        {
-            throw new CommandException($"{failure.Message}\nThe servers would join the cluster of {chosenBy}. {Separate}");
-        }
+        _ when HasToken(call) => EngineAddress.TokenVariable,
+        { IsDefault: false } selected => $"the context {selected.Name}",
+        { IsExplicit: true } selected => selected.ChosenBy,
+        _ => "this machine",
+    };
 
-        if (info.DefaultRuntime != "orch" || info.Swarm.LocalNodeState == LocalNodeState.Inactive)
-            return null;
-        return info.Swarm switch
-        {
-            { LocalNodeState: LocalNodeState.Locked } =>
-                throw new CommandException($"the manager of {chosenBy} is locked: run 'orch swarm unlock' first. {Separate}"),
-            { ControlAvailable: false } => throw new CommandException($"{chosenBy} leads to {info.Name}, which is no manager. {Separate}"),
-            _ => client,
-        };
-    }
+    private static bool HasToken(Invocation call) =>
+        !string.IsNullOrEmpty(call.Shell.Environment.GetValueOrDefault(EngineAddress.TokenVariable));
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model;
 using System.Diagnostics;
 using Orchestrator.Cli.Client.Contexts;
 
@@ -11,18 +12,18 @@ internal sealed record ContextPlan(string Name, string? Url, bool Selects)
     internal bool IsEmpty => Url is null && !Selects;
 
     /// <summary>Null if the cluster needs no context, because a flag or a variable has chosen it, or the command runs on a node.</summary>
-    /// <param name="current">The current context in the user's settings.</param>
+    /// <param name="current">The current context of orch.</param>
     internal static ContextPlan? Create(SetupPlan plan, ClusterTarget target, IReadOnlyList<EngineContext> saved, string? current)
     {
         // On a server, ssh runs the client with the same settings. With a context, that client would call ssh again, without end.
         if (target.IsExplicit || plan.State.Servers.Any(server => server.IsLocal))
             return null;
-        var manager = plan.Servers.FirstOrDefault(changes => changes.Server.Url is not null && changes.IsManager)?.Server;
+        var manager = plan.Servers.Where(changes => changes.Server.Url is not null && changes.IsManager)
+            .OrderBy(changes => changes.Server.IsNew).FirstOrDefault()?.Server;
         if (saved.FirstOrDefault(context => context.Name == target.Context) is { } existing)
         {
-            // A server that was installed again may return as a worker, and a context needs a manager.
-            var isWorker = plan.Servers.Any(changes => changes.Server.Url == existing.Host && !changes.IsManager);
-            return new(existing.Name, isWorker ? manager?.Url : null, existing.Name != current);
+            var url = target.IsContextStale ? manager?.Url : FindNewAddress(plan, existing, manager);
+            return new(existing.Name, url, existing.Name != current);
         }
 
         if (manager is null)
@@ -36,5 +37,20 @@ internal sealed record ContextPlan(string Name, string? Url, bool Selects)
         for (var number = 2; saved.Any(context => context.Name == name); number++)
             name = $"{stem}-{number}";
         return new(name, manager.Url, Selects: true);
+    }
+
+    /// <summary>Null if the context's address leads to a working manager of the finished cluster.</summary>
+    private static string? FindNewAddress(SetupPlan plan, EngineContext context, Server? manager)
+    {
+        if (plan.Servers.FirstOrDefault(changes => changes.Server.Url == context.Host) is { } own)
+            return own.IsManager && plan.State.Swarm is not null ? null : manager?.Url;
+        if (context.Cluster is not { NodeId: var id })
+            return null;
+        var managers = plan.Servers.Where(changes => changes is { IsManager: true, Server.Url: not null });
+        if (managers.FirstOrDefault(changes => changes.Server.Swarm?.NodeId == id) is { } renamed)
+            return renamed.Server.Url; // the same server under another name or address
+        return plan.State.Nodes.Any(node => node is { Status.State: NodeState.Ready, ManagerStatus: not null } && node.Id.Value == id)
+            ? null
+            : manager?.Url;
     }
 }

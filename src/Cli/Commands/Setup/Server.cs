@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Commands.Setup.Firewalls;
 using System.Net;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Shared.Model;
@@ -85,4 +86,16 @@ internal sealed record SetupRequest(SwarmSpec Spec)
 
     /// <summary>The addresses that the user has chosen, by the servers' names.</summary>
     internal IReadOnlyDictionary<string, IPAddress> Addresses { get; init; } = new Dictionary<string, IPAddress>(StringComparer.Ordinal);
+
+    /// <summary>ufw is switched on where a named server has no active firewall.</summary>
+    internal bool EnablesFirewall { get; init; }
+
+    /// <summary>The traffic that the named servers accept from everywhere, beside that of routes.</summary>
+    internal IReadOnlyList<FirewallRule> OpenPorts { get; init; } = [];
+
+    /// <summary>The managers get git and an ssh key.</summary>
+    internal bool MakesDeployKeys { get; init; }
+
+    /// <summary>The node whose role and labels the named server gets.</summary>
+    internal Node? Replaced { get; init; }
 }

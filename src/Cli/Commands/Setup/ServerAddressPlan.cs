@@ -22,7 +22,7 @@ internal sealed record ServerAddressPlan(IReadOnlyDictionary<string, IPAddress> 
         List<IPAddress> choices = free is null ? [.. new[] { present }.OfType<IPAddress>()]
             : given.TryGetValue(free.Name, out var chosen) ? [chosen]
             : joining.Count == 0 ? [.. ForOnlyServer(free).Take(1)]
-            : [.. free.Facts.Addresses.OrderByDescending(own => own.Address.Equals(present)).ThenBy(own => own.Mac is null)
+            : [.. ListLinks(free, present).OrderByDescending(own => own.Address.Equals(present)).ThenBy(own => own.Mac is null)
                 .ThenBy(own => own.Address.AddressFamily == AddressFamily.InterNetworkV6).Select(own => own.Address)];
         var shared = choices.Find(choice => AddressScope.IsPrivate(choice)
             && joining.TrueForAll(server => InPrivateNetwork(server, choice) is not null));
@@ -69,6 +69,12 @@ internal sealed record ServerAddressPlan(IReadOnlyDictionary<string, IPAddress> 
         && first.Probes.Any(back => back.Target.Equals(there.Source) && back.Source.Equals(address) && back.HasFound(server.Facts))
             ? there.Source
             : null;
+
+    /// <summary>
+    /// A VPN's link carries the cluster only if the user has logged in through it, because its own program may stop or change it.
+    /// </summary>
+    private static IEnumerable<LinkAddress> ListLinks(Server server, IPAddress? present) => server.Facts.Addresses
+        .Where(own => own.Mac is not null || own.Address.Equals(server.Facts.LoginAddress) || own.Address.Equals(present));
 
     /// <summary>A card with only private addresses is there for the servers that follow, so its address comes first.</summary>
     private static IEnumerable<IPAddress> ForOnlyServer(Server server) => server.Facts.Addresses

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 using Orchestrator.Shared.Model;
 
@@ -18,8 +20,7 @@ internal static class ServerChecks
             yield break;
         }
 
-        // Without root, the daemon cannot say whether the server is a node.
-        if (!server.IsNew || server.Host.Root == "no")
+        if (!server.IsNew)
             yield break;
         if (server is { Facts.HasMembership: true, Host.Active: false })
         {
@@ -35,9 +36,8 @@ internal static class ServerChecks
         {
             yield return node.Status.State == NodeState.Ready
                 ? $"the node {node.Id.Value} has the host name {hostname} too: {rename}"
-                : $"the node {node.Id.Value}, which is not ready, has the host name {hostname} too. If this server replaces that node, "
-                    + $"run 'orch node {(node.Spec.Role == NodeRole.Manager ? $"demote {node.Id.Value}' and 'orch node " : "")}"
-                    + $"rm {node.Id.Value}' first";
+                : $"the node {node.Id.Value}, which is not ready, has the host name {hostname} too. If this server replaces that node: "
+                    + $"orch node replace {node.Id.Value} {ShellQuoting.Quote(server.Name)}";
         }
 
         if (server.Facts.IsInDockerSwarm)
@@ -58,6 +58,21 @@ internal static class ServerChecks
             yield return $"a rule in {firewall.Firewall} denies {FirewallRule.Describe(firewall.Denied.Where(IsBetweenNodes))}: remove it";
     }
 
+    /// <summary>Null if the server is new, or a node of the cluster.</summary>
+    internal static string? CheckMembership(Server server, SetupState state, ClusterTarget target) => server.Swarm switch
+    {
+        null => null,
+        { LocalNodeState: LocalNodeState.Locked } => server.Url is null
+            ? null
+            : $"{server.Name}: it is a locked manager: run 'orch -H {server.Url} swarm unlock' first",
+        { LocalNodeState: LocalNodeState.Error, NodeId: "", Error: var error } => $"{server.Name}: {error}",
+        _ when state.NodeOf(server) is not null => null,
+        _ when state.Swarm is null => $"{server.Name}: it is a node of a cluster already. To work on that cluster, name a manager of it "
+            + "too. To take the server out of that cluster, run 'orch swarm leave' there",
+        _ => $"{server.Name}: it is a node of another cluster than that of {target.ChosenBy ?? state.First?.Name}. To move it, run "
+            + "'orch swarm leave' there. To work on its cluster, name only servers of that cluster, and give --name",
+    };
+
     internal static IEnumerable<string> Warnings(Server server, ClusterPorts ports, IReadOnlyList<FirewallPlan> firewalls)
     {
         foreach (var firewall in firewalls)
@@ -67,6 +82,9 @@ internal static class ServerChecks
                 yield return $"a rule in {firewall.Firewall} denies {FirewallRule.Describe(denied)}, and stays in force";
         }
 
+        if (server is { IsNew: true, Facts.Addresses: var addresses } && firewalls.Count > 0
+            && addresses.All(own => own.Address.AddressFamily == AddressFamily.InterNetworkV6))
+            yield return "it has only IPv6, where a port that a service publishes needs a rule in the firewall: add it with --open-port";
         foreach (var rule in ports.Routes.Where(rule => server.IsNew && server.Facts.TcpPorts.Contains(rule.Port)))
             yield return $"another program uses port {rule.Traffic}, so this server serves no routes there until you stop that program";
     }

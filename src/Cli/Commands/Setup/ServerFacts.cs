@@ -58,6 +58,12 @@ internal sealed record ServerFacts
     /// <summary>The firewalls that are active.</summary>
     internal IReadOnlyList<IHostFirewall> Firewalls { get; init; } = [];
 
+    /// <summary>The rules that ufw has or would have, also if it is off or not installed.</summary>
+    internal UfwRules Ufw { get; init; } = new([]);
+
+    /// <summary>It has git, and root has an ssh key.</summary>
+    internal bool HasDeployKey { get; init; }
+
     internal LinkAddress? Find(IPAddress? address) => Addresses.FirstOrDefault(own => own.Address.Equals(address));
 
     /// <summary>Containers on one machine share the boot id, and so do guests that were resumed from one snapshot.</summary>
@@ -69,21 +75,22 @@ internal sealed record ServerFacts
     {
         var lines = Nodes.Hosts.RemoteHostFacts.ReadLines(text);
         var login = (lines["login"].FirstOrDefault() ?? "").Split(' ');
+        var ufw = new UfwRules([.. lines["ufw"]]);
         List<IHostFirewall> firewalls = [];
         if (lines["firewall"].Contains("ufw"))
-            firewalls.Add(new UfwRules([.. lines["ufw"]]));
+            firewalls.Add(ufw);
         if (lines["firewall"].Contains("firewalld") && lines["defaultzone"].FirstOrDefault() is { } zone)
             firewalls.Add(new FirewalldRules(zone, lines["runtime"], lines["permanent"]));
         return new()
         {
             Hostname = Needed("hostname"),
             BootId = Needed("boot"),
-            Time = DateTimeOffset.FromUnixTimeSeconds(long.Parse(Needed("time"), CultureInfo.InvariantCulture)),
+            Time = DateTimeOffset.FromUnixTimeSeconds(Number("time", Needed("time"), uint.MaxValue)),
             Addresses = [.. lines["address"].Select(ParseAddress).OfType<LinkAddress>()],
             Uplink = lines["uplink"].FirstOrDefault(),
             LoginAddress = login.Length == 4 && AddressText.TryRead(login[2], out var address) ? address : null,
             ClientAddress = login.Length == 4 && AddressText.TryRead(login[0], out var client) ? client : null,
-            SshPort = login.Length == 4 ? int.Parse(login[3], CultureInfo.InvariantCulture) : DefaultSshPort,
+            SshPort = login.Length == 4 ? (int)Number("login", login[3], IPEndPoint.MaxPort) : DefaultSshPort,
             HostKey = lines["key"].FirstOrDefault(),
             MissingGroup = lines["group"].FirstOrDefault(),
             HasMembership = lines.Contains("member"),
@@ -91,13 +98,20 @@ internal sealed record ServerFacts
             TcpPorts = Ports("tcp"),
             UdpPorts = Ports("udp"),
             Firewalls = firewalls,
+            Ufw = ufw,
+            HasDeployKey = lines.Contains("deploykey"),
         };
 
         List<int> Ports(string key) =>
-            [.. lines[key].Select(port => int.Parse(port, NumberStyles.HexNumber, CultureInfo.InvariantCulture))];
+            [.. lines[key].Select(port => (int)Number(key, port, IPEndPoint.MaxPort, NumberStyles.HexNumber))];
 
         string Needed(string key) => lines[key].FirstOrDefault() ?? throw new FormatException($"the host did not say its '{key}'");
     }
+
+    private static uint Number(string key, string text, uint max, NumberStyles style = NumberStyles.None) =>
+        uint.TryParse(text, style, CultureInfo.InvariantCulture, out var number) && number <= max
+            ? number
+            : throw new FormatException($"the host's '{key}' is no number up to {max}");
 
     private static LinkAddress? ParseAddress(string line) =>
         line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var text, var link, .. var mac]

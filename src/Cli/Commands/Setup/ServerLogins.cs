@@ -24,7 +24,8 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
     internal EngineClient ClientOf(Server server) => clients[server.Name];
 
     /// <summary>A client for a saved context.</summary>
-    internal EngineClient Connect(string context, string config) => Own(shell.Connect(new(null) { Context = context, Config = config }));
+    internal EngineClient Connect(string context, string config) =>
+        Own(shell.Connect(new(null) { Context = context, Config = config, SshOptions = options }));
 
     /// <summary>
     /// Inspects the servers one after the other, because ssh may ask for a password or a host key. Returns the problems of those that it
@@ -39,10 +40,10 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
             {
                 if (hosts.ContainsKey(name))
                     throw new CommandException($"{name} is named twice");
-                var host = hosts[name] = Own(new SshHost(name, options, shell.PathOf("ssh")));
+                var host = hosts[name] = Own(new SshHost(shell, name, options));
                 var facts = await HostInstaller.InspectAsync(host, stop);
-                var client = clients[name] = Own(NodeJoin.Connect(shell, host, facts));
-                var swarm = facts is { Active: true, Root: not "no" } ? (await client.GetAsync<InfoReply>("/info", stop)).Swarm : null;
+                var client = clients[name] = Own(host.Connect());
+                var swarm = facts.Active ? (await client.GetAsync<InfoReply>("/info", stop)).Swarm : null;
                 servers.Add(await SurveyAsync(name, facts, stop) with
                 {
                     Url = host.Address.Url,
@@ -52,7 +53,7 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
             }
             catch (Exception failure) when (failure is CommandException or EngineUnreachableException or EngineException)
             {
-                problems.Add(failure is CommandException ? failure.Message : $"{name}: {failure.Message}");
+                problems.Add(failure is EngineException ? $"{name}: {failure.Message}" : failure.Message);
             }
         }
 
@@ -62,7 +63,8 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
     /// <summary>Inspects the nodes that the command does not name. The plan reports those for which no login works.</summary>
     internal async Task AddNodesAsync(EngineClient manager, IReadOnlyList<Node> nodes, CancellationToken stop)
     {
-        var logins = new SshLoginPlan(manager.Address.Ssh, (await manager.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId);
+        var own = (await manager.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId;
+        var logins = new SshLoginPlan(manager.Server, own);
         foreach (var node in nodes.Where(node => node.Status.State == NodeState.Ready && !SetupPlan.IsBehindNat(node)))
         {
             if (servers.Exists(server => server.Swarm?.NodeId == node.Id.Value))
@@ -121,11 +123,11 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
         }
     }
 
-    private static async Task<IReadOnlyList<IPAddress>> ResolveAsync(SshHost host, CancellationToken stop)
+    private async Task<IReadOnlyList<IPAddress>> ResolveAsync(SshHost host, CancellationToken stop)
     {
         try
         {
-            return await Dns.GetHostAddressesAsync(await host.ReadHostNameAsync(stop), stop);
+            return await Dns.GetHostAddressesAsync(await shell.Ssh.ReadHostNameAsync(host.Address, stop), stop);
         }
         catch (Exception unknown) when (unknown is SocketException or ArgumentException)
         {

@@ -60,6 +60,10 @@ internal static class ServerProbes
     internal static async Task CheckTunnelsAsync(Invocation call, SetupPlan plan, IEnumerable<string> nodes, CancellationToken stop)
     {
         var path = "/orch/network/check?" + string.Join('&', nodes.Select(node => $"node={Uri.EscapeDataString(node)}"));
+
+        // A node that is down is a problem of the cluster, and no sign of a firewall.
+        var down = (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).Where(node => node.Status.State != NodeState.Ready)
+            .Select(node => node.Description?.Hostname).ToHashSet(StringComparer.Ordinal);
         for (var attempt = 1; ; attempt++)
         {
             NetworkCheckReport report;
@@ -73,10 +77,11 @@ internal static class ServerProbes
                 return;
             }
 
-            var failed = report.Paths.Where(p => p.ClusterPort == TraceStatus.Failed || p.Tunnel == TraceStatus.Failed).ToList();
+            var failed = report.Paths.Where(p => !down.Contains(p.From) && !down.Contains(p.To))
+                .Where(p => p.ClusterPort == TraceStatus.Failed || p.Tunnel == TraceStatus.Failed).ToList();
             if (failed.Count == 0)
             {
-                await call.WarnAsync(report.Findings.Select(finding => $"WARNING: {finding.Node}: {finding.Text}"));
+                await call.WarnAsync(down.Count > 0 ? [] : report.Findings.Select(finding => $"WARNING: {finding.Node}: {finding.Text}"));
                 return;
             }
 

@@ -27,4 +27,16 @@ internal sealed record ServerRolePlan(IReadOnlyList<Server> Managers, IReadOnlyL
         var missing = (wanted ?? (usual <= available ? usual : present)) - present;
         return new([.. joining.Take(missing)], [.. workers.Take(missing - joining.Count)], null);
     }
+
+    /// <summary>
+    /// The named server gets the old node's role. An even number of other managers remains from an interrupted run that has demoted it.
+    /// </summary>
+    internal static ServerRolePlan Replace(SetupState state, Node old)
+    {
+        var (server, node) = (state.Servers[0], state.NodeOf(state.Servers[0]));
+        var others = state.Nodes.Count(other => other.Spec.Role == NodeRole.Manager && other.Id != old.Id && other != node);
+        if (node?.Spec.Role == NodeRole.Manager || (old.Spec.Role == NodeRole.Worker && int.IsOddInteger(others)))
+            return new([], [], null);
+        return node is null ? new([server], [], null) : new([], [node], null);
+    }
 }

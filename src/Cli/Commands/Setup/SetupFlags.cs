@@ -1,3 +1,5 @@
+using Orchestrator.Cli.Commands.Setup.Firewalls;
+using Orchestrator.Cli.Compose.Values;
 using System.CommandLine;
 using System.Net;
 using Orchestrator.Cli.Commands.Contexts;
@@ -9,9 +11,20 @@ using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Setup;
 
-/// <summary>The flags and arguments of <c>orch setup</c>.</summary>
-internal sealed class SetupFlags
+/// <summary>The flags and arguments of <c>orch setup</c>, some of which <c>orch node replace</c> has too.</summary>
+internal sealed class SetupFlags(Argument servers)
 {
+    internal const string ServerName = "[USER@]HOST[:PORT]";
+
+    private readonly Option<bool> firewall = Flags.Switch(
+        "--firewall", "Switch on ufw where no firewall is active, with only ssh, routes and the cluster's ports open");
+
+    private readonly Option<string[]> openPorts = Flags.List(
+        "--open-port", "Also open this port for everybody in ufw or firewalld, such as 2378 for users", "port[/tcp|/udp]");
+
+    private readonly Option<bool> deployKeys = Flags.Switch(
+        "--deploy-keys", "Give each manager git and an ssh key for watched branches, and print the keys");
+
     private readonly Option<int?> managers = Flags.Integer(
         "--managers", "Number of managers, which is odd; the first servers are chosen (default: 1, and 3 from three servers on)");
 
@@ -27,7 +40,7 @@ internal sealed class SetupFlags
     private readonly ProxyFlags proxy = new();
 
     internal Option<string?> Name { get; } = Flags.Text(
-        "--name", "Context of the cluster; a new name makes a separate cluster (default: the current context, or the first host name)");
+        "--name", "Context of the cluster that the servers join; a new name makes a separate cluster (default: the first host name)");
 
     internal Option<bool> Yes { get; } = Flags.Switch("--yes", "Do not ask for confirmation", "-y");
 
@@ -37,10 +50,13 @@ internal sealed class SetupFlags
 
     internal ReleaseFlags Release { get; } = new();
 
-    internal Argument<string[]> Servers { get; } = Flags.Several("[USER@]HOST[:PORT]");
+    /// <summary>The flags about the named servers, and those servers.</summary>
+    internal IEnumerable<Symbol> ForServers => [advertise, firewall, openPorts, deployKeys, .. Release.Options, Ssh, Yes, DryRun, servers];
 
-    internal IEnumerable<Symbol> All =>
-        [Name, managers, encrypt, advertise, .. proxy.ForAuthority, .. Release.Options, Ssh, Yes, DryRun, Servers];
+    internal IEnumerable<Symbol> All => [Name, managers, encrypt, .. proxy.ForAuthority, .. ForServers];
+
+    internal string[] ListServers(Invocation call) =>
+        servers is Argument<string> one ? [call.Get(one)] : call.Get((Argument<string[]>)servers);
 
     /// <summary>Checks the flags that need no server. The request's spec is not complete yet.</summary>
     /// <exception cref="CommandException">All problems of the flags.</exception>
@@ -59,7 +75,7 @@ internal sealed class SetupFlags
         var addresses = new Dictionary<string, IPAddress>(StringComparer.Ordinal);
         foreach (var text in call.Get(advertise) ?? [])
         {
-            var (parts, names) = (text.Split('=', 2), call.Get(Servers));
+            var (parts, names) = (text.Split('=', 2), ListServers(call));
             var meant = parts.Length == 1 ? names : Array.FindAll(names, login => IsNameOf(login, parts[0]));
             if (!AddressText.TryRead(parts[^1], out var address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))
                 problems.Add($"--advertise-addr {text}: '{parts[^1]}' is not a server's IP address");
@@ -69,15 +85,27 @@ internal sealed class SetupFlags
                 problems.Add($"--advertise-addr {text}: {server} has an address already");
         }
 
+        var ports = (call.Get(openPorts) ?? []).Select(text => ReadPort(text, problems)).OfType<FirewallRule>().ToList();
         if (problems.Count > 0)
             throw new CommandException(string.Join('\n', problems));
         return new(new())
         {
             Managers = call.Get(managers), Encrypt = call.Has(encrypt) ? call.Get(encrypt) ?? true : null, Addresses = addresses,
+            EnablesFirewall = call.Get(firewall), OpenPorts = ports, MakesDeployKeys = call.Get(deployKeys),
         };
     }
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec) => proxy.Apply(call, spec);
+
+    private static FirewallRule? ReadPort(string text, List<string> problems)
+    {
+        var parts = text.Split('/', 2);
+        var protocol = parts.Length == 1 ? "tcp" : parts[1];
+        if (PortSpecs.One(parts[0]) is { Error: null, Value: var port } && protocol is "tcp" or "udp")
+            return new(protocol, port);
+        problems.Add($"--open-port {text}: write a port from 1 to 65535, as in 2378 or 5353/udp");
+        return null;
+    }
 
     private static bool IsNameOf(string login, string host) => login == host || login[(login.LastIndexOf('@') + 1)..] == host;
 }

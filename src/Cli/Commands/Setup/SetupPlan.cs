@@ -1,32 +1,10 @@
-using System.Net;
+using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Setup;
-
-/// <summary>The changes on one server. Each is missing on the server now, so a finished server has none.</summary>
-internal sealed record ServerChanges(Server Server)
-{
-    internal ReleaseFile? Install { get; init; }
-
-    /// <summary>The group that the user gets, because a context uses the daemon's socket without sudo.</summary>
-    internal string? Group { get; init; }
-
-    internal IReadOnlyList<FirewallPlan> Firewalls { get; init; } = [];
-
-    /// <summary>The address of a new server, or the new address of a cluster's only node.</summary>
-    internal IPAddress? Address { get; init; }
-
-    /// <summary>The server is a manager in the finished cluster.</summary>
-    internal bool IsManager { get; init; }
-
-    /// <summary>The value of <see cref="SshLabel"/>, if the node lacks the label.</summary>
-    internal string? Login { get; init; }
-
-    internal bool IsEmpty => this is { Install: null, Group: null, Firewalls: [], Address: null, Login: null };
-}
 
 /// <summary>Decides everything that <c>orch setup</c> changes on servers and in their cluster, from the state that they have now.</summary>
 internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
@@ -60,7 +38,7 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
     internal static SetupPlan Create(SetupState state, SetupRequest request, IReadOnlyList<ReleaseFile> files)
     {
         var network = ServerAddressPlan.Create(state, request.Addresses);
-        var roles = ServerRolePlan.Create(state, request.Managers);
+        var roles = request.Replaced is { } old ? ServerRolePlan.Replace(state, old) : ServerRolePlan.Create(state, request.Managers);
         var peers = ListPeers(state, network);
         var spec = (request.Encrypt ?? (state.NewServers.Any() && peers.Count > 1 && !network.IsPrivate))
             ? Encrypted(request.Spec, state.Servers)
@@ -74,11 +52,11 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
                 ? PackagePlan.Create(files, server.Host)
                 : new(null, null, IsRunning: true);
             var host = HostPlan.Create(server.Host, package);
-            var firewalls = PlanFirewalls(server, peers, ports);
+            var firewalls = ServerFirewallPlan.Create(server, peers, ports, request);
             var isManager = roles.Managers.Contains(server)
                 || (state.NodeOf(server) is { } node && (node.Spec.Role == NodeRole.Manager || roles.Promoted.Contains(node)));
             problems.AddRange((server.IsNew ? host.Problems : []).Concat(ServerChecks.Problems(server, state, ports, firewalls))
-                .Select(problem => $"{server.Name}: {problem}"));
+                .Concat(ServerFirewallPlan.Check(server, request)).Select(problem => $"{server.Name}: {problem}"));
             warnings.AddRange(ServerChecks.Warnings(server, ports, firewalls).Select(warning => $"{server.Name}: {warning}"));
             changes.Add(new(server)
             {
@@ -87,7 +65,8 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
                 Firewalls = firewalls.FindAll(firewall => firewall.Commands.Count > 0),
                 Address = network.Addresses.GetValueOrDefault(server.Name),
                 IsManager = isManager,
-                Login = state.NodeOf(server)?.Spec.Labels.ContainsKey(SshLabel.Key) == true ? null : SshLabel.For(server.Url),
+                Labels = ListMissingLabels(server, state.NodeOf(server), request.Replaced),
+                MakesDeployKey = request.MakesDeployKeys && isManager && !server.Facts.HasDeployKey,
             });
         }
 
@@ -136,19 +115,17 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
         return spec with { WireGuard = config with { Enabled = true, Port = port } };
     }
 
-    private static List<FirewallPlan> PlanFirewalls(Server server, List<ClusterPeer> peers, ClusterPorts ports)
+    /// <summary>Labels that the node has already stay as they are.</summary>
+    private static Dictionary<string, string> ListMissingLabels(Server server, Node? node, Node? replaced)
     {
-        if (peers.Find(peer => peer.Name == server.Name) is not { } own)
-            return [];
+        var wanted = SshLabel.With(SshLabel.For(server.Url));
+        foreach (var (key, value) in (server.Url is null ? null : replaced?.Spec.Labels) ?? SshLabel.With(login: null))
+        {
+            if (key != SshLabel.Key)
+                wanted[key] = value;
+        }
 
-        // The operator may have closed the routes' ports on a node that the command does not name.
-        List<FirewallRule> wanted =
-        [
-            .. peers.Where(peer => peer != own).SelectMany(peer => ports.From(peer, own)).Distinct(),
-            .. server.Url is null ? [] : ports.Routes,
-        ];
-        var (uplink, link) = (server.Facts.Uplink, server.Facts.Find(own.Address)?.Link);
-        return [.. server.Facts.Firewalls.Select(firewall => FirewallPlan.Create(firewall, wanted, link ?? uplink, uplink ?? link))];
+        return wanted.Where(label => node?.Spec.Labels.ContainsKey(label.Key) != true).ToDictionary(StringComparer.Ordinal);
     }
 
     private static IEnumerable<string> CheckRequest(SetupState state, SetupRequest request, ServerAddressPlan network)

@@ -1,5 +1,6 @@
+using System.Net;
+using Orchestrator.Cli.Client;
 using System.Net.Sockets;
-using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 using Orchestrator.Cli.Output;
 
@@ -16,8 +17,6 @@ internal static class SetupText
         yield return plan.State.Swarm is null ? $"Make a new cluster of {servers}."
             : added > 0 ? $"Add {servers} to {existing}, which has {Humanized.Count(plan.State.Nodes.Count, "node")}."
             : $"Complete {existing}.";
-        if (added > 0 && target.ChosenBy is not null)
-            yield return "For a separate cluster, give --name with a new name instead.";
         if (added > 0 && plan.Peers.Count > 1)
         {
             yield return plan.IsPrivate ? "The servers share a private network."
@@ -39,11 +38,13 @@ internal static class SetupText
             yield return line;
     }
 
+    internal static IEnumerable<string> Repair(IEnumerable<ServerChanges> repairs) => repairs
+        .SelectMany(changes => Describe(changes, isFirst: false).Select(line => $"{changes.Server.Name}: {line}"))
+        .Prepend("The managers have no leader, and firewalls close their port. This comes before the rest of the plan:");
+
     internal static IEnumerable<string> NextSteps(SetupPlan plan)
     {
-        var addresses = plan.State.Servers.Select(server =>
-            server.PublicAddresses.OrderBy(address => address.AddressFamily == AddressFamily.InterNetworkV6).FirstOrDefault()
-            ?? server.Facts.LoginAddress).Where(address => address is not null);
+        var addresses = plan.State.Servers.Select(FindPublicAddress).Where(address => address is not null);
         var routes = string.Join(" and ", plan.Ports.Routes.Select(rule => rule.Traffic));
         yield return "Next:";
         yield return $"  Point your site's name in DNS to {string.Join(", ", addresses)}.";
@@ -53,26 +54,43 @@ internal static class SetupText
         yield return "  orch stack deploy -c stack.yml NAME";
     }
 
+    internal static IPAddress? FindPublicAddress(Server server) =>
+        server.PublicAddresses.OrderBy(address => address.AddressFamily == AddressFamily.InterNetworkV6).FirstOrDefault()
+        ?? server.Facts.LoginAddress;
+
     private static IEnumerable<string> Describe(ServerChanges changes, bool isFirst)
     {
         if (changes.Install is { } file)
             yield return $"install {file.Name}{(changes.Server.Host.Version is { } old ? $" over orch {old}" : "")}";
         if (changes.Group is { } group)
             yield return $"add the user to the group {group}, which may use the daemon";
-        foreach (var firewall in changes.Firewalls)
+        if (changes.MakesDeployKey)
+            yield return "install git, and give root an ssh key";
+        if (changes.Firewalls.Any(firewall => firewall.Enables))
+            yield return "switch on ufw, which refuses all incoming traffic that no rule accepts";
+        foreach (var firewall in changes.Firewalls.Where(firewall => firewall.Opened.Count > 0))
             yield return $"open in {firewall.Firewall}: {FirewallRule.Describe(firewall.Opened)}";
-        if (changes.Server is { IsNew: true, Facts.Firewalls: [] })
-            yield return "leave the firewall alone: neither ufw nor firewalld is active";
+        if (changes is { Server: { IsNew: true, Facts.Firewalls: [] }, Firewalls: [] })
+            yield return "leave the firewall alone: neither ufw nor firewalld is active (--firewall switches ufw on)";
         if (changes.Address is { } address)
-        {
-            yield return !changes.Server.IsNew ? $"change its address in the cluster to {address}; containers keep running"
-                : isFirst ? $"start the cluster as a manager at {address}"
-                : $"join as a {(changes.IsManager ? "manager" : "worker")} at {address}";
-        }
-
-        if (changes is { Login: { } login, Server.IsNew: false })
-            yield return $"add the label {SshLabel.Key}={login}";
+            yield return DescribeJoin(changes, isFirst, $"{address}, {DescribeLink(changes.Server.Facts.Find(address))}");
+        foreach (var (key, value) in changes.Labels.Where(label => !changes.Server.IsNew || label.Key != SshLabel.Key))
+            yield return $"add the label {key}={value}";
     }
+
+    private static string DescribeJoin(ServerChanges changes, bool isFirst, string place) => changes switch
+    {
+        { Server.IsNew: false } => $"change its address in the cluster to {place}; containers keep running",
+        _ when isFirst => $"start the cluster as a manager at {place}",
+        _ => $"join as a {(changes.IsManager ? "manager" : "worker")} at {place}",
+    };
+
+    private static string DescribeLink(LinkAddress? own) => own switch
+    {
+        null => "which a router translates",
+        { Mac: null } => $"on the tunnel {own.Link}",
+        _ => $"on the link {own.Link}",
+    };
 
     private static IEnumerable<string> DescribeCluster(SetupPlan plan)
     {
@@ -90,8 +108,8 @@ internal static class SetupText
 
     private static IEnumerable<string> DescribeContext(ContextPlan? context) => context switch
     {
-        { Url: { } url } => [$"Save the context {context.Name} ({url}), and make it current, also for docker."],
-        { Selects: true } => [$"Make the context {context.Name} current, also for docker."],
+        { Url: { } url } => [$"Save the context {context.Name} ({url}), and make it current for orch."],
+        { Selects: true } => [$"Make the context {context.Name} current for orch."],
         _ => [],
     };
 }

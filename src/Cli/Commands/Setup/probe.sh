@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Functions with which "orch setup" tries the way from this server to others. They change nothing. ServerProbes appends the calls.
-export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
+export LC_ALL=C
 
 # shellcheck disable=SC2016  # bash expands the arguments
 open_tcp() { timeout "$3" bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1; } # ADDRESS PORT SECONDS

@@ -1,10 +1,8 @@
 # shellcheck shell=sh
-# Run by "orch setup" on each server, after look.sh. Changes nothing. Prints one KEY=VALUE a line, which ServerFacts reads.
-export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
+# Run as root by "orch setup" on each server, after look.sh. Changes nothing. Prints one KEY=VALUE a line, which ServerFacts reads.
+export LC_ALL=C
 say() { printf '%s=%s\n' "$1" "$2"; }
 each() { sed "s/^/$1=/"; }
-sudo=
-[ "$(id -u)" = 0 ] || sudo="sudo -n"
 
 say hostname "$(uname -n)"
 say boot "$(cat /proc/sys/kernel/random/boot_id)"
@@ -12,11 +10,12 @@ say login "${SSH_CONNECTION-}"
 cut -d ' ' -f 2 /etc/ssh/ssh_host_ed25519_key.pub 2>/dev/null | each key
 
 # The daemon gives its socket to the group docker if the host has that group.
-group=$($sudo stat -L -c %G /run/orch/orch.sock 2>/dev/null || { getent group docker >/dev/null && echo docker; } || echo orch)
-[ -z "$sudo" ] || id -nG "$(id -un)" | tr ' ' '\n' | grep -qx "$group" || say group "$group"
+group=$(stat -L -c %G /run/orch/orch.sock 2>/dev/null || { getent group docker >/dev/null && echo docker; } || echo orch)
+if [ "${SUDO_UID:-0}" != 0 ] && ! id -nG "$SUDO_USER" | tr ' ' '\n' | grep -qx "$group"; then say group "$group"; fi
+if command -v git >/dev/null && [ -e ~root/.ssh/id_ed25519.pub ]; then say deploykey yes; fi
 
-if $sudo test -s /var/lib/orch/swarm/node.json 2>/dev/null; then say member yes; fi
-if $sudo test -s /var/lib/docker/swarm/state.json 2>/dev/null && systemctl is-active --quiet docker.service; then say dockerswarm yes; fi
+if test -s /var/lib/orch/swarm/node.json 2>/dev/null; then say member yes; fi
+if test -s /var/lib/docker/swarm/state.json 2>/dev/null && systemctl is-active --quiet docker.service; then say dockerswarm yes; fi
 
 # A bridge without a card among its ports leads only to the host's containers and guests.
 is_local_bridge() {
@@ -32,15 +31,13 @@ done
 cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -n 's/.*:\([0-9A-F]\{4\}\) 0*:0000 0A .*/\1/p' | sort -u | each tcp
 cat /proc/net/udp /proc/net/udp6 2>/dev/null | sed -n 's/.*:\([0-9A-F]\{4\}\) 0*:0000 07 .*/\1/p' | sort -u | each udp
 
-if $sudo ufw status 2>/dev/null | grep -qx 'Status: active'; then
-    say firewall ufw
-    $sudo sed -n 's/^### tuple ### //p' /etc/ufw/user.rules /etc/ufw/user6.rules | each ufw
-fi
+if ufw status 2>/dev/null | grep -qx 'Status: active'; then say firewall ufw; fi
+sed -n 's/^### tuple ### //p' /etc/ufw/user.rules /etc/ufw/user6.rules 2>/dev/null | each ufw
 if systemctl is-active --quiet firewalld.service 2>/dev/null; then
     say firewall firewalld
-    $sudo firewall-cmd --get-default-zone | each defaultzone
-    $sudo firewall-cmd --list-all-zones | each runtime
-    $sudo firewall-cmd --permanent --list-all-zones | each permanent
+    firewall-cmd --get-default-zone | each defaultzone
+    firewall-cmd --list-all-zones | each runtime
+    firewall-cmd --permanent --list-all-zones | each permanent
 fi
 
 # Last, because the client compares the time with its own clock when this script has ended.

@@ -8,7 +8,7 @@ WORK = sys.argv[1]
 
 class Ping(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
-        body = self.rfile.read(int(self.headers["Content-Length"])).decode()
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
         with open(f"{WORK}/pings.log", "a", encoding="utf-8") as log:
             print(self.path, *body.split(), file=log)
         self.send_response(204)

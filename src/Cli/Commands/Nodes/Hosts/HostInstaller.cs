@@ -26,24 +26,45 @@ internal static class HostInstaller
         }
     }
 
+    /// <summary>Sends the file with the scripts that install it. The server removes them if the login ends before they are used.</summary>
+    internal static async Task UploadAsync(SshHost host, ReleaseSource release, ReleaseFile file, CancellationToken stop)
+    {
+        await using var content = File.OpenRead(await release.FetchAsync(file, stop));
+        await RemoteJob.UploadAsync(host, to => PackAsync(to, content, file.Format, stop), stop);
+    }
+
     /// <summary>
-    /// Installs or upgrades orch, also after an interrupted attempt. The daemon then runs the file's program. Once the upload is complete,
-    /// the installation runs to its end even if the connection is lost.
+    /// Installs or upgrades orch from the upload, also after an interrupted attempt. The daemon then runs the file's program.
     /// </summary>
     /// <returns>A sentence with the version that runs.</returns>
-    internal static async Task<string> InstallAsync(
-        SshHost host, RemoteHostFacts facts, ReleaseSource release, ReleaseFile file, CancellationToken stop)
+    internal static Task<string> InstallUploadAsync(SshHost host, ReleaseFile file, CancellationToken stop) =>
+        RemoteJob.RunAsync(host, "the installation", $"install-upload.sh {UploadName(file.Format)} {file.Sha256} {file.ProgramDigest}", stop);
+
+    /// <inheritdoc cref="InstallUploadAsync"/>
+    internal static async Task<string> InstallAsync(SshHost host, ReleaseSource release, ReleaseFile file, CancellationToken stop)
     {
-        // The file is opened here, because an error while the input is written would pass for a closed connection.
-        await using var content = File.OpenRead(await release.FetchAsync(file, stop));
-        var command = Unpacking(facts, $"install-upload.sh {UploadName(file.Format)} {file.Sha256} {file.ProgramDigest}");
-        var output = await host.RunAsync("the installation", command, to => PackAsync(to, content, file.Format, stop), stop);
-        return output.Trim().Split('\n')[^1]; // a login script may print lines of its own
+        await UploadAsync(host, release, file, stop);
+        return await InstallUploadAsync(host, file, stop);
     }
 
     /// <summary>Removes orch and all its data from the host.</summary>
-    internal static Task<string> PurgeAsync(SshHost host, RemoteHostFacts facts, CancellationToken stop) =>
-        host.RunAsync("the removal", Unpacking(facts, "wipe.sh"), input => PackAsync(input, upload: null, format: null, stop), stop);
+    internal static async Task<string> PurgeAsync(SshHost host, CancellationToken stop)
+    {
+        await RemoteJob.UploadAsync(host, to => PackAsync(to, upload: null, format: null, stop), stop);
+        return await RemoteJob.RunAsync(host, "the removal", "wipe.sh", stop);
+    }
+
+    /// <summary>Lets the installed program try namespaces, cgroups, overlays and networks.</summary>
+    /// <exception cref="CommandException">The host cannot run containers.</exception>
+    internal static async Task CheckAsync(SshHost host, CancellationToken stop)
+    {
+        var output = await host.RunScriptAsync("the check of the host", """
+            root=$(orch -H unix:///run/orch/orch.sock info --format '{{.DockerRootDir}}') || exit
+            orch system check --data-root "$root" | sed -n '/^[a-z]/h; G; /\nmissing/P'
+            """, stop);
+        if (output.Trim().Length > 0)
+            throw new CommandException($"{host.Name}: it cannot run containers, as 'orch system check' there says:\n{output.TrimEnd()}");
+    }
 
     /// <summary>Writes the scripts and their files as a compressed archive, and then the package or program.</summary>
     internal static async Task PackAsync(Stream to, Stream? upload, PackageFormat? format, CancellationToken stop)
@@ -68,12 +89,4 @@ internal static class HostInstaller
         PackageFormat.Tarball => "orch.tar.gz",
         _ => "orch",
     };
-
-    /// <summary>
-    /// The command that unpacks the archive from its input, and runs one of its scripts as root. The script has a session of its own, so
-    /// the end of the login sends it no signal. /tmp is often in memory, hence /var/tmp. -m ignores the laptop's clock.
-    /// </summary>
-    private static string Unpacking(RemoteHostFacts facts, string script) =>
-        $"{facts.Sudo}setsid -w sh -c 'folder=$(mktemp -d /var/tmp/orch-upload.XXXXXX) && trap \"rm -rf $folder\" EXIT"
-            + $" && tar -xzmf - -C $folder && sh $folder/{script}'";
 }

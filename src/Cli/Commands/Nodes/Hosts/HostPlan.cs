@@ -13,9 +13,8 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
     internal static HostPlan Create(RemoteHostFacts host, PackagePlan package)
     {
         var problems = new List<string>();
-        if (host.Root == "no")
-            problems.Add(
-                "this user is not root, and sudo wants a password: log in as root, or allow this user sudo without a password (NOPASSWD)");
+        if (host.Lacking.Length > 0)
+            problems.Add($"the installation needs programs that it lacks: install {string.Join(", ", host.Lacking)}");
         if (package.Problem is not null && !host.Packaged)
             problems.Add(package.Problem);
         if (KernelOf(host.Kernel) < HostPlatform.OldestKernel)

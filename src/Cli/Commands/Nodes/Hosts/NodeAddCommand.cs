@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Client;
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Shared.Model;
@@ -25,11 +26,12 @@ internal static class NodeAddCommand
             .WithAction(shell, [manager, labels, advertise, .. source.Options, ssh, name], async (call, stop) =>
         {
             await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager
-            using var host = new SshHost(call.Get(name), call.Get(ssh) ?? [], shell.PathOf("ssh"));
+            using var host = new SshHost(shell, call.Get(name), call.Get(ssh) ?? []);
             var wanted = FlagValues.Pairs(SshLabel.With(SshLabel.For(host.Address.Url)), call.Get(labels));
             using var release = await source.OpenAsync(call, stop);
-            var facts = await PrepareAsync(shell, host, release, stop);
-            using var there = NodeJoin.Connect(shell, host, facts);
+            await PrepareAsync(shell, host, release, stop);
+            await HostInstaller.CheckAsync(host, stop);
+            using var there = host.Connect();
             var id = await NodeJoin.JoinAsync(call, there, new(host.Name, call.Get(manager), call.Get(advertise)), stop);
             await NodeJoin.CompleteAsync(call, id, call.Get(manager), wanted, stop);
             await PrintAsync(shell, $"{host.Name}: {await NodeJoin.WaitUntilReadyAsync(call, host.Name, id, stop)}");
@@ -38,7 +40,7 @@ internal static class NodeAddCommand
     }
 
     /// <summary>Checks the host and installs orch there, unless it runs this program already.</summary>
-    private static async Task<RemoteHostFacts> PrepareAsync(Shell shell, SshHost host, ReleaseSource release, CancellationToken stop)
+    private static async Task PrepareAsync(Shell shell, SshHost host, ReleaseSource release, CancellationToken stop)
     {
         var facts = await HostInstaller.InspectAsync(host, stop);
         var package = PackagePlan.Create(release.Files, facts);
@@ -49,11 +51,10 @@ internal static class NodeAddCommand
         if (!plan.Installs)
         {
             await PrintAsync(shell, $"{host.Name}: orch {facts.Version} is installed");
-            return facts;
+            return;
         }
         await PrintAsync(shell, $"{host.Name}: {NodeJoin.DescribeInstall(facts)}");
-        await PrintAsync(shell, $"{host.Name}: {(await HostInstaller.InstallAsync(host, facts, release, package.File!, stop)).Trim()}");
-        return facts;
+        await PrintAsync(shell, $"{host.Name}: {await HostInstaller.InstallAsync(host, release, package.File!, stop)}");
     }
 
     /// <summary>Prints a step at once, because the next one may take long.</summary>

@@ -17,10 +17,6 @@ internal static class NodeJoin
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A client of the other host's daemon.</summary>
-    internal static EngineClient Connect(Shell shell, SshHost host, RemoteHostFacts facts) =>
-        new(new EngineAddress("", host.Name) { Ssh = host.Address with { Sudo = facts.Sudo } }, shell.Time, shell.PathOf("ssh"));
-
     /// <summary>Repeats a request to a manager while the cluster has no leader: a change of the managers can cause an election.</summary>
     internal static async Task<T> WithLeaderAsync<T>(TimeProvider time, Func<Task<T>> request, CancellationToken stop)
     {

@@ -7,9 +7,6 @@ namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 /// <summary>The facts that <c>look.sh</c> collected on a remote host.</summary>
 internal sealed record RemoteHostFacts
 {
-    /// <summary><c>yes</c>, <c>sudo</c> (root without a password) or <c>no</c>.</summary>
-    internal required string Root { get; init; }
-
     internal required string Kernel { get; init; }
 
     /// <summary>The CPU architecture as uname(1) names it, such as <c>x86_64</c>.</summary>
@@ -20,6 +17,9 @@ internal sealed record RemoteHostFacts
 
     /// <summary>The version of the installed orch; null if orch is not installed.</summary>
     internal string? Version { get; init; }
+
+    /// <summary>The whole version of the installed package, which tells the builds of one version apart.</summary>
+    internal string? Build { get; init; }
 
     /// <summary>The SHA-256 of the program that the daemon runs, in hexadecimal.</summary>
     internal string? Digest { get; init; }
@@ -48,10 +48,10 @@ internal sealed record RemoteHostFacts
     /// <summary>Ports that another program uses and that a node needs, such as <c>2377/tcp</c>.</summary>
     internal ImmutableArray<string> Busy { get; init; } = [];
 
-    /// <summary>The prefix of a command that needs root.</summary>
-    internal string Sudo => Root == "sudo" ? "sudo -n " : "";
+    /// <summary>The programs that the installation needs and the host does not have.</summary>
+    internal ImmutableArray<string> Lacking { get; init; } = [];
 
-    /// <summary>Reads the lines <c>KEY=VALUE</c> of a script's output. A login script may print lines of its own.</summary>
+    /// <summary>Reads the lines <c>KEY=VALUE</c> of a script's output.</summary>
     internal static ILookup<string, string> ReadLines(string text) => text.Split('\n').Select(l => l.TrimEnd('\r').Split('=', 2))
         .Where(l => l.Length == 2).ToLookup(l => l[0], l => l[1], StringComparer.Ordinal);
 
@@ -61,7 +61,6 @@ internal sealed record RemoteHostFacts
         var lines = ReadLines(text);
         return new RemoteHostFacts
         {
-            Root = Needed("root"),
             Kernel = Needed("kernel"),
             Machine = Needed("machine"),
             Systemd = lines.Contains("systemd"),
@@ -69,6 +68,7 @@ internal sealed record RemoteHostFacts
                 ? kibibytes << 10
                 : throw new FormatException("the free space cannot be read"),
             Version = lines["version"].FirstOrDefault()?.Split(' ')[^1],
+            Build = lines["build"].FirstOrDefault(),
             Digest = lines["digest"].FirstOrDefault(),
             Package = Format("package"),
             PackageManager = Format("installer"),
@@ -77,6 +77,7 @@ internal sealed record RemoteHostFacts
             IsRestartPending = lines.Contains("replaced"),
             Active = lines.Contains("active"),
             Busy = [.. lines["busy"]],
+            Lacking = [.. lines["lacks"]],
         };
 
         PackageFormat? Format(string key) =>

@@ -1,9 +1,8 @@
 # shellcheck shell=sh
-# Run on another host by the commands that install, upgrade and remove orch there. Changes nothing.
+# Run as root on another host by the commands that install, upgrade and remove orch there. Changes nothing.
 # Prints one KEY=VALUE a line, which RemoteHostFacts reads.
 say() { printf '%s=%s\n' "$1" "$2"; }
-sudo=
-if [ "$(id -u)" = 0 ]; then say root yes; elif sudo -n true 2>/dev/null; then say root sudo && sudo="sudo -n"; else say root no; fi
+for program in tar gzip flock setsid sha256sum; do command -v $program >/dev/null || say lacks $program; done
 say kernel "$(uname -r)"
 say machine "$(uname -m)"
 if [ -d /run/systemd/system ]; then say systemd yes; fi
@@ -17,9 +16,14 @@ if program=$(command -v orch); then
     program=$(readlink -f "$program")
     if dpkg-query -S "$program" >/dev/null 2>&1; then
         say package deb
+        # shellcheck disable=SC2016 # a field of dpkg-query
+        say build "$(dpkg-query -W -f '${Version}' orch)"
         dpkg-query -s orch | grep -q '^Status: .* ok installed$' || say unfinished yes
     elif rpm -qf "$program" >/dev/null 2>&1; then
         say package rpm
+        say build "$(rpm -qf --queryformat '%{VERSION}-%{RELEASE}' "$program")"
+    elif [ -e /usr/local/share/orch/build ] && [ -z "$(find -H "$program" -newer /usr/local/share/orch/build)" ]; then
+        say build "$(cat /usr/local/share/orch/build)"
     fi
 fi
 # Either family can have the other's tools, so the package that owns the shell decides.
@@ -32,8 +36,8 @@ if systemctl is-active --quiet orch.service 2>/dev/null; then
     say active yes
     # The program that runs, which a failed upgrade may have left behind the installed one.
     running=/proc/$(systemctl show -P MainPID orch.service)/exe
-    say digest "$($sudo sha256sum "$running" 2>/dev/null | cut -c 1-64)"
-    case $($sudo readlink "$running") in *' (deleted)') say replaced yes ;; esac
+    say digest "$(sha256sum "$running" 2>/dev/null | cut -c 1-64)"
+    case $(readlink "$running") in *' (deleted)') say replaced yes ;; esac
 else
     # 2377 and 4789 in hexadecimal; 0A: a socket that listens
     if grep -qs ':0949 [0-9A-F:]* 0A ' /proc/net/tcp /proc/net/tcp6; then say busy 2377/tcp; fi

@@ -16,7 +16,7 @@ internal sealed class ClusterConnections(Invocation call, SwarmInfo own, IReadOn
 {
     private const int Unavailable = 503;
 
-    private readonly SshLoginPlan logins = new(call.Client.Address.Ssh, own.NodeId);
+    private readonly SshLoginPlan logins = new(call.Client.Server, own.NodeId);
     private readonly Dictionary<string, NodeConnection> nodes = new(StringComparer.Ordinal);
     private volatile EngineClient[] managers = [call.Client];
 
@@ -35,7 +35,7 @@ internal sealed class ClusterConnections(Invocation call, SwarmInfo own, IReadOn
             {
                 var connection = nodes[node.NodeId] = await NodeConnection.OpenAsync(call.Shell, login, options, node.NodeId, stop);
 
-                // The client's own connection would print an error for each call while its daemon restarts.
+                // The client's own connection would log in for each call while its daemon restarts.
                 if (isManager)
                     managers = [connection.Client, .. managers.Where(other => other != call.Client || node.NodeId != own.NodeId)];
                 return connection;

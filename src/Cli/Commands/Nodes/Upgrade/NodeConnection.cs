@@ -17,8 +17,7 @@ internal sealed class NodeConnection : IDisposable
     private NodeConnection(SshLogin login, SshHost host, RemoteHostFacts facts, Shell shell)
     {
         (Login, Host, Facts, time) = (login, host, facts, shell.Time);
-        var address = host.Address with { Sudo = facts.Sudo, Socket = login.Socket, IsQuiet = true };
-        Client = new(new EngineAddress("", host.Name) { Ssh = address }, shell.Time, shell.PathOf("ssh"));
+        Client = host.Connect(login.Socket);
     }
 
     internal SshLogin Login { get; }
@@ -39,13 +38,11 @@ internal sealed class NodeConnection : IDisposable
         Shell shell, SshLogin login, IReadOnlyList<string> options, string nodeId, CancellationToken stop)
     {
         string[] jump = login.Jump is null ? [] : [$"ProxyJump={login.Jump}"];
-        var host = new SshHost(login.Name, [.. options, .. jump], shell.PathOf("ssh"));
+        var host = new SshHost(shell, login.Name, [.. options, .. jump, SshAddress.ShortTimeout]);
         NodeConnection? connection = null;
         try
         {
             var facts = await HostInstaller.InspectAsync(host, stop);
-            if (facts.Root == "no")
-                throw new CommandException($"{login.Name}: this user is not root, and sudo wants a password");
             connection = new(login, host, facts, shell);
             await connection.VerifyAsync(nodeId, stop);
             return connection;

@@ -26,15 +26,16 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
     /// <summary>The longest time between two responses of the daemon, which is at least the time for which it was away.</summary>
     internal TimeSpan MaxSilence { get; private set; }
 
-    /// <summary>Polls ever less often while the daemon is away, because each attempt is a login.</summary>
+    /// <summary>Polls ever less often while the daemon is away, because each attempt starts a program there.</summary>
     private TimeSpan NextDelay => PollInterval * Math.Min(1 + (time.GetElapsedTime(lastResponse).TotalSeconds / 2), 20);
 
     /// <exception cref="CommandException">The node has not been upgraded, or is not back. The message says what to do.</exception>
     internal async Task RunAsync(ReleaseSource release, CancellationToken stop)
     {
+        await HostInstaller.UploadAsync(node.Host, release, step.File, stop);
         var before = await NodeObservation.ReadAsync(cluster, step.Target.Node.Id, stop);
         lastResponse = time.GetTimestamp();
-        await InstallAsync(release, stop);
+        await InstallAsync(stop);
         installEnded = time.GetTimestamp();
         for (var backSince = installEnded; ; await Task.Delay(NextDelay, time, stop))
         {
@@ -51,10 +52,10 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
     }
 
     /// <summary>Polls the daemon during the installation: apt runs long after the restart, and the unlock must not wait.</summary>
-    private async Task InstallAsync(ReleaseSource release, CancellationToken stop)
+    private async Task InstallAsync(CancellationToken stop)
     {
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task installation = HostInstaller.InstallAsync(node.Host, node.Facts, release, step.File, cancel.Token);
+        Task installation = HostInstaller.InstallUploadAsync(node.Host, step.File, cancel.Token);
         try
         {
             while (!installation.IsCompleted)

@@ -81,13 +81,15 @@ internal sealed class NodeUpgradeCommand
         Invocation call, ClusterConnections cluster, IReadOnlyList<Node> nodes, CancellationToken stop)
     {
         var problems = new List<string>();
-        var chosen = call.Get(all) ? nodes : [.. call.Get(names).Select(name => Find(nodes, name, problems)).OfType<Node>().Distinct()];
+        var chosen = call.Get(all)
+            ? nodes
+            : [.. call.Get(names).Select(name => NodeNames.Find(nodes, name, problems)).OfType<Node>().Distinct()];
         var given = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var pair in call.Get(logins) ?? [])
         {
             if (pair.Split('=', 2) is not [var name, var login] || SshAddress.Parse(SshAddress.Scheme + login) is not { Socket: null })
                 problems.Add($"invalid value '{pair}' for --ssh: write NODE=[USER@]HOST[:PORT]");
-            else if (Find(nodes, name, problems) is { } node)
+            else if (NodeNames.Find(nodes, name, problems) is { } node)
                 given[node.Id.Value] = login;
         }
 
@@ -113,18 +115,6 @@ internal sealed class NodeUpgradeCommand
         }
 
         return surveyed;
-    }
-
-    /// <summary>Finds a node as the API does: by its id, by its name, or by the beginning of its id.</summary>
-    private static Node? Find(IReadOnlyList<Node> nodes, string name, List<string> problems)
-    {
-        var found = nodes.Where(node => node.Id.Value == name || node.Spec.Name == name || node.Description?.Hostname == name).ToList();
-        if (found.Count == 0 && name.Length > 0)
-            found = [.. nodes.Where(node => node.Id.Value.StartsWith(name, StringComparison.Ordinal))];
-        if (found is [var one])
-            return one;
-        problems.Add(found.Count == 0 ? $"node {name} not found" : $"node {name} is ambiguous ({found.Count} matches found): use its id");
-        return null;
     }
 
     private static string JoinLines(IEnumerable<string> lines) => string.Join('\n', lines.Select(line => ControlCharacters.Escape(line)));

@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Net;
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands.Nodes.Hosts;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 
@@ -37,28 +35,31 @@ internal sealed record SshLoginPlan(SshAddress? Context, string ContextNode)
     {
         if (node.Given is not null)
             return [new(node.Given)];
-        var own = Context is null ? null : Format(Context.User, Context.Host, Context.Port);
+        var own = Context is null ? null : SshAddress.Format(Context.User, Context.Host, Context.Port);
         if (own is not null && node.NodeId == ContextNode)
             return [new(own) { Socket = Context!.Socket }];
-        var label = node.Label is not null && SshLabel.IsValid(node.Label) ? SshAddress.Parse(SshAddress.Scheme + node.Label) : null;
+        var label = SshLabel.Read(node.Label);
         List<SshLogin> logins = [];
         if (label is not null)
+        {
+            // The label has the login that has worked for setup.
+            logins.Add(new(node.Label!));
             logins.Add(new(node.Label!, IPAddress.TryParse(label.Host, out var labelled) && IsPrivate(labelled) ? own : null));
+        }
+
         if (IPAddress.TryParse(node.Address, out var address))
         {
             // The context's port may be that of all hosts, or one that a router forwards to the default port of one host.
-            var (user, jump) = (label?.User ?? Context?.User, IsPrivate(address) ? own : null);
-            logins.Add(new(Format(user, address.ToString(), Context?.Port), jump));
-            logins.Add(new(Format(user, address.ToString(), port: null), jump));
+            string[] names = [Format(Context?.Port), Format(port: null)];
+            logins.AddRange(names.Select(name => new SshLogin(name, IsPrivate(address) ? own : null)));
+            logins.AddRange(names.Select(name => new SshLogin(name)));
         }
 
         return [.. logins.Distinct()];
+
+        string Format(int? port) => SshAddress.Format(label?.User ?? Context?.User, address.ToString(), port);
     }
 
     /// <summary>A laptop usually has no route to such an address.</summary>
     private static bool IsPrivate(IPAddress address) => AddressScope.IsPrivate(address) && !IPAddress.IsLoopback(address);
-
-    private static string Format(string? user, string host, int? port) =>
-        (user is null ? "" : Uri.EscapeDataString(user) + "@") + (host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)
-        + (port is { } number ? string.Create(CultureInfo.InvariantCulture, $":{number}") : "");
 }

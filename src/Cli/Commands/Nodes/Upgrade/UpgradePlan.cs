@@ -79,6 +79,8 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
 
         if (package?.Problem is { } problem)
             yield return problem;
+        if (host.Lacking.Length > 0)
+            yield return $"the installation needs programs that it lacks: install {string.Join(", ", host.Lacking)}";
         if (!host.Active)
             yield return "its daemon does not run as systemd's orch.service: replace the program and restart the daemon yourself";
         if (host.FreeBytes < MinFreeBytes)

@@ -10,7 +10,7 @@ public sealed class HostPlanTests
 
     [Fact]
     public void A_host_without_orch_gets_it() =>
-        Assert.Equal((0, true), Decide("root=yes\nkernel=6.1.0-37-amd64\nmachine=x86_64\nsystemd=yes\nfree=9000000\n"));
+        Assert.Equal((0, true), Decide("kernel=6.1.0-37-amd64\nmachine=x86_64\nsystemd=yes\nfree=9000000\n"));
 
     [Theory]
     [InlineData("digest=abc\nactive=yes", false)]
@@ -26,15 +26,15 @@ public sealed class HostPlanTests
     [InlineData("package=deb", 1)]
     [InlineData("active=yes", 1)]
     public void A_host_with_another_cpu_can_join_if_it_runs_a_package(string found, int problems) =>
-        Assert.Equal(problems, Decide($"root=yes\nkernel=6.1.0\nmachine=aarch64\nsystemd=yes\nfree=9000000\n{found}\n").Problems);
+        Assert.Equal(problems, Decide($"kernel=6.1.0\nmachine=aarch64\nsystemd=yes\nfree=9000000\n{found}\n").Problems);
 
     [Fact]
     public void All_problems_are_named_at_once()
     {
         var facts = RemoteHostFacts.Parse(
-            "Welcome!\r\nroot=no\nkernel=5.10.0-8-arm64\nmachine=aarch64\nfree=512000\nbusy=2377/tcp\nbusy=4789/udp\n");
+            "Welcome!\r\nlacks=tar\nkernel=5.10.0-8-arm64\nmachine=aarch64\nfree=512000\nbusy=2377/tcp\nbusy=4789/udp\n");
         var problems = string.Join('\n', HostPlan.Create(facts, PackagePlan.Create(Ours, facts)).Problems);
-        foreach (var named in (string[])["not root", "aarch64", "5.10.0-8-arm64 is older than 5.14", "systemd", "500 MiB", "2377/tcp",
+        foreach (var named in (string[])["install tar", "aarch64", "5.10.0-8-arm64 is older than 5.14", "systemd", "500 MiB", "2377/tcp",
             "4789/udp"])
             Assert.Contains(named, problems, StringComparison.Ordinal);
     }

@@ -51,11 +51,19 @@ public sealed class PackagePlanTests
         Assert.Equal(isRunning, Decide(All, $"{Installed}package=deb {found}").IsRunning);
 
     [Theory]
-    [InlineData(Installed + "active=yes", true)]
-    [InlineData(Installed + "active=yes replaced=yes", false)]
-    [InlineData("version=0.11.0 active=yes", false)]
-    public void Without_a_digest_the_version_decides(string found, bool isRunning) =>
-        Assert.Equal(isRunning, Decide([Tarball with { ProgramDigest = null }], found).IsRunning);
+    [InlineData(Installed + "active=yes build=0.12.0~2.b", true)]
+    [InlineData(Installed + "active=yes build=0.12.0~2.b replaced=yes", false)]
+    [InlineData(Installed + "active=yes build=0.12.0~1.a", false)]
+    [InlineData(Installed + "active=yes", false)]
+    public void Without_a_digest_the_whole_version_decides(string found, bool isRunning) =>
+        Assert.Equal(isRunning, Decide([Tarball with { ProgramDigest = null, Build = "0.12.0~2.b" }], found).IsRunning);
+
+    [Theory]
+    [InlineData("orch_0.13.0~20270101.1.ab_amd64.deb", "0.13.0~20270101.1.ab")]
+    [InlineData("orch-0.13.0~20270101.1.ab-1.x86_64.rpm", "0.13.0~20270101.1.ab-1")]
+    [InlineData("orch-0.13.0-linux-arm64.tar.gz", "0.13.0")]
+    public void A_files_name_has_the_version_that_its_package_manager_reports(string name, string build) =>
+        Assert.Equal(build, ReleaseIndex.FindPackages(new(StringComparer.Ordinal) { [name] = "sum" }, [], "").Single().Build);
 
     [Fact]
     public void A_package_that_runs_the_named_program_is_no_problem() =>
@@ -65,5 +73,5 @@ public sealed class PackagePlanTests
         new(name, format, "x86_64", "sum", "new") { Version = "0.12.0" };
 
     private static PackagePlan Decide(ReleaseFile[] files, string found, string machine = "x86_64") => PackagePlan.Create(
-        files, RemoteHostFacts.Parse($"root=yes kernel=6.1 machine={machine} free=1 {found}".Replace(' ', '\n')));
+        files, RemoteHostFacts.Parse($"kernel=6.1 machine={machine} free=1 {found}".Replace(' ', '\n')));
 }

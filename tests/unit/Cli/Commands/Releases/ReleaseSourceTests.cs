@@ -140,7 +140,7 @@ public sealed class ReleaseSourceTests : IAsyncLifetime
     [InlineData("https:// URL", "--release", "ftp://localhost:1/orch")]
     [InlineData("is not a file", "--program", ".")]
     [InlineData("is not a Linux program", "--program", Package)]
-    [InlineData("dotnet publish src/Server")]
+    [InlineData("dotnet publish src/Client")]
     public async Task Wrong_flags_are_refused(string problem, params string[] words) => Assert.Contains(problem, await RefusalAsync(words));
 
     [Theory]

@@ -94,8 +94,8 @@ internal sealed class FakeHosting(params FakeServer[] servers)
         {
             if (changes.Server.IsNew && changes != first)
                 yield return () => Join(changes);
-            if (changes.Login is { } login)
-                yield return () => Change(changes.Server.Name, n => n with { Spec = n.Spec with { Labels = SshLabel.With(login) } });
+            if (changes.Labels.Count > 0)
+                yield return () => Change(changes.Server.Name, n => n with { Spec = n.Spec with { Labels = changes.Labels } });
         }
 
         foreach (var worker in plan.Promoted)
@@ -121,7 +121,7 @@ internal sealed class FakeHosting(params FakeServer[] servers)
     private Orchestrator.Cli.Commands.Setup.Server Describe(FakeServer server, bool isNamed)
     {
         var links = server.Links.Select(link => link.Split(' ')).ToList();
-        var text = server.Facts + "root=yes\nkernel=6.1.0\nmachine=x86_64\nsystemd=yes\nfree=9000000\ninstaller=deb\n"
+        var text = server.Facts + "kernel=6.1.0\nmachine=x86_64\nsystemd=yes\nfree=9000000\ninstaller=deb\n"
             + $"hostname={server.Hostname}\n"
             + $"boot=1\ntime=0\nkey={server.Name}\nlogin=192.0.2.200 50000 {links[0][0]} 22\nuplink={links[0][1]}\nfirewall=ufw\n"
             + string.Concat(links.Select(link => $"address={link[0]} {link[1]} {server.Name}-{link[1]}\n"))

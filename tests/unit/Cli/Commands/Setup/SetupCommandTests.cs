@@ -1,3 +1,7 @@
+using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Cli.Commands;
+using Orchestrator.Cli.Local;
+using Orchestrator.Tests.Unit.Cli.Commands.Nodes;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Setup;
@@ -10,21 +14,20 @@ public sealed class SetupCommandTests : IDisposable
     public SetupCommandTests()
     {
         File.WriteAllText(At("SHA256SUMS"), $"{new string('a', 64)}  orch_0.12.0_amd64.deb\n");
-        File.WriteAllText(At("ssh"), """
-            #!/bin/sh
-            PATH=/usr/bin:/bin
-            host=$(echo "$*" | sed 's/.* -- \([^ ]*\).*/\1/')
-            case "$*" in
-            *down*) exit 255 ;;
-            -G*) echo "hostname 198.51.100.${host#web}" ;;
-            *'sh -s')
-                cat >/dev/null
-                printf '%s\n' root=yes kernel=6.1.0 machine=x86_64 systemd=yes free=9000000 installer=deb hostname=$host boot=$host \
-                    "time=$(date +%s)" "address=172.31.0.${host#web} eth0 02:00:00:00:00:01" ;;
-            *) touch "$(dirname "$0")/changed" ;;
+        FakeSsh.Write(folder.FullName, """
+            case $host$1 in
+            down*) exit 255 ;;
+            cloud*) echo 'Please log in as the user "debian".'; exit 142 ;;
+            *-G) echo "hostname 198.51.100.${host#web}"; exit ;;
             esac
+            """, """
+            if grep -q 'say kernel\|say hostname\|identify()' "$input"; then
+                printf '%s\n' kernel=6.1.0 machine=x86_64 systemd=yes free=9000000 installer=deb hostname=$host boot=$host \
+                    "time=$(date +%s)$(echo "$host" | sed -n 's/^late.*/99999999999/p')" "address=172.31.0.${host#web} eth0 02:00:00:00:00:01"
+            else
+                touch changed
+            fi
             """);
-        File.SetUnixFileMode(At("ssh"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
     public void Dispose() => folder.Delete(recursive: true);
@@ -45,6 +48,8 @@ public sealed class SetupCommandTests : IDisposable
     [InlineData("setup --yes down1 web1 web1 a/b", "(?s)down1: ssh cannot log in.*web1 is named twice.*'a/b' is not.*Nothing was changed")]
     [InlineData("setup --managers 2 --advertise-addr web3=10.0.0.1 --advertise-addr web1=x web1",
         "(?s)odd.*HOST is one of web1.*'x' is not")]
+    [InlineData("setup --yes root@cloud late1", "(?s)exit code 142:\n.*as the user \"debian\".*late1: the host's 'time' is no number")]
+    [InlineData("setup --open-port 0 --open-port 53/icmp web1", "(?s)--open-port 0: write.*--open-port 53/icmp")]
     [InlineData("-H ssh://web1 setup --name other web2", "--name and -H")]
     public async Task All_problems_are_named_at_once(string command, string expected)
     {
@@ -54,7 +59,7 @@ public sealed class SetupCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("ssh://down", "setup", "would join the cluster of the context shop")]
+    [InlineData("ssh://down", "setup", "The cluster of the context shop cannot be reached")]
     [InlineData("ssh://down", "setup --name staging", "Save the context staging")]
     [InlineData("unix:///no/desktop.sock", "setup", "Save the context web1")]
     [InlineData("unix:///no/desktop.sock", "setup --name shop", "choose another --name")]
@@ -67,22 +72,32 @@ public sealed class SetupCommandTests : IDisposable
         Assert.Contains(expected, result.Out + result.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_current_context_names_no_cluster_to_join()
+    {
+        new ContextStore(At(".docker")).Save(new([]) { Name = "shop", Host = "ssh://web9", Cluster = new("c", "n", []) });
+        await RunAsync("context use shop");
+        var result = await RunAsync("setup --yes web1");
+        Assert.Matches("(?s)give --name shop. For a separate cluster.*Nothing was changed", result.Error);
+    }
+
+    [Fact]
+    public async Task A_server_costs_one_login_and_its_plan_has_the_firewall_and_the_keys()
+    {
+        var result = await RunAsync("setup --dry-run --firewall --open-port 2378 --deploy-keys web1");
+        Assert.Matches("(?s)ssh key.*switch on ufw.*22/tcp, 80/tcp, 443/tcp, 2378/tcp from everywhere.*on the link eth0", result.Out);
+        Assert.Single(File.ReadLines(At("logins")), login => !login.StartsWith("-G", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("root@2001:db8::1", "ssh://root@[2001:db8::1]", "2001:db8::1", null)]
     [InlineData("[2001:db8::1]:2222", "ssh://[2001:db8::1]:2222", "2001:db8::1", 2222)]
     [InlineData("web@Web", "ssh://web@Web", "Web", null)]
     public void A_login_may_have_an_alias_or_an_IPv6_address(string name, string url, string hostname, int? port)
     {
-        using var host = new SshHost(name, [], "ssh");
+        using var host = new SshHost(Shell.FromProcess(new UnixTerminal(), PortableFiles.Instance), name, []);
         Assert.Equal((url, hostname, port), (host.Address.Url, host.Address.Host, host.Address.Port));
     }
-
-    [Theory]
-    [InlineData("/run/user/1000/", "/run/user/1000/")]
-    [InlineData("/private/var/folders/zz/zyxvpxvq6csfxvn_n0000000000000/T/", "/tmp")]
-    [InlineData("/home/Ann Lee/tmp/", "/tmp")]
-    public void The_socket_of_a_shared_login_has_a_path_that_ssh_accepts(string temporary, string expected) =>
-        Assert.Equal(expected, SshHost.ChooseSocketParent(temporary));
 
     private string At(string name) => Path.Combine(folder.FullName, name);
 

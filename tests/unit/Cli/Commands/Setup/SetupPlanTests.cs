@@ -17,14 +17,14 @@ public sealed class SetupPlanTests
             a: a, Linux 6.1.0, x86_64, 8 GiB free
               install orch.deb
               open in ufw: 2377/tcp, 4789/udp, esp from 10.0.0.2; 80/tcp, 443/tcp from everywhere
-              start the cluster as a manager at 10.0.0.1
+              start the cluster as a manager at 10.0.0.1, on the link eth1
 
             b: b, Linux 6.1.0, x86_64, 8 GiB free
               install orch.deb
               open in ufw: 2377/tcp, 4789/udp, esp from 10.0.0.1; 80/tcp, 443/tcp from everywhere
-              join as a worker at 10.0.0.2
+              join as a worker at 10.0.0.2, on the link eth1
 
-            Save the context orch (ssh://a), and make it current, also for docker.
+            Save the context orch (ssh://a), and make it current for orch.
             """, string.Join('\n', SetupText.Plan(plan, new(), ContextPlan.Create(plan, new(), [], null))));
     }
 
@@ -103,12 +103,12 @@ public sealed class SetupPlanTests
             new("a", "203.0.113.1 eth0"),
             new("b", "203.0.113.2 eth0") { Hostname = "A", Facts = "dockerswarm=yes\nbusy=4789/udp\n" },
             new("c", "203.0.113.3 eth0") { ClockOffset = TimeSpan.FromMinutes(-7) },
-            new("f", "203.0.113.6 eth0") { Facts = "root=no\n" },
+            new("f", "203.0.113.6 eth0") { Facts = "lacks=tar\n" },
             new("d", "203.0.113.4 eth0") { Facts = "member=yes\n" },
             new("e", "203.0.113.5 eth0") { Facts = "ufw=deny any 2377 0.0.0.0/0 any 0.0.0.0/0 in\n" });
         var problems = string.Join('\n', hosting.Plan("a b c d e f").Problems);
         foreach (var expected in (string[])["b: a has the host name A", "b: .*Docker's Swarm", "b: .*4789/udp", "c: .* by 7 minutes",
-            "f: .*sudo", "d: .*daemon is not running", "e: a rule in ufw denies 2377/tcp"])
+            "f: .*install tar", "d: .*daemon is not running", "e: a rule in ufw denies 2377/tcp"])
             Assert.Matches(expected, problems);
         Assert.Contains("a: it is the same machine as a: name each server once", hosting.Plan("a a").Problems);
     }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model;
@@ -26,18 +26,26 @@ internal sealed class FakeServers : IAsyncDisposable
 {
     internal const string Key = "SWMKEY-1-secret";
 
-    private const string Ssh = """
-        #!/bin/sh
-        cd "${0%/*}"
-        echo "$*" >>logins
-        while [ "$1" != -- ]; do shift; done
-        [ -e "$2.sock" ] || exit 255
-        case $3 in
-        *dial-stdio*) exec perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new(shift); if (fork) {
-            syswrite STDOUT, $b while sysread $s, $b, 65536 } else {
-            close STDOUT; syswrite $s, $b while sysread STDIN, $b, 65536; shutdown $s, 1 }' "$2.sock" ;;
-        *install-upload*) cat >/dev/null; exit "$(curl -s --unix-socket "$2.sock" http://host/ssh/install)" ;;
-        *) cat >/dev/null; curl -s --unix-socket "$2.sock" http://host/ssh/look ;;
+    private const string Login = """
+        [ -e "$host.sock" ] || exit 255
+        dial() {
+            perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new(shift); $keep = shift; if (fork) {
+                syswrite STDOUT, $b while sysread $s, $b, 65536 } else {
+                close STDOUT; syswrite $s, $b while sysread STDIN, $b, 65536; shutdown $s, 1 unless $keep }' "$host.sock" "$1"
+        }
+        case $1 in *dial-stdio*) dial ''; exit ;; esac
+        """;
+
+    private const string Commands = """
+        case $command in
+        *dial-stdio*) dial keep <"$input" ;;
+        *ORCH_UPLOAD*) ;;
+        'cd /job'*) [ "$code" != 255 ] || exit 255; printf '%s\nruns\n' "$code" ;;
+        *) if grep -q install-upload "$input"; then
+               code=$(curl -s --unix-socket "$host.sock" http://host/ssh/install) && echo /job
+           else
+               curl -s --unix-socket "$host.sock" http://host/ssh/look
+           fi ;;
         esac
         """;
 
@@ -62,12 +70,10 @@ internal sealed class FakeServers : IAsyncDisposable
     internal static async Task<FakeServers> StartAsync(int managers, int workers)
     {
         var servers = new FakeServers();
-        await File.WriteAllTextAsync($"{servers.folder}/ssh.txt", Ssh);
+        FakeSsh.Write(servers.folder, Login, Commands);
         await File.WriteAllTextAsync($"{servers.folder}/orch_0.12.0_amd64.deb", "package");
-
-        // Another process writes the script: a child that this process forks meanwhile would keep it open, and it could not be executed.
-        using var setup = Process.Start("sh", ["-ec", "cd $0; install ssh.txt ssh; sha256sum *.deb >SHA256SUMS", servers.folder]);
-        await setup.WaitForExitAsync();
+        await File.WriteAllTextAsync(
+            $"{servers.folder}/SHA256SUMS", $"{Convert.ToHexString(SHA256.HashData("package"u8))}  orch_0.12.0_amd64.deb\n");
         foreach (var number in Enumerable.Range(1, managers + workers))
         {
             var (host, engine) = (new FakeServer(number, number <= managers), await FakeEngine.StartAsync());
@@ -115,8 +121,8 @@ internal sealed class FakeServers : IAsyncDisposable
         switch (path)
         {
             case "/ssh/look":
-                return Encoding.UTF8.GetBytes("root=yes\nkernel=6.1\nmachine=x86_64\nsystemd=yes\nfree=9000000\npackage=deb\n"
-                    + $"version=orch version {host.Version}\n{(host.IsAway ? "" : "active=yes\n")}");
+                return Encoding.UTF8.GetBytes("kernel=6.1\nmachine=x86_64\nsystemd=yes\nfree=9000000\npackage=deb\n"
+                    + $"version=orch version {host.Version}\nbuild={host.Version}\n{(host.IsAway ? "" : "active=yes\n")}");
             case "/ssh/install":
                 Acts.Add($"install {host.Name} {Swarm.Spec.Dispatcher.HeartbeatPeriod.TotalSeconds}s");
                 return Encoding.UTF8.GetBytes($"{host.OnInstall?.Invoke() ?? Restart(host)}");

@@ -7,11 +7,12 @@ public sealed class SshLoginPlanTests
 {
     [Theory]
     [InlineData("ssh://me@gate", null, "203.0.113.5", "me@203.0.113.5")]
-    [InlineData("ssh://me@gate", null, "10.0.0.5", "me@10.0.0.5 via me@gate")]
-    [InlineData("ssh://gate", null, "fd00::5", "[fd00::5] via gate")]
-    [InlineData("ssh://me@gate:2222", null, "100.64.0.5", "me@100.64.0.5:2222 via me@gate:2222, me@100.64.0.5 via me@gate:2222")]
-    [InlineData("ssh://me@gate", "admin@db.example:22", "10.0.0.5", "admin@db.example:22, admin@10.0.0.5 via me@gate")]
-    [InlineData("ssh://me@gate", "root@10.0.0.5", "10.0.0.5", "root@10.0.0.5 via me@gate")]
+    [InlineData("ssh://me@gate", null, "10.0.0.5", "me@10.0.0.5 via me@gate, me@10.0.0.5")]
+    [InlineData("ssh://gate", null, "fd00::5", "[fd00::5] via gate, [fd00::5]")]
+    [InlineData("ssh://me@gate:2222", null, "100.64.0.5",
+        "me@100.64.0.5:2222 via me@gate:2222, me@100.64.0.5 via me@gate:2222, me@100.64.0.5:2222, me@100.64.0.5")]
+    [InlineData("ssh://me@gate", "admin@db.example:22", "10.0.0.5", "admin@db.example:22, admin@10.0.0.5 via me@gate, admin@10.0.0.5")]
+    [InlineData("ssh://me@gate", "root@10.0.0.5", "10.0.0.5", "root@10.0.0.5, root@10.0.0.5 via me@gate")]
     [InlineData(null, null, "10.0.0.5", "10.0.0.5")]
     [InlineData(null, null, "-oProxyCommand=id", "")]
     public void The_label_comes_before_the_address_and_private_addresses_are_reached_through_the_context(

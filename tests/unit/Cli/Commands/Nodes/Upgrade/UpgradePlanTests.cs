@@ -11,7 +11,7 @@ public sealed class UpgradePlanTests
 {
     private static readonly RemoteHostFacts Old = new()
     {
-        Root = "yes", Kernel = "6.1", Machine = "x86_64", Systemd = true, FreeBytes = 1L << 30, Active = true, Version = "0.11.0",
+        Kernel = "6.1", Machine = "x86_64", Systemd = true, FreeBytes = 1L << 30, Active = true, Version = "0.11.0",
         Digest = "old", Package = PackageFormat.Deb,
     };
 

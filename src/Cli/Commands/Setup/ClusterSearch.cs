@@ -1,0 +1,131 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Cli.Commands.Contexts;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Cli.Commands.Setup;
+
+/// <summary>
+/// Finds the cluster that a command names: by <c>--name</c>, by a flag or a variable, or by one of its managers. The current context names
+/// none, so it only keeps a second cluster from being made by mistake.
+/// </summary>
+internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
+{
+    private const string Separate = "For a separate cluster, give --name with a new name";
+
+    private readonly ContextStore store = call.Contexts();
+
+    private Server? Manager { get; } =
+        logins.Servers.FirstOrDefault(server => server.Swarm is { ControlAvailable: true, LocalNodeState: LocalNodeState.Active });
+
+    private ClusterTarget FromServers => new() { Client = Manager is null ? null : logins.ClientOf(Manager) };
+
+    /// <exception cref="CommandException">The choice is uncertain, and a wrong cluster could be made or joined.</exception>
+    internal async Task<ClusterTarget> FindAsync(string? name, CancellationToken stop)
+    {
+        if (name is not null)
+            return store.Find(name) is { } named ? await FromContextAsync(named, stop) : FromServers with { NewName = name };
+        if (ClusterTarget.IsChosenExplicitly(call))
+        {
+            var isManager = await LeadsToManagerAsync(call.Client, ClusterTarget.Describe(call), stop);
+            return isManager ? ClusterTarget.FromClient(call) : FromServers;
+        }
+
+        if (store.List().Where(IsOfServers).OrderByDescending(saved => saved.Name == call.Context.Name).FirstOrDefault() is { } own)
+            return FromOwnContext(own);
+        return Manager is not null ? FromServers : await FromCurrentAsync(stop);
+    }
+
+    private bool IsOfServers(EngineContext context) => (context.Cluster, Manager?.Swarm?.Cluster) is ({ } known, { } found)
+        ? known.Id == found.Id
+        : logins.Servers.Any(server => server.Url == context.Host);
+
+    /// <summary>The context's own server may have been installed again.</summary>
+    private ClusterTarget FromOwnContext(EngineContext context)
+    {
+        if (Manager is not null)
+            return FromServers with { Context = context.Name };
+        var server = logins.Servers.First(named => named.Url == context.Host);
+        if (server.IsNew && context.Cluster is { Managers.Count: > 0 } cluster)
+        {
+            throw new CommandException($"{server.Name} was a manager of the cluster of the context {context.Name}. To put it back: "
+                + $"orch --context {context.Name} node replace {cluster.NodeId} {ShellQuoting.Quote(server.Name)}\n{Separate}");
+        }
+
+        return new()
+        {
+            Context = context.Name,
+            Warning = logins.Servers.All(named => named.IsNew)
+                ? $"{server.Name} was in the cluster of the context {context.Name}. If that cluster still runs, name a manager of it too"
+                : null,
+        };
+    }
+
+    private async Task<ClusterTarget> FromContextAsync(EngineContext context, CancellationToken stop)
+    {
+        if (IsOfServers(context) && (Manager is not null || context.Cluster is not { Managers.Count: > 0 }))
+            return FromOwnContext(context);
+        var (client, chosenBy) = (Connect(context), $"the context {context.Name}");
+        try
+        {
+            return client is not null && await LeadsToManagerAsync(client, chosenBy, stop)
+                ? new() { Client = client, Context = context.Name, ChosenBy = chosenBy }
+                : throw new CommandException($"the context {context.Name} exists, and leads to no cluster of orch: choose another --name");
+        }
+        catch (CommandException) when (Manager is not null && context is { Cluster: null } && client?.Address.Ssh is not null)
+        {
+            return FromServers with { Context = context.Name, IsContextStale = true };
+        }
+    }
+
+    /// <summary>Servers that are nodes already join nothing, so the current cluster may be completed for them.</summary>
+    private async Task<ClusterTarget> FromCurrentAsync(CancellationToken stop)
+    {
+        var (context, chosenBy) = (store.Find(call.Context.Name), ClusterTarget.Describe(call));
+        var joins = logins.Servers.Any(server => server.IsNew);
+        var client = context is null ? call.Client : Connect(context);
+        if (joins && client?.Address is { Ssh: not null, Context.Cluster: not null })
+            throw Unnamed();
+        if (client is null || !await LeadsToManagerAsync(client, chosenBy, stop))
+            return FromServers;
+        return joins ? throw Unnamed() : new() { Client = client, Context = context?.Name, ChosenBy = chosenBy };
+
+        CommandException Unnamed() => new($"The command names no cluster, but {chosenBy} has one. To add the servers to that cluster, "
+            + (context is null ? $"write 'orch -H unix://{EngineAddress.DefaultPath} setup'" : $"give --name {context.Name}")
+            + $". {Separate}");
+    }
+
+    /// <summary>Null for the pipe of Docker on Windows.</summary>
+    private EngineClient? Connect(EngineContext context) =>
+        context.Host.StartsWith("npipe:", StringComparison.Ordinal) ? null : logins.Connect(context.Name, call.Config.Folder);
+
+    /// <summary>False if the address leads to Docker, to a host outside of any cluster, or to a local socket without a daemon.</summary>
+    private static async Task<bool> LeadsToManagerAsync(EngineClient client, string chosenBy, CancellationToken stop)
+    {
+        InfoReply info;
+        try
+        {
+            info = await client.GetAsync<InfoReply>("/info", stop);
+        }
+        catch (EngineUnreachableException) when (client.Address is { Ssh: null, Tcp: null })
+        {
+            return false;
+        }
+        catch (EngineUnreachableException failure)
+        {
+            throw new CommandException($"{failure.Message}\nThe cluster of {chosenBy} cannot be reached: name a manager of it too. {Separate}");
+        }
+
+        if (info.DefaultRuntime != "orch" || info.Swarm.LocalNodeState == LocalNodeState.Inactive)
+            return false;
+        return info.Swarm switch
+        {
+            { LocalNodeState: LocalNodeState.Locked } =>
+                throw new CommandException($"the manager of {chosenBy} is locked: run 'orch swarm unlock' first. {Separate}"),
+            { ControlAvailable: false } => throw new CommandException($"{chosenBy} leads to {info.Name}, which is no manager. {Separate}"),
+            _ => true,
+        };
+    }
+}

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Nodes;
+using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Volumes;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Setup;
+
+/// <summary>
+/// <c>orch node replace</c>: sets a server up with the role and the labels of a node, and takes that node out of the cluster. The old node
+/// goes last, so that a repeat of an interrupted command still finds it.
+/// </summary>
+internal sealed class NodeReplaceCommand
+{
+    private readonly SetupFlags flags = new(Flags.One(SetupFlags.ServerName));
+    private readonly Argument<string> name = Flags.One("NODE");
+
+    private readonly Option<bool> force = Flags.Switch(
+        "--force", "Remove the old node also if services or the only copies of volumes depend on it, and do not wait for them", "-f");
+
+    internal static Command Create(Shell shell)
+    {
+        var own = new NodeReplaceCommand();
+        return new Command("replace", "Put a new server in the place of a node, which may be down")
+            .WithAction(shell, [own.force, own.name, .. own.flags.ForServers], own.RunAsync);
+    }
+
+    private async Task<int> RunAsync(Invocation call, CancellationToken stop)
+    {
+        using var run = new SetupRun(call, flags);
+        var nodes = await NodeJoin.WithLeaderAsync(call.Shell.Time, () => call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop), stop);
+        await run.InspectServersAsync(stop);
+        var replacement = await PlanAsync(call, nodes, run.Logins.Servers[0], stop);
+        var target = ClusterTarget.FromClient(call);
+        var plan = await run.PlanAsync(target, replacement.Old, stop);
+        await run.PrintAsync([.. SetupText.Plan(plan, target, context: null), "", replacement.Steps, ""]);
+        await call.WarnAsync(plan.Warnings.Concat(replacement.Warnings).Select(warning => $"WARNING: {warning}"));
+        if (!await run.ConfirmAsync(stop))
+            return 0;
+
+        // With the absent manager still voting, the new one would raise the majority before it can take part.
+        if (!replacement.IsAlive)
+            await new NodeRemoval(call, replacement.Old.Id, replacement.Name).DemoteAsync(stop);
+        await run.ApplyAsync(plan, target, context: null, stop);
+        var successor = plan.Servers[0];
+        var manager = successor.IsManager ? run.Logins.ClientOf(successor.Server) : call.Client;
+        var context = MoveContext(call, replacement.Old, successor);
+        var oldDaemon = plan.State.ServerOf(replacement.Old) is { } old ? run.Logins.ClientOf(old) : null;
+        await RemoveAsync(call.With(manager), replacement, oldDaemon, stop);
+
+        var problems = await run.ProveAsync(manager, context, stop);
+        var count = plan.Peers.Count(peer => peer.Node?.Id != replacement.Old.Id);
+        await run.PrintAsync(["", $"{successor.Server.Name} has replaced {replacement.Name}. The cluster has {Humanized.Count(count, "node")}."]);
+        await run.PrintProblemsAsync(problems);
+        await run.PrintAsync([$"Next: in DNS, put {SetupText.FindPublicAddress(successor.Server)} in the place of the old server's address."]);
+        return 0;
+    }
+
+    private async Task<NodeReplacePlan> PlanAsync(Invocation call, IReadOnlyList<Node> nodes, Server server, CancellationToken stop)
+    {
+        List<string> problems = [];
+        var old = NodeNames.Find([.. nodes.Where(node => node.Id.Value != server.Swarm?.NodeId)], call.Get(name), problems)
+            ?? throw new CommandException(problems[0] + (server.IsNew ? "" : $", apart from {server.Name}, which is a node already"));
+        var services = await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop);
+        var volumes = (await call.Client.OwnedVolumesOrFailAsync(stop)).Select(overview => overview.Volume);
+        var plan = NodeReplacePlan.Create(old, server.Facts.Hostname, services, volumes);
+        return plan is { IsAlive: true, Stranded.Count: > 0 } && !call.Get(force)
+            ? throw new CommandException($"{string.Join('\n', plan.Warnings)}\nNothing was changed. --force goes on all the same.")
+            : plan;
+    }
+
+    /// <summary>
+    /// Returns the name of the command's context, if it has one. A context of the old node gets the new server's address.
+    /// </summary>
+    private static string? MoveContext(Invocation call, Node old, ServerChanges successor)
+    {
+        if (call.Client.Address.Context is not { } context)
+            return null;
+        if (successor.IsManager && context.Cluster?.NodeId == old.Id.Value)
+            context.Update(successor.Server.Url!, cluster: null);
+        return context.Name;
+    }
+
+    private async Task RemoveAsync(Invocation cluster, NodeReplacePlan plan, EngineClient? there, CancellationToken stop)
+    {
+        var removal = new NodeRemoval(cluster, plan.Old.Id, plan.Name);
+        try
+        {
+            await NodeAddCommand.PrintAsync(cluster.Shell, $"{plan.Name}: {(plan.IsAlive ? "moving its tasks and volumes" : "removing it")}");
+            await (plan.IsAlive ? removal.RetireAsync(there, cluster.Get(force), stop) : removal.RemoveAsync(cluster.Get(force), stop));
+        }
+        catch (Exception failure) when (failure is CommandException or EngineException)
+        {
+            throw new CommandException(
+                $"{failure.Message}\nThe new server is a node, but {plan.Name} is not removed. The same command continues from here.");
+        }
+    }
+}

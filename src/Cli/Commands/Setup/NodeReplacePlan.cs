@@ -1,0 +1,39 @@
+using Orchestrator.Cli.Commands.Nodes.Upgrade;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Setup;
+
+/// <summary>Decides what becomes of a node that another server replaces, and what that costs.</summary>
+/// <param name="Stranded">The services whose constraints admit only the old node.</param>
+/// <param name="OnlyCopies">The volumes whose data is only on the old node, which is down.</param>
+internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded, IReadOnlyList<string> OnlyCopies)
+{
+    internal bool IsAlive => Old.Status.State == NodeState.Ready;
+
+    internal string Name => SurveyedNode.NameOf(Old);
+
+    internal string Steps => (IsAlive, Old.Spec.Role) switch
+    {
+        (true, _) => $"Then move the tasks and volumes of {Name} away, and take it out of the cluster. Its disk stays as it is.",
+        (_, NodeRole.Manager) => $"{Name} is down. Demote it first, and remove it after the join.",
+        _ => $"{Name} is down. Remove it after the join.",
+    };
+
+    internal IEnumerable<string> Warnings => Stranded
+        .Select(service => $"service {service} may run only on {Name}: change its constraint, or it stays down")
+        .Concat(OnlyCopies.Select(volume => $"volume {volume} has its data only on {Name}, so that node is removed only with --force. "
+            + $"To continue from a backup: orch volume restore {volume}"));
+
+    /// <param name="hostname">The host name of the new server.</param>
+    internal static NodeReplacePlan Create(Node old, string hostname, IEnumerable<Service> services, IEnumerable<OwnedVolume> volumes)
+    {
+        List<string> lost = [$"node.id=={old.Id.Value}"];
+        if (!string.Equals(old.Description?.Hostname, hostname, StringComparison.OrdinalIgnoreCase))
+            lost.Add($"node.hostname=={old.Description?.Hostname}");
+        var stranded = services.Where(service => (service.Spec.TaskTemplate.Placement?.Constraints ?? [])
+            .Any(constraint => lost.Contains(constraint.Replace(" ", "", StringComparison.Ordinal), StringComparer.OrdinalIgnoreCase)));
+        var only = volumes.Where(volume => old.Status.State != NodeState.Ready && volume.Standbys.Count == 0);
+        return new(old, [.. stranded.Select(service => service.Spec.Name)], [.. only.SelectMany(volume => volume.OnlyOn(old.Id))]);
+    }
+}
