@@ -44,9 +44,34 @@ internal sealed record ComposeBuild
     /// <summary>The reasons why orch cannot build the image. They matter only if the image has no other source.</summary>
     public IReadOnlyList<BuildBlocker> Blockers { get; init; } = [];
 
+    /// <summary>Whether one build serves both. A member that is not named here is compared as the record compares it.</summary>
+    internal bool MakesSameImage(ComposeBuild other)
+    {
+        var steps = other.Steps with { Hosts = Steps.Hosts, Ulimits = Steps.Ulimits, Entitlements = Steps.Entitlements };
+        var rest = other with
+        {
+            At = At, Tags = Tags, Args = Args, Labels = Labels, Platforms = Platforms, Contexts = Contexts, Secrets = Secrets,
+            Agents = Agents, Blockers = Blockers, Steps = steps,
+        };
+        return rest == this && other.Blockers.Count == 0 && ListItems().SequenceEqual(other.ListItems());
+    }
+
     /// <summary>Whether the daemon fetches a context: a repository, an archive or an image. Any other context is a path.</summary>
     internal static bool IsUrl(string context) =>
         context.Contains("://", StringComparison.Ordinal) || context.StartsWith("git@", StringComparison.Ordinal);
+
+    private IEnumerable<(string List, string Name, string? Value)> ListItems() =>
+    [
+        .. Args.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => (nameof(Args), pair.Key, (string?)pair.Value)),
+        .. Labels.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => (nameof(Labels), pair.Key, (string?)pair.Value)),
+        .. Contexts.Select(pair => (nameof(Contexts), pair.Name, pair.Value)),
+        .. Agents.Select(pair => (nameof(Agents), pair.Name, pair.Value)),
+        .. Secrets.Select(secret => (nameof(Secrets), secret.Source, (string?)secret.File.Name)),
+        .. Platforms.Select(platform => (nameof(Platforms), platform, (string?)null)),
+        .. Steps.Hosts.Select(host => (nameof(Steps.Hosts), host, (string?)null)),
+        .. Steps.Entitlements.Select(name => (nameof(Steps.Entitlements), name, (string?)null)),
+        .. Steps.Ulimits.Select(limit => (nameof(Steps.Ulimits), limit.Name, (string?)$"{limit.Soft}:{limit.Hard}")),
+    ];
 }
 
 /// <summary>The settings of the containers in which a build runs its RUN steps.</summary>

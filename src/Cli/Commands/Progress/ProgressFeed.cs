@@ -8,13 +8,15 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Cli.Commands.Progress;
 
 /// <summary>Watches some services after a change, and shows their progress and the warnings of their nodes.</summary>
-internal sealed class ProgressFeed(Invocation call, WaitBaseline baseline, ChangeScope scope, IReadOnlyList<string> ids) : IAsyncDisposable
+/// <param name="isUnchanged">See <see cref="ServiceMonitor.IsUnchanged"/>.</param>
+internal sealed class ProgressFeed(
+    Invocation call, WaitBaseline baseline, ChangeScope scope, IReadOnlyList<string> ids, bool isUnchanged = false) : IAsyncDisposable
 {
     /// <summary>The interval at which the monitor period is checked, also while nothing changes.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ServiceProgressDisplay display = new(call.Shell);
-    private readonly ServiceMonitor monitor = new(baseline, scope);
+    private readonly ServiceMonitor monitor = new(baseline, scope) { IsUnchanged = isUnchanged };
     private readonly VolumePoll poll = new(call.Client, call.Shell.Time);
     private readonly HashSet<string> warned = new(StringComparer.Ordinal);
     private readonly long began = call.Shell.Time.GetTimestamp();
@@ -51,9 +53,9 @@ internal sealed class ProgressFeed(Invocation call, WaitBaseline baseline, Chang
         await Watch.WaitForChangeAsync(PollInterval, call.Shell.Time, stop);
         if (Removed is not null)
             return;
-        var wasOver = IsOver;
+        var mayHaveOldVolumes = Lines.Count > 0 && !IsOver;
         await EvaluateAsync(stop);
-        if (IsOver && !wasOver)
+        if (IsOver && mayHaveOldVolumes)
         {
             poll.Expire(); // the verdict must not rest on volumes that are older than the tasks
             await EvaluateAsync(stop);

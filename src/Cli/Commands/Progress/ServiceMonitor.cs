@@ -19,6 +19,9 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
     private readonly ReleasedVerdicts released = new();
     private TimeSpan? steadySince;
 
+    /// <summary>The command has changed nothing, so tasks that ran before it need not prove that they keep running.</summary>
+    internal bool IsUnchanged { get; init; }
+
     /// <summary>Whether the last evaluation found that all services run, and have done so for long enough.</summary>
     internal bool IsDone { get; private set; }
 
@@ -39,7 +42,9 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
         }
 
         steadySince = allRun ? steadySince ?? elapsed : null;
-        IsDone = elapsed - steadySince >= StablePeriod && seen.TrueForAll(line => line.State == VerdictState.Running);
+        var isAsBefore = IsUnchanged
+            && tasksOf.SelectMany(own => own).All(task => baseline.WasRunning(task) || baseline.Ended.Contains(task.Id));
+        IsDone = (isAsBefore || elapsed - steadySince >= StablePeriod) && seen.TrueForAll(line => line.State == VerdictState.Running);
         return seen;
     }
 

@@ -45,8 +45,9 @@ internal sealed class ServiceWaiter(Invocation call)
     /// <summary>Records the tasks and services as they are. Call it before the change.</summary>
     internal async Task RecordBaselineAsync(IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop)
     {
-        var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
-            EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop);
+        var path = EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters)));
+        await call.Client.PrefetchAsync([new(path), new("/services")], stop);
+        var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(path, stop);
         var services = await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop);
         baseline.Add(services, tasks);
         var global = services.Where(s => s.Spec.Mode.Global is not null).Select(s => s.Id).ToHashSet();
@@ -122,7 +123,7 @@ internal sealed class ServiceWaiter(Invocation call)
     {
         if (ids.Count == 0)
             return true;
-        await using var feed = Follow(ids, IsRollback);
+        await using var feed = new ProgressFeed(call, baseline, Scope(IsRollback), ids, isUnchanged: true) { Quiet = Quiet };
         while (!feed.IsOver)
         {
             await feed.AdvanceAsync(stop);

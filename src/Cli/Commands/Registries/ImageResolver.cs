@@ -51,18 +51,23 @@ internal static class ImageResolver
     /// <exception cref="EngineException">The registry does not have it, or does not answer.</exception>
     internal static async Task<ServiceImage> QueryRegistryAsync(this Invocation call, string image, CancellationToken stop)
     {
-        var name = RegistryCalls.Name(image);
-        var asked = RegistryHeader.From(await call.CredentialsAsync(image, stop));
-        var reply = await call.Client.GetAsync<DistributionReply>($"/distribution/{EngineClient.Name(name.Familiar)}/json", stop, asked);
-        return new($"{name.Familiar}@{reply.Descriptor.Digest}", [.. reply.Platforms.Select(PlatformOf)]);
+        var request = await call.RegistryRequestAsync(image, stop);
+        var reply = await call.Client.GetAsync<DistributionReply>(request.Path, stop, request.Credentials);
+        return new($"{RegistryCalls.Name(image).Familiar}@{reply.Descriptor.Digest}", [.. reply.Platforms.Select(PlatformOf)]);
     }
+
+    internal static async Task<GetRequest> RegistryRequestAsync(this Invocation call, string image, CancellationToken stop) => new(
+        $"/distribution/{EngineClient.Name(RegistryCalls.Name(image).Familiar)}/json",
+        RegistryHeader.From(await call.CredentialsAsync(image, stop)));
+
+    internal static string LocalPath(string image) => $"/images/{EngineClient.Name(RegistryCalls.Name(image).Familiar)}/json";
 
     /// <summary>This host's image of that name; null if it has none.</summary>
     internal static async Task<ImageInspect?> FindLocalAsync(this Invocation call, string image, CancellationToken stop)
     {
         try
         {
-            return await call.Client.GetAsync<ImageInspect>($"/images/{EngineClient.Name(RegistryCalls.Name(image).Familiar)}/json", stop);
+            return await call.Client.GetAsync<ImageInspect>(LocalPath(image), stop);
         }
         catch (EngineException e) when (e.Status == 404)
         {
@@ -87,7 +92,7 @@ internal static class ImageResolver
     }
 
     /// <summary>Whether the name says which content is wanted: by a digest, or because it is an image's ID.</summary>
-    private static bool IsPinned(string image) =>
+    internal static bool IsPinned(string image) =>
         image.Contains('@') || image.StartsWith("sha256:", StringComparison.Ordinal) || RegistryCalls.Name(image).Digest is not null;
 
     /// <summary>

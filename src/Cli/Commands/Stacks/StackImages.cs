@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Registries;
@@ -68,57 +69,16 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         }
     }
 
-    /// <summary>
-    /// Builds the images of services with <c>build</c>. Uses an existing image instead if the file names it and it does not come from a
-    /// build on this host.
-    /// </summary>
     internal async Task BuildAsync(ComposeFile file, string stack, TerminalWriter output, CancellationToken stop)
     {
-        foreach (var service in file.Services)
-        {
-            if (service.Build is not { } build)
-                continue;
-            var image = StackConversion.ImageOf(service, stack);
-            var (inputs, blockers) = StackBuildInputs.Find(call, file, service.Name, build);
-            var here = service.Image is null || service.Pull == PullPolicy.Build ? null : await call.FindLocalAsync(image, stop);
-            if (service.Image is not null && service.Pull != PullPolicy.Build)
-            {
-                if (here is not null
-                    ? blockers.Count > 0 || !IsBuiltAgain(service, build, here)
-                    : await IsInRegistryAsync(image, service.Pull, stop))
-                {
-                    await output.WriteLineAsync($"Using the existing image {image} for service {service.Name}; to build it at every deploy, set pull_policy: build");
-                    continue;
-                }
-
-                if (blockers.Count > 0)
-                    throw new CommandException($"neither this host nor a registry has the image {image} of service {service.Name}, and it cannot be built:\n{string.Join('\n', blockers)}");
-            }
-
-            if (blockers.Count > 0)
-                throw new CommandException(string.Join('\n', blockers));
-            if (built.Count == 0)
-                await DeployedAsync(stack, stop); // a host that is not a manager refuses this, which spares the build
-            await output.WriteLineAsync($"Building {image} for service {service.Name}");
-            await using var steps = call.Shell.IsTerminal ? new CachedStepFilter(output.Raw) : null;
-            try
-            {
-                built[image] = await BuildCommand.RunAsync(
-                    call, build with { Tags = [image, .. build.Tags] }, inputs, steps is null ? output : new(steps), stop);
-                if (steps is { IsHolding: true })
-                    await output.WriteLineAsync("  all steps are cached");
-            }
-            catch (CommandException e)
-            {
-                steps?.Release();
-                var instead = here is null ? "" : "\nTo deploy the image that this host has, set pull_policy: missing";
-                throw new CommandException($"{build.At}: the build of service {service.Name} failed: {e.Message}{instead}");
-            }
-        }
+        foreach (var (image, result) in await new StackBuilds(call, file, stack, output, AsksRegistries).RunAsync(stop))
+            built[image] = result;
     }
 
     internal async Task<StackSpec> ResolveAsync(StackSpec spec, ComposeFile file, string stack, CancellationToken stop)
     {
+        if (call.Client.CanPrefetch)
+            await PrefetchAsync(file, stack, stop);
         await VolumeQueries.RequireSupportAsync(call.Client, file, spec, stop);
         if (file.Services.Any(service => service.Routes.Count > 0))
             await call.Client.RequireRoutesAsync(stop);
@@ -147,7 +107,8 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             }
 
             // Another deploy may have built the same name since.
-            if (result?.Digest is { } digest && (await call.FindLocalAsync(image.Name, stop))?.Id != result.Id)
+            if (result?.Digest is { } digest && !image.Name.EndsWith($"@{digest}", StringComparison.Ordinal)
+                && (await call.FindLocalAsync(image.Name, stop))?.Id != result.Id)
                 image = image with { Name = $"{RegistryCalls.Name(name).Familiar}@{digest}" };
             if (service.TaskTemplate.Placement is { Platforms: { Count: > 0 } platforms })
                 image = image with { Platforms = platforms };
@@ -191,28 +152,27 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         return RegistryHeader.From(all);
     }
 
-    /// <summary>
-    /// Whether a deploy builds an image that this host has: one that was built here, and whose Dockerfile is here. An image from a
-    /// registry or an archive is used as it is. The build cache makes the build of an unchanged image short, and the result is the same
-    /// image.
-    /// </summary>
-    private static bool IsBuiltAgain(ComposeService service, ComposeBuild build, ImageInspect here) =>
-        service.Pull == PullPolicy.Unspecified && here.Metadata.LastTagTime > default(DateTimeOffset) && here.Metadata.NotBuiltHere != true
-        && (build.DockerfileText is not null || File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile")));
-
-    private async Task<bool> IsInRegistryAsync(string image, PullPolicy policy, CancellationToken stop)
+    /// <summary>The requests that certainly follow, up to the plan of the mounts. No registry is asked in vain.</summary>
+    private async Task PrefetchAsync(ComposeFile file, string stack, CancellationToken stop)
     {
-        if (resolve == "never" || policy == PullPolicy.Never)
-            return false;
-        try
+        List<GetRequest> requests = [new(new StackPathClient(call, stack).MountsPath)];
+        if (file.Volumes.Any(volume => volume.Settings.Count > 0))
+            requests.Add(new(VolumeQueries.All));
+        if (file.Services.Any(service => service.Routes.Count > 0))
+            requests.Add(new(RouteQueries.All));
+        foreach (var service in file.Services.Where(service => !skipped.ContainsKey(StackConversion.NameOf(service, stack))))
         {
-            await call.QueryRegistryAsync(image, stop);
-            return true;
+            var image = StackConversion.ImageOf(service, stack);
+            if (unbuilt.Contains(image) || assumed.ContainsKey(image) || ImageResolver.IsPinned(image))
+                continue;
+            var prefersLocal = service.Pull is PullPolicy.Missing or PullPolicy.Never;
+            if (built.ContainsKey(image) || prefersLocal)
+                requests.Add(new(ImageResolver.LocalPath(image)));
+            if (built.ContainsKey(image) ? service.Image is null : resolve == "always" && !prefersLocal)
+                requests.Add(await call.RegistryRequestAsync(image, stop));
         }
-        catch (EngineException)
-        {
-            return false; // the caller builds the image
-        }
+
+        await call.Client.PrefetchAsync(requests, stop);
     }
 
     private async Task<ServiceImage> ResolveAsync(string image, PullPolicy policy, CancellationToken stop)

@@ -109,7 +109,8 @@ public sealed class StackImageTests
     [Fact]
     public async Task A_host_that_is_not_a_manager_refuses_before_the_build()
     {
-        await using var engine = (await StartAsync()).On("GET /services", """{"message":"This node is not a swarm manager."}""", 503);
+        await using var engine = (await StartAsync())
+            .On("GET /orch/stacks/shop", """{"message":"This node is not a swarm manager."}""", 503);
         var ran = await DeployAsync(engine, "build: 'https://git.example/shop.git'");
         Assert.Equal((1, "", "Error response from daemon: This node is not a swarm manager.\n"), (ran.Code, ran.Out, ran.Error));
         Assert.DoesNotContain(engine.Calls, c => c.Call.StartsWith("POST", StringComparison.Ordinal));

@@ -8,10 +8,12 @@ namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 /// <summary>The calls by which a deploy learns about a stack's paths, and sends their files.</summary>
 internal sealed class StackPathClient(Invocation call, string stack)
 {
+    internal string MountsPath => $"{Root}/mounts";
+
     private string Root => $"/orch/stacks/{EngineClient.Name(stack)}";
 
     /// <summary>Null if the manager's release is older.</summary>
-    internal Task<StackMounts?> GetMountsAsync(CancellationToken stop) => FindAsync<StackMounts>($"{Root}/mounts", stop);
+    internal Task<StackMounts?> GetMountsAsync(CancellationToken stop) => FindAsync<StackMounts>(MountsPath, stop);
 
     internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(PathQuery query, CancellationToken stop) =>
         query.Paths.Count + query.Volumes.Count == 0

@@ -1,0 +1,119 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Images;
+using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Engine;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>
+/// Builds the images of services with <c>build</c>, once for all services with the same settings. Uses an existing image instead if the
+/// file names it and it does not come from a build on this host.
+/// </summary>
+internal sealed class StackBuilds(Invocation call, ComposeFile file, string stack, TerminalWriter output, bool asksRegistries)
+{
+    /// <returns>The results by the image's name. Null: the daemon reported none.</returns>
+    internal async Task<Dictionary<string, BuiltImage?>> RunAsync(CancellationToken stop)
+    {
+        var built = new Dictionary<string, BuiltImage?>(StringComparer.Ordinal);
+        var left = file.Services.Where(service => service.Build is not null).ToList();
+        while (left is [var service, ..])
+        {
+            left.RemoveAt(0);
+            var (inputs, blockers) = StackBuildInputs.Find(call, file, service.Name, service.Build!);
+            var here = IsAlwaysBuilt(service) ? null : await call.FindLocalAsync(ImageOf(service), stop);
+            if (!IsAlwaysBuilt(service) && await UsesExistingAsync(service, here, blockers, stop))
+                continue;
+            if (blockers.Count > 0)
+                throw new CommandException(string.Join('\n', blockers));
+            var others = left.FindAll(other => SharesBuild(service, other));
+            left.RemoveAll(others.Contains);
+            var result = await BuildAsync([service, .. others], inputs, here, stop);
+            foreach (var image in others.Prepend(service).Select(ImageOf))
+                built[image] = result;
+        }
+
+        return built;
+    }
+
+    private static bool IsAlwaysBuilt(ComposeService service) => service.Image is null || service.Pull == PullPolicy.Build;
+
+    /// <summary>
+    /// Whether a deploy builds an image that this host has: one that was built here, and whose Dockerfile is here. An image from a
+    /// registry or an archive is used as it is. The build cache makes the build of an unchanged image short, and the result is the same
+    /// image.
+    /// </summary>
+    private static bool IsBuiltAgain(ComposeService service, ComposeBuild build, ImageInspect here) =>
+        service.Pull == PullPolicy.Unspecified && here.Metadata.LastTagTime > default(DateTimeOffset) && here.Metadata.NotBuiltHere != true
+        && (build.DockerfileText is not null || File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile")));
+
+    private string ImageOf(ComposeService service) => StackConversion.ImageOf(service, stack);
+
+    private bool SharesBuild(ComposeService service, ComposeService other) =>
+        (IsAlwaysBuilt(other) || other.Image == service.Image) && service.Build!.MakesSameImage(other.Build!);
+
+    private async Task<bool> UsesExistingAsync(
+        ComposeService service, ImageInspect? here, IReadOnlyList<BuildBlocker> blockers, CancellationToken stop)
+    {
+        var image = ImageOf(service);
+        var exists = here is null
+            ? await IsInRegistryAsync(image, service.Pull, stop)
+            : blockers.Count > 0 || !IsBuiltAgain(service, service.Build!, here);
+        if (exists)
+        {
+            await output.WriteLineAsync(
+                $"Using the existing image {image} for service {service.Name}; to build it at every deploy, set pull_policy: build");
+        }
+        else if (blockers.Count > 0)
+        {
+            throw new CommandException(
+                $"neither this host nor a registry has the image {image} of service {service.Name}, and it cannot be built:\n"
+                + string.Join('\n', blockers));
+        }
+
+        return exists;
+    }
+
+    private async Task<bool> IsInRegistryAsync(string image, PullPolicy policy, CancellationToken stop)
+    {
+        if (!asksRegistries || policy == PullPolicy.Never)
+            return false;
+        try
+        {
+            await call.QueryRegistryAsync(image, stop);
+            return true;
+        }
+        catch (EngineException)
+        {
+            return false; // the caller builds the image
+        }
+    }
+
+    /// <param name="here">The image of the first service that this host has.</param>
+    private async Task<BuiltImage?> BuildAsync(
+        List<ComposeService> services, BuildInputs inputs, ImageInspect? here, CancellationToken stop)
+    {
+        var build = services[0].Build!;
+        foreach (var service in services)
+            await output.WriteLineAsync($"Building {ImageOf(service)} for service {service.Name}");
+        var tags = services.SelectMany(service => service.Build!.Tags.Prepend(ImageOf(service))).Distinct(StringComparer.Ordinal);
+        await using var steps = call.Shell.IsTerminal ? new CachedStepFilter(output.Raw) : null;
+        try
+        {
+            var progress = steps is null ? output : new(steps);
+            var result = await BuildCommand.RunAsync(call, build with { Tags = [.. tags] }, inputs, progress, stop);
+            if (steps is { IsHolding: true })
+                await output.WriteLineAsync("  all steps are cached");
+            return result;
+        }
+        catch (CommandException e)
+        {
+            steps?.Release();
+            var instead = here is null ? "" : "\nTo deploy the image that this host has, set pull_policy: missing";
+            throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {e.Message}{instead}");
+        }
+    }
+}
