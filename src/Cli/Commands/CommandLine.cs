@@ -118,7 +118,7 @@ internal static class CommandLine
         if (words.Unknown is HelpCommand.Name)
             return await WriteHelpAsync(words, shell);
         if (words.Unknown is { } unknown)
-            throw HelpCommand.Unknown(words.Path, words.Command, unknown);
+            throw HelpCommand.Unknown(words.Path, words.Command, unknown, args);
         var parsed = root.Parse(words.Tokens, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = true });
         if (UnknownFlag(parsed) is { } flag)
             return await RefuseAsync(parsed, shell, flag);

@@ -20,7 +20,7 @@ internal static class HelpCommand
             foreach (var word in call.Get(words))
             {
                 command = command.Subcommands.FirstOrDefault(c => c.Name == word || c.Aliases.Contains(word))
-                    ?? throw Unknown(path, command, word);
+                    ?? throw Unknown(path, command, word, call.Get(words));
                 path = $"{path} {command.Name}";
             }
 
@@ -30,11 +30,11 @@ internal static class HelpCommand
     }
 
     /// <param name="command">The command that has no subcommand <paramref name="word"/>.</param>
-    internal static CommandException Unknown(string path, Command command, string word)
+    internal static CommandException Unknown(string path, Command command, string word, IEnumerable<string> arguments)
     {
         if (HostCommandNames.Refusal($"{path} {word}") is { } refusal)
             return new(refusal);
-        if (CommandTable.IsRoot(command) && UnsupportedCommands.Reason(word) is { } reason)
+        if (CommandTable.IsRoot(command) && UnsupportedCommands.Reason(word, arguments.SkipWhile(earlier => earlier != word)) is { } reason)
             return new($"orch has no command '{word}': {reason}");
         var known = command.Subcommands.Where(c => !c.Hidden).ToList();
         var meant = (CommandTable.IsRoot(command) ? Groups : [])
@@ -43,6 +43,8 @@ internal static class HelpCommand
         if (Spelling.Nearest(word, known.Select(c => c.Name)) is { } near && (meant.Count == 0 || word == near + "s"))
             meant.Insert(0, near);
         var hint = meant.Count == 0 ? "" : $", did you mean {string.Join(" or ", meant.Select(name => $"'{name}'"))}?";
+        if (path is CommandTable.Program or "orch stack" && ComposeHabits.Find(word) is { } habit)
+            hint = $". In place of 'docker compose {word}', run: {habit}";
         return new($"orch: unknown command: {path} {word}{hint}\n{Footer(path, command)}");
     }
 

@@ -11,10 +11,19 @@ internal static class HelpExamples
     {
         ["orch"] =>
         [
-            new("orch setup root@192.0.2.1", "make a server a cluster, through ssh"),
-            new("orch swarm init", "make this host a cluster of one node"),
-            new("orch stack deploy -c stack.yml shop", "run the services of a Compose file"),
-            new("orch top", "see what runs and what fails"),
+            new("orch setup root@192.0.2.1", "set up a server, through ssh"),
+            new("orch stack deploy -c compose.yml shop", "deploy a Compose file"),
+            new("orch stack logs --follow shop", "read its logs"),
+            new("orch stack rollback shop", "undo the last deploy"),
+            new("orch problems", "see what is wrong"),
+            new("orch swarm update --acme-directory letsencrypt", "get certificates for HTTPS"),
+            new("orch volume snapshots shop_data", "list the backups of a volume"),
+            new("orch volume restore shop_data", "return to the latest backup"),
+            new("orch swarm update --notify URL", "get alerts in a chat or on a phone"),
+            new("orch user create ci --role deployer --stack shop", "deploy from CI"),
+            new("orch setup --name prod root@192.0.2.2", "add a server to the cluster prod"),
+            new("orch node replace host1 root@192.0.2.4", "replace a server"),
+            new("orch node upgrade --all", "upgrade orch"),
         ],
         [_, "stack", ..] => Select(path, Stacks),
         [_, "service", ..] => Select(path, Services),
@@ -68,6 +77,7 @@ internal static class HelpExamples
         new("orch node ls", "the nodes and their states"),
         new("orch node add root@192.0.2.4", "install orch over SSH, and join"),
         new("orch node add --manager root@192.0.2.5", "the same for a manager"),
+        new("orch node replace host1 root@192.0.2.4", "put a new server in its place"),
         new("orch node upgrade --all --release ./release", "upgrade all nodes, one at a time"),
         new("orch node update --availability drain host2", "move its tasks away"),
         new("orch node update --label-add disk=ssd host2", "label it for constraints"),
@@ -75,7 +85,8 @@ internal static class HelpExamples
 
     private static HelpExample[] Others =>
     [
-        new("orch setup root@192.0.2.1", "make a cluster of one server, or add it"),
+        new("orch setup root@192.0.2.1", "make a cluster of one server"),
+        new("orch setup --name prod --firewall root@192.0.2.2", "add one to prod, with ufw switched on"),
         new("orch setup --dry-run root@web1 root@web2 root@web3", "show the plan for three"),
         new("orch setup --name staging admin@192.0.2.9", "make a separate cluster"),
         new("orch run --rm -it busybox sh", "a shell in a new container"),

@@ -54,20 +54,20 @@ internal static class HelpGroups
     {
         "orch" =>
         [
-            ("Try it", "demo lab"),
             ("Applications", "stack service route volume secret config network"),
             ("See what happens", "problems top dashboard alert logs exec forward events inspect"),
             ("The cluster", "setup swarm node user registry rebalance what-if"),
+            ("Try it", "demo lab"),
             ("Setup", "daemon system info version context completion help"),
             ($"Containers {OnThisHost}",
                 "container run ps start stop restart rm create attach cp stats port kill wait pause unpause rename update diff export "
                 + "commit runtime plugin"),
             ($"Images {OnThisHost}", "image images build pull push tag rmi login logout search history save load import manifest builder"),
         ],
-        "orch stack" => [("Change", "deploy rollback env rm"), ("Look", "ls services ps logs history config")],
+        "orch stack" => [("Change", "deploy rollback env maintenance stop start rm"), ("Look", "ls services ps logs history config")],
         "orch service" =>
         [
-            ("Change", "create update scale rm"), ("Look", "ls ps logs inspect history"),
+            ("Change", "create update scale restart run rm"), ("Look", "ls ps logs inspect history runs"),
             ("Steer an update", "rollback pause resume promote"),
         ],
         "orch swarm" =>

@@ -23,7 +23,7 @@ internal static class HelpText
     {
         var columns = Math.Clamp(screen?.Columns ?? MaxColumns, MinColumns, MaxColumns);
         var text = new StringBuilder().AppendJoin('\n', WordWrap.Fit(command.Description ?? "", columns)).Append('\n');
-        Section(text, "Examples", Examples(HelpExamples.For(path), columns));
+        Section(text, path == CommandTable.Program ? "How to" : "Examples", Examples(HelpExamples.For(path), columns));
         Section(text, "Usage", Usages(path, command).SelectMany(usage => WordWrap.Fit(usage, columns - Indent.Length)));
         Section(text, "Aliases", command.Aliases.Count == 0 ? [] : [string.Join(", ", command.Aliases.Order(StringComparer.Ordinal))]);
         Terms(text, columns, [("Arguments", [.. command.Arguments.Where(a => a.Description is { Length: > 0 }).Select(Describe)])]);

@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Commands.Payloads;
 internal static class PayloadCommands
 {
     internal static Command Secrets(Shell shell) => Flags.Group(
-        "secret", "Manage Swarm secrets",
+        "secret", "Store passwords and keys for services",
         Create(shell, "secret", "Create a secret from a file or STDIN as content",
             static spec => spec, static (path, spec, call, stop) =>
                 call.Client.SendAsync<SecretSpec, CreatedReply>(HttpMethod.Post, path, spec, stop)),
@@ -21,7 +21,7 @@ internal static class PayloadCommands
         Remove(shell, "secret"));
 
     internal static Command Configs(Shell shell) => Flags.Group(
-        "config", "Manage Swarm configs",
+        "config", "Store configuration files for services",
         Create(shell, "config", "Create a config from a file or STDIN",
             static spec => new ConfigSpec { Name = spec.Name, Labels = spec.Labels, Data = spec.Data, Templating = spec.Templating },
             static (path, spec, call, stop) => call.Client.SendAsync<ConfigSpec, CreatedReply>(HttpMethod.Post, path, spec, stop)),

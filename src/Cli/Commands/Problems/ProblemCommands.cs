@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Compose.Values;
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
@@ -49,7 +50,7 @@ internal static class ProblemCommands
     /// <summary>
     /// A heading with the words for <c>ack</c> and <c>silence</c>; then the cause, its effects, one sentence of advice and one command.
     /// </summary>
-    private static async Task WriteAsync(Invocation call, ProblemOverview list)
+    internal static async Task WriteAsync(Invocation call, ProblemOverview list)
     {
         var (screen, output) = (call.Shell.Screen, call.Shell.Out);
         foreach (var problem in list.Problems)
@@ -111,8 +112,8 @@ internal static class ProblemCommands
         return new Command("silence", "Keep a problem of one subject, or of all subjects, out of alerts and lists for a time")
             .WithAction(shell, [code, subject, period], (call, stop) =>
         {
-            var length = GoDuration.Parse(call.Get(period) ?? throw new CommandException("--for is required: a duration such as 2h"))
-                ?? throw new CommandException($"--for: '{call.Get(period)}' is not a duration such as 2h");
+            var length = FlagValues.Parse(call, period, GoDurations.Parse)
+                ?? throw new CommandException("--for is required: a duration such as 2h or 7d");
             var until = TimeText.Round(ProblemType.Time(call.Now + length), TimeZoneInfo.Local, call.Now);
             return SendAsync(
                 call, "silence", new() { Code = call.Get(code), Subject = call.Get(subject) ?? "", For = length },

@@ -17,7 +17,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal static class StackCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), StackRemoveCommand.Create(shell),
+        "stack", "Deploy Compose files, roll them back, and read their logs", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), StackRemoveCommand.Create(shell),
         Services(shell), StackLogs.Create(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell),
         StackEnvCommands.Create(shell), StackMaintenanceCommands.Create(shell), StackStopCommands.Stop(shell),
         StackStopCommands.Start(shell));

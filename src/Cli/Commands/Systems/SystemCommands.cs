@@ -21,7 +21,7 @@ internal static class SystemCommands
     /// <summary>As Go names it.</summary>
     private static string ClientOs => OperatingSystem.IsWindows() ? "windows" : OperatingSystem.IsMacOS() ? "darwin" : HostPlatform.Os;
 
-    internal static Command Create(Shell shell) => Flags.Group("system", "Manage orch",
+    internal static Command Create(Shell shell) => Flags.Group("system", "Show and free disk space, and check a server",
     [
         DiskUsage.Create(shell), SystemPrune.Create(shell), Info(shell), Events(shell), CertificatesCommand.Create(shell),
         ManualCommand.Create(shell), DialCommand.Create(shell), .. HostCommandNames.CreateGroup("system", shell),

@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Commands.Volumes;
 internal static class VolumeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "volume", "Manage volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
+        "volume", "Back up, restore, move and list volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
         ClusterVolumeCommands.Update(shell), ClusterVolumeCommands.Release(shell),
         VolumeMoveCommand.Create(shell), VolumePromoteCommand.Create(shell), VolumeAbandonCommand.Create(shell),
         VolumeBackupCommand.Create(shell), VolumeSnapshotsCommand.Create(shell), VolumeRestoreCommand.Create(shell),

@@ -23,7 +23,7 @@ public sealed class HelpTests
     {
         var words = path.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var help = await Run.OrchAsync([.. words, "--help"]);
-        Assert.StartsWith("Examples:\n", help.Out.Split("\n\n")[1], StringComparison.Ordinal);
+        Assert.StartsWith(path.Length == 0 ? "How to:\n" : "Examples:\n", help.Out.Split("\n\n")[1], StringComparison.Ordinal);
         Assert.Equal(help, await Run.OrchAsync(["help", .. words]));
     }
 
