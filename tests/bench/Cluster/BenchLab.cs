@@ -58,6 +58,8 @@ internal sealed class BenchLab : IAsyncDisposable
     /// <summary>The folder of a host's data, which the host sees at the same path.</summary>
     internal string Data(string host) => Path.Combine(root, name, "hosts", host, "data");
 
+    internal string Socket(string host) => Path.Combine(root, name, "hosts", host, "orch.sock");
+
     /// <summary>Runs <c>orch lab VERB</c> and returns its output.</summary>
     internal async Task<string> RunAsync(string verb, params string[] arguments)
     {

@@ -1,0 +1,44 @@
+using System.Globalization;
+
+namespace Orchestrator.Tests.Bench.Laptops;
+
+/// <summary>The daily commands of a developer who is 50 ms away, beside another release. The two take turns.</summary>
+internal static class LaptopBench
+{
+    private const string Deploy = "stack deploy -c stack.yml s";
+
+    /// <summary>The default time for which a deploy watches new tasks.</summary>
+    private const double MonitorSeconds = 5;
+
+    internal static async Task<int> RunAsync(string former, string[] arguments)
+    {
+        var rounds = arguments is [var given] ? int.Parse(given, CultureInfo.InvariantCulture) : 5;
+        await using var own = await DistantLaptop.StartAsync(OrchBinary.Path, "own");
+        await using var other = await DistantLaptop.StartAsync(Path.GetFullPath(former), "former");
+        await Task.WhenAll(own.MeasureAsync(Deploy), other.MeasureAsync(Deploy));
+        await CompareAsync("a deploy that changes nothing", (laptop, _) => laptop.MeasureAsync(Deploy));
+        await CompareAsync("one changed line, with a migration and three replicas, beyond the monitor period", async (laptop, round) =>
+        {
+            await laptop.EditAsync($"{round}");
+            var cost = await laptop.MeasureAsync(Deploy);
+            return cost with { Seconds = cost.Seconds - MonitorSeconds };
+        });
+        await CompareAsync("exec", (laptop, _) => laptop.MeasureAsync("exec s_db true"));
+        await CompareAsync("service logs", (laptop, _) => laptop.MeasureAsync("service logs s_worker"));
+        return 0;
+
+        async Task CompareAsync(string what, Func<DistantLaptop, int, Task<CommandCost>> measure)
+        {
+            List<CommandCost> ours = [], theirs = [];
+            for (var round = 0; round < rounds; round++)
+            {
+                ours.Add(await measure(own, round));
+                theirs.Add(await measure(other, round));
+            }
+
+            BenchReport.Print(what, "this", ours.ConvertAll(cost => cost.Seconds), "former", theirs.ConvertAll(cost => cost.Seconds), "s");
+            Console.WriteLine($"  logins         {ours[^1].Logins}; former {theirs[^1].Logins}");
+            Console.WriteLine($"  round trips    {ours[^1].RoundTrips}; former {theirs[^1].RoundTrips}");
+        }
+    }
+}
