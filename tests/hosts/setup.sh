@@ -17,12 +17,12 @@ part_setup() {
 part_quickstart() {
     need_packages pebble openssh-client openssl
     lan_create
-    require "an empty server accepts ssh" first_day_prepare 13 || return 0
-    require "it has a user with sudo" on 13 sh -ec 'useradd -m -s /bin/bash admin; usermod -p "*" admin; cp -r .ssh ~admin
+    require "an empty server accepts ssh" first_day_prepare 12 || return 0
+    require "it has a user with sudo" on 12 sh -ec 'useradd -m -s /bin/bash admin; usermod -p "*" admin; cp -r .ssh ~admin
         chown -R admin ~admin; echo "admin ALL=(ALL) NOPASSWD:ALL" >/etc/sudoers.d/admin' || return 0
     laptop sh -c 'mkdir ~/.docker && echo "{\"currentContext\": \"desktop-linux\"}" >~/.docker/config.json'
     laptop_release=
-    prove_first_day admin@10.213.0.13
+    prove_first_day admin@10.213.0.12
     claim "docker keeps its context" prints desktop-linux cat "$work/laptop/.docker/config.json"
 }
 
