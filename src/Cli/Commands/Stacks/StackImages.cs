@@ -166,9 +166,12 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             if (unbuilt.Contains(image) || assumed.ContainsKey(image) || ImageResolver.IsPinned(image))
                 continue;
             var prefersLocal = service.Pull is PullPolicy.Missing or PullPolicy.Never;
-            if (built.ContainsKey(image) || prefersLocal)
+            var wasBuilt = built.ContainsKey(image);
+            if (wasBuilt || prefersLocal)
                 requests.Add(new(ImageResolver.LocalPath(image)));
-            if (built.ContainsKey(image) ? service.Image is null : resolve == "always" && !prefersLocal)
+            var isOnlyOnManager = wasBuilt && service.Image is null;
+            var isLookedUp = !wasBuilt && !prefersLocal && resolve == "always";
+            if (isOnlyOnManager || isLookedUp)
                 requests.Add(await call.RegistryRequestAsync(image, stop));
         }
 
