@@ -45,7 +45,7 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
     /// <summary>Gets every call of a user, also one that only reads.</summary>
     public Action<UserUse> Used { get; set; } = _ => { };
 
-    /// <summary>Returns the name of the container that a reference means; null if there is none.</summary>
+    /// <summary>Returns a container's name for its id or name; null if no container matches.</summary>
     public Func<string, string?> NameContainer { get; set; } = _ => null;
 
     /// <summary>Whether a reference means an object that exists, and that the deployer may not see.</summary>

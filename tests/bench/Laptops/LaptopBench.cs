@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Tests.Bench.Laptops;
 
-/// <summary>The daily commands of a developer who is 50 ms away, beside another release. The two take turns.</summary>
+/// <summary>Times the daily commands through ssh with a round trip of 50 ms. This release and another one run in turn.</summary>
 internal static class LaptopBench
 {
     private const string Deploy = "stack deploy -c stack.yml s";

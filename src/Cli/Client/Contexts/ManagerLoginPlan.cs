@@ -46,7 +46,7 @@ internal sealed record ManagerLoginPlan(SshAddress Host, ContextCluster? Cluster
     }
 
     /// <summary>
-    /// The labels have the logins of whoever has set the servers up. Someone who logs in as another user keeps that user everywhere.
+    /// A node's label names the ssh user that setup used. If the context has another user, every manager's address gets that user.
     /// </summary>
     private static List<string> ListOthers(SshAddress used, ManagerListing listing, string own)
     {

@@ -18,7 +18,7 @@ internal sealed class NodeRemoval(Invocation call, NodeId node, string name)
     private string Path => $"/nodes/{node.Value}";
 
     /// <summary>Moves the node's tasks and volumes away, lets it leave, and removes it.</summary>
-    /// <param name="there">A client of its daemon; null if there is none, so that the node only learns of its removal.</param>
+    /// <param name="there">A client of the node's daemon. Null: the node is removed without a call to its daemon.</param>
     /// <param name="force">Does not wait for tasks and volumes.</param>
     internal async Task RetireAsync(EngineClient? there, bool force, CancellationToken stop)
     {

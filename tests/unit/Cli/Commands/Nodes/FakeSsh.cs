@@ -30,7 +30,7 @@ internal static class FakeSsh
             done
             """);
 
-        // Another process writes the script: a child that this process forks meanwhile would keep it open, and it could not be executed.
+        // install(1) writes the script. If this process wrote it, a forked child could inherit the open file, and exec would get ETXTBSY.
         using var install = Process.Start("install", [$"{folder}/ssh.txt", $"{folder}/ssh"]);
         install.WaitForExit();
     }
