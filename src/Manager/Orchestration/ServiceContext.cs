@@ -157,8 +157,12 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         && (node.StopsAllTasks || !Migrations.Needs(state, task)) && TaskVolumes.FindRestartNode(state, task) != node.Id;
 
     /// <summary>The time from which the task counts as lost with its node; null: the node is not down.</summary>
-    internal DateTimeOffset? LostAt(ServiceTask task) =>
-        NodeOf(task) is { Status.State: NodeState.Down } node ? NodeLoss.ReplacedAt(state, node) ?? now : null;
+    internal DateTimeOffset? LostAt(ServiceTask task)
+    {
+        if (NodeOf(task) is not { Status.State: NodeState.Down } node)
+            return null;
+        return TaskVolumes.IsFenced(state, task) ? now : NodeLoss.ReplacedAt(state, node) ?? now;
+    }
 
     internal bool IsLost(ServiceTask task) => LostAt(task) <= now;
 

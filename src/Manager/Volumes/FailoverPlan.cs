@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -9,9 +10,6 @@ namespace Orchestrator.Manager.Volumes;
 /// <summary>Promotes the newest standby that <see cref="FailoverRules"/> admit, when the primary is lost, or has lost the data.</summary>
 internal static class FailoverPlan
 {
-    /// <summary>Covers clocks that run at different rates, and the time that a node needs to freeze its containers.</summary>
-    private static readonly TimeSpan LeaseMargin = TimeSpan.FromSeconds(2);
-
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
     {
         var state = group.State;
@@ -27,8 +25,7 @@ internal static class FailoverPlan
             .FirstOrDefault(node => FailoverRules.FindBlocker(state, lost, node, now) is null);
         if (standby is null || lost.Exists(volume => FencedAt(state, volume) is null || IsAboutToMove(state, volume)))
             return VolumeDecision.Nothing;
-        var due = lost.Max(volume => state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: NodeState.Down } node
-            && NodeLoss.ReplacedAt(state, node) is { } replaced && replaced > FencedAt(state, volume) ? replaced : FencedAt(state, volume));
+        var due = lost.Max(volume => Decision.Later(FencedAt(state, volume)!.Value, AwaitedUntil(state, volume)));
         var origin = new VolumeOrigin { Kind = VolumeOriginKind.Failover, FencedAt = now };
         return due > now ? VolumeDecision.WaitFor(VolumeWaits.None, due)
             : VolumeDecision.Edit(lost.Select(volume => VolumeEdits.BeginEpoch(state, volume, standby.Id, origin)));
@@ -39,9 +36,13 @@ internal static class FailoverPlan
     /// that is up. A new leader waits for a full lease, because the stored time is of another clock.
     /// </summary>
     internal static DateTimeOffset? FencedAt(ClusterState state, OwnedVolume volume) =>
-        volume.Loss is { } loss ? state.CountedFrom(loss.NoticedAt) + VolumePredicates.Lease + LeaseMargin
+        volume.Loss is { } loss ? state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume)
         : volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null
         : DateTimeOffset.MinValue;
+
+    /// <summary>The time until which a primary that is silent may come back, and keep all its writes.</summary>
+    private static DateTimeOffset AwaitedUntil(ClusterState state, OwnedVolume volume) => NodeLoss.DownFor(
+        state, state.Nodes.GetValueOrDefault(volume.Primary), FailoverPolicy.After(volume) ?? NodeLoss.Timeout(state)) ?? default;
 
     private static bool IsLost(ClusterState state, OwnedVolume volume) => volume.PrimaryIfUp(state) is null || volume.HasLostData;
 

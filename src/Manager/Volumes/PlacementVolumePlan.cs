@@ -17,7 +17,8 @@ internal static class PlacementVolumePlan
             .Where(volume => !HasDataOnNodeOf(group, volume)).ToList();
         if (lost.Count == 0 || group.Live.Count == 0)
             return VolumeDecision.Nothing;
-        var due = lost.Max(volume => state.Nodes.GetValueOrDefault(volume.Primary) is { } node ? NodeLoss.ReplacedAt(state, node) : null);
+        var due = lost.Where(volume => !group.Volumes.Any(other => other.HasFailedOverFrom(volume.Primary)))
+            .Max(volume => state.Nodes.GetValueOrDefault(volume.Primary) is { } node ? NodeLoss.ReplacedAt(state, node) : null);
         return due > now
             ? VolumeDecision.WaitFor(VolumeWaits.None, due)
             : VolumeDecision.Edit(lost.Select(volume => VolumeEdits.Abandon(state, volume)));

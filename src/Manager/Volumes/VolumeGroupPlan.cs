@@ -11,6 +11,7 @@ internal static class VolumeGroupPlan
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now) => VolumeRecordPlan.Plan(group, now)
         .OrElse(() => DownloadPlan.Plan(group, now))
         .OrElse(() => StandbyFitPlan.Plan(group))
+        .OrElse(() => LeasePlan.Plan(group, now))
         .OrElse(() => FailoverPlan.Plan(group, now))
         .OrElse(() => PlacementVolumePlan.Plan(group, now))
         .OrElse(() => Place(group, now))

@@ -1,3 +1,5 @@
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -67,10 +69,14 @@ internal static class ServiceOutcomePlan
 
     private static string Until(WhatIfRun run, IReadOnlyList<SlotOutcome> slots)
     {
-        var lostAfter = HumanDuration.Format(run.Before.Swarm!.Spec.Dispatcher.Shown().NodeLostAfter!.Value).ToLowerInvariant();
-        return slots.Any(slot => slot.Old is { } old && run.Scenario.Lost.Contains(old.NodeId))
-            ? $"until the node counts as lost ({lostAfter}) and a new task has started"
-            : "from the stop of its task until the new one has started";
+        var lost = slots.Select(slot => slot.Old).OfType<ServiceTask>().Where(old => run.Scenario.Lost.Contains(old.NodeId)).ToList();
+        if (lost.Count == 0)
+            return "from the stop of its task until the new one has started";
+        var timeout = NodeLoss.Timeout(run.Before);
+        var wait = lost.SelectMany(old => TaskVolumes.Used(run.Before, old)).Where(volume => volume.Standbys.Count > 0)
+            .Select(volume => FailoverPolicy.After(volume) ?? timeout).DefaultIfEmpty(timeout).Max();
+        var cause = wait == timeout ? "the node counts as lost" : "a standby takes over";
+        return $"until {cause} ({HumanDuration.Format(wait).ToLowerInvariant()}) and a new task has started";
     }
 
     /// <summary>

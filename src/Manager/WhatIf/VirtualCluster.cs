@@ -1,3 +1,5 @@
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -63,7 +65,7 @@ internal sealed class VirtualCluster
     internal async Task<ClusterState> RunAsync(ClusterState state, Func<ClusterState, bool> isOver, CancellationToken stop)
     {
         var (now, reported) = (Now, default(ClusterState));
-        var end = now + Horizon + state.Swarm!.Spec.Dispatcher.Shown().NodeLostAfter!.Value;
+        var end = now + Horizon + NodeLoss.Timeout(state) + (state.Volumes.Values.Max(FailoverPolicy.After) ?? TimeSpan.Zero);
         while (true)
         {
             await Task.Yield(); // Raft and the sessions need the threads too

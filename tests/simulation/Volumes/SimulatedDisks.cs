@@ -106,7 +106,7 @@ internal sealed class SimulatedDisks
         var writers = new List<ServiceTask>();
         foreach (var (node, (state, at)) in seen)
         {
-            if (!state.Volumes.TryGetValue(name, out var known) || (known.Standbys.Count > 0 && now - at >= VolumePredicates.Lease))
+            if (!state.Volumes.TryGetValue(name, out var known) || (known.Standbys.Count > 0 && now - at >= known.LeaseLength))
                 continue;
             foreach (var task in state.Tasks.OnNode(node).Where(t => t.Status.State == TaskState.Running && SlotVolumes.Mounts(t, name)))
             {

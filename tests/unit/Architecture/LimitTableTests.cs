@@ -48,7 +48,7 @@ public sealed partial class LimitTableTests
         ["CopyLimits.DefaultMaxFreeze"],
         ["CopyLimits.DefaultMaxSpoolBytes"],
         ["FreezerService.MaxFreeze"],
-        ["VolumePredicates.Lease"],
+        ["FailoverPolicy.MaxLease"],
         ["KeptVolumePlan.SourceRetention"],
         ["VolumeReports.MaxCopiesOfNode"],
         ["NodeVolumes.MaxPlain"],

@@ -13,8 +13,10 @@ internal static class NodeLoss
 
     /// <summary>The time at which the tasks of a node that is down are replaced; null: at once.</summary>
     internal static DateTimeOffset? ReplacedAt(ClusterState state, Node node) =>
-        (node.Status.SilentSince is { } since ? state.CountedFrom(since) : default(DateTimeOffset?))
-            + (state.Swarm?.Spec.Dispatcher ?? new()).Shown().NodeLostAfter;
+        node.Status.SilentSince is { } since ? state.CountedFrom(since) + Timeout(state) : null;
+
+    /// <summary>The time after its last heartbeat at which a node counts as lost.</summary>
+    internal static TimeSpan Timeout(ClusterState state) => (state.Swarm?.Spec.Dispatcher ?? new()).Shown().NodeLostAfter!.Value;
 
     /// <summary>The time at which a node has been down for this long; long ago if it has left or was removed. Null: it is up.</summary>
     internal static DateTimeOffset? DownFor(ClusterState state, Node? node, TimeSpan time) => node?.Status switch

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -14,7 +13,10 @@ namespace Orchestrator.Manager.Volumes.Dispatch;
 internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
 {
     /// <summary>A node that depends on the lease sends heartbeats at least this often, whatever the cluster's period.</summary>
-    private static readonly TimeSpan MaxPeriod = VolumePredicates.Lease / 5;
+    private static readonly TimeSpan MaxPeriod = FailoverPolicy.MaxLease / 5;
+
+    /// <summary>A lease is one period old when it is granted. A short one must not run so low that the primary asks its standbys.</summary>
+    private const int PeriodsInShortLease = 10;
 
     private readonly Wakeup wanted = new();
     private readonly Lock guard = new();
@@ -61,13 +63,17 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
             && volume.FormerCopies.Any(copy => copy.Node == node && copy is { Kind: FormerCopyKind.Diverged, KeptAs: null })))
             return (TimeSpan.Zero, MaxPeriod);
 
+        // One lease covers all volumes of the node. Those with a longer one get the rest from their standbys.
+        var length = volumes.Where(volume => volume.Primary == node).Min(volume => volume.ShortLease?.Length) ?? FailoverPolicy.MaxLease;
+        var period = length < FailoverPolicy.MaxLease ? length / PeriodsInShortLease : MaxPeriod;
+
         // A standby gets its first copy only after the primary has read of it in this session, so no failover can be under way.
         if (!volumes.Exists(volume => volume.Primary == node && volume.Standbys.Count > 0))
-            return (VolumePredicates.Lease, volumes.Exists(volume => volume.Policy.Copies > 0) ? MaxPeriod : TimeSpan.MaxValue);
+            return (length, volumes.Exists(volume => volume.Policy.Copies > 0) ? period : TimeSpan.MaxValue);
         wanted.Set();
         var left = confirmed is { } since && state.Nodes.GetValueOrDefault(node) is { Status.State: not NodeState.Down }
-            ? VolumePredicates.Lease - time.GetElapsedTime(since)
+            ? length - time.GetElapsedTime(since)
             : TimeSpan.Zero;
-        return (left > TimeSpan.Zero ? left : TimeSpan.Zero, MaxPeriod);
+        return (left > TimeSpan.Zero ? left : TimeSpan.Zero, period);
     }
 }

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -11,11 +10,6 @@ namespace Orchestrator.Manager.Volumes.State;
 /// <summary>The predicates on an owned volume that plans, Apply, the dispatcher and the API share.</summary>
 internal static class VolumePredicates
 {
-    /// <summary>
-    /// The longest lease of a leader. It is the same in every cluster, so that a new leader knows it for the leases of all earlier ones.
-    /// </summary>
-    internal static readonly TimeSpan Lease = LongWaits.FromSeconds(15);
-
     extension(OwnedVolume volume)
     {
         /// <summary>The node on which its new tasks are prepared.</summary>
@@ -61,6 +55,10 @@ internal static class VolumePredicates
         internal bool MayRejoin(ClusterState state) => volume is { Origin.Kind: VolumeOriginKind.Rejoin, IsActive: false }
             || (state.Nodes.GetValueOrDefault(volume.Primary) is null or { Status: { State: NodeState.Down, SilentSince: null } }
                 && volume.Standbys.All(node => volume.CopyOn(node) is null));
+
+        /// <summary>A standby has taken over from this node, so the node's tasks with the volume are frozen or have ended.</summary>
+        internal bool HasFailedOverFrom(NodeId node) => volume.Origin.Kind == VolumeOriginKind.Failover && volume.Primary != node
+            && volume.FormerCopies.Any(copy => copy.Node == node && copy.Epoch == volume.Epoch - 1 && copy.KeptAs is null);
 
         /// <summary>The primary runs a release that knows nothing of owned volumes.</summary>
         internal bool IsOnOlderNode(ClusterState state) =>

@@ -291,6 +291,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["KnownStops", "StoppedNodes", "LastTaskStart", "Move.IsRestart"],
     });
 
+    /// <summary>An older leader would grant longer leases than the failover waits for.</summary>
+    public static ClusterCapability FailoverTime { get; } = Add(new("a volume's failover.after", Release13, Managers)
+    {
+        StoredProperties = ["ShortLease"],
+    });
+
     /// <summary>The leader records that a service's requests fail. The links between problems are only in responses.</summary>
     public static ClusterCapability RequestFailures { get; } = Add(new("the record of failing requests", Release13, Managers)
     {

@@ -26,7 +26,7 @@ public static partial class ProblemTypes
         Unavailable(OnLostNode + ", and no standby copy takes over: {reason}", $"{BringBack}, or {Promote}", "[rejoin?move]");
 
     public static ProblemType VolumeFailoverWaits { get; } =
-        Unavailable(OnLostNode, "a standby copy takes over when [idle!the node counts as lost][idle?a task needs the volume]", "");
+        Unavailable(OnLostNode, "a standby copy takes over when [idle!the node counts as lost, or after failover.after][idle?a task needs the volume]", "");
 
     public static ProblemType VolumeNotInPlace { get; } = Add(new(
         Critical, "volume {name} is not available", "volume {name} is not in place on node {node}: {error}")

@@ -1,14 +1,28 @@
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Shared.Model.Volumes;
 
-/// <summary>The bound on the writes that an automatic failover may lose.</summary>
+/// <summary>The time of an automatic failover, and the bound on the writes that it may lose.</summary>
 public static class FailoverPolicy
 {
     public const string Manual = "manual";
 
+    /// <summary>
+    /// The longest lease of a leader. It is the same in every cluster, so that a new leader knows it for the leases of all earlier ones.
+    /// </summary>
+    public static readonly TimeSpan MaxLease = LongWaits.FromSeconds(15);
+
+    /// <summary>The range of <c>after</c>. Below it, the lease would not outlast an election.</summary>
+    internal static readonly TimeSpan MinAfter = TimeSpan.FromSeconds(10), MaxAfter = TimeSpan.FromHours(1);
+
     /// <summary>Covers the time of a copy and of its report, an election, and the difference between two clocks.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time from the primary's last heartbeat to the failover; null: until the node counts as lost.</summary>
+    public static TimeSpan? After(OwnedVolume volume) =>
+        GoDuration.Parse(volume.Options?.Labels.GetValueOrDefault(VolumeLabels.FailoverAfter) ?? "") is { } after
+        && IsValidAfter(after) ? after : null;
 
     /// <summary>The age of the oldest copy that takes over by itself; null: none does. The default allows for two failed copies.</summary>
     public static TimeSpan? MaxAge(OwnedVolume volume)
@@ -17,4 +31,6 @@ public static class FailoverPolicy
         return labels.GetValueOrDefault(VolumeLabels.Failover) == Manual ? null
             : GoDuration.Parse(labels.GetValueOrDefault(VolumeLabels.FailoverMaxAge, "")) ?? ((CopyIntervals.Max(volume) * 3) + Margin);
     }
+
+    internal static bool IsValidAfter(TimeSpan? after) => after >= MinAfter && after <= MaxAfter;
 }

@@ -40,6 +40,10 @@ public sealed record OwnedVolume
     public VolumeReset? Reset { get; init; }
     public VolumeRestore? Restore { get; init; }
     public PrimaryLoss? Loss { get; init; }
+
+    /// <summary>Null: leases have the length <see cref="FailoverPolicy.MaxLease"/>.</summary>
+    public ShortLease? ShortLease { get; init; }
+
     public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
 
     /// <summary>A change has lowered the copies without consent. The former number stays until this time.</summary>
@@ -68,6 +72,10 @@ public sealed record OwnedVolume
     /// <summary>The primary has the data of this epoch in place, so tasks may start.</summary>
     [JsonIgnore]
     public bool IsActive => Status.ActiveEpoch == Epoch;
+
+    /// <summary>The length of the leases that the primary gets now.</summary>
+    [JsonIgnore]
+    public TimeSpan LeaseLength => ShortLease?.Length ?? FailoverPolicy.MaxLease;
 }
 
 /// <summary>A slot that mounts a volume.</summary>

@@ -15,7 +15,7 @@ public static class VolumeKeys
     private static readonly SettingSyntax<TimeSpan?> Every = SettingSyntax.Duration(
         $"a duration from 1s to {MaxEvery.TotalHours}h, such as 10s or 5m", time => time?.TotalSeconds >= 1 && time <= MaxEvery);
 
-    private static readonly SettingSyntax<string?> Failover = SettingSyntax.Text("manual, or the setting max_age") with
+    private static readonly SettingSyntax<string?> Failover = SettingSyntax.Text("manual, or the settings after and max_age") with
     {
         Shape = SettingShape.TextOrMapping, IsInRange = text => text == FailoverPolicy.Manual,
     };
@@ -37,8 +37,10 @@ public static class VolumeKeys
             "the number of [standby copies](volumes.md#standby-copies) on other nodes"),
         Key.Create("every", Every, null, (p, v) => p with { Every = v ?? default }, "the time between two standby copies; by default `10s`, and up to `1m` while copies take long"),
 
-        // The policy of release 0.11.0 lacks these two, so FailoverPolicy reads their labels.
-        Key.Create("failover", Failover, null, (p, _) => p, "`manual`, or the [bound on an automatic failover](volumes.md#failover)"),
+        // The policy of release 0.11.0 lacks these three, so FailoverPolicy reads their labels.
+        Key.Create("failover", Failover, null, (p, _) => p, "`manual`, or the settings of an [automatic failover](volumes.md#failover)"),
+        Key.Create("failover.after", SettingSyntax.Duration("a duration from 10s to 1h", FailoverPolicy.IsValidAfter), null, (p, _) => p,
+            "the time from the node's last heartbeat until a standby takes over; by default the cluster's `--node-lost-after`"),
         Key.Create("failover.max_age", SettingSyntax.Duration("a duration, such as 10m or 2h", _ => true), null, (p, _) => p,
             "the age of the oldest copy that takes over by itself; by default three times `every` and 30 s, or `3m30s` without `every`"),
 

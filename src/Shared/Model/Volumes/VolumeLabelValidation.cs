@@ -42,11 +42,14 @@ public static class VolumeLabelValidation
     private static void CheckFailover(ProblemCollector found, IReadOnlyDictionary<string, string> labels)
     {
         foreach (var label in labels.Keys.Where(VolumeLabels.IsFailover))
+        {
             found.When(!labels.ContainsKey(VolumeLabels.Copies), label, "a failover needs a standby copy: set copies too");
+            found.When(label != VolumeLabels.Failover && labels.ContainsKey(VolumeLabels.Failover), label,
+                "it is for an automatic failover, but failover is manual: remove one of the two");
+        }
+
         if (!labels.TryGetValue(VolumeLabels.FailoverMaxAge, out var maxAge))
             return;
-        found.When(labels.ContainsKey(VolumeLabels.Failover), VolumeLabels.FailoverMaxAge,
-            "it bounds an automatic failover, but failover is manual: remove one of the two");
         found.When(GoDuration.Parse(maxAge) <= VolumeLabels.Parse(labels).Every, VolumeLabels.FailoverMaxAge,
             $"it must be longer than the time between two copies (every: {labels.GetValueOrDefault(VolumeLabels.Every, "10s")})");
     }

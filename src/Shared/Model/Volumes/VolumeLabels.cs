@@ -15,6 +15,7 @@ public static class VolumeLabels
     public const string Every = "orch.every";
     public const string Failover = "orch.failover";
     public const string FailoverMaxAge = Failover + ".max_age";
+    public const string FailoverAfter = Failover + ".after";
     public const string Backup = "orch.backup";
     public const string BackupPrefix = Backup + ".";
     public const string BackupTo = BackupPrefix + "to";
@@ -23,7 +24,7 @@ public static class VolumeLabels
     public static bool IsPolicy(string label) => label.StartsWith(BackupPrefix, StringComparison.Ordinal) || Find(label) is not null;
 
     /// <summary>Release 0.11.0 takes these settings for plain labels.</summary>
-    public static bool IsFailover(string label) => label is Failover or FailoverMaxAge;
+    public static bool IsFailover(string label) => label is Failover or FailoverMaxAge or FailoverAfter;
 
     public static bool NamesService(string label) => label is BackupPrefix + "before.service" or BackupPrefix + "dump.service";
 

@@ -2,7 +2,7 @@ using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -12,9 +12,6 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// </summary>
 internal sealed class VolumeLease(VolumeContext volume)
 {
-    /// <summary>The length of a lease from the standbys.</summary>
-    private static readonly TimeSpan Duration = LongWaits.FromSeconds(15);
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly VolumeServices services = volume.Services;
@@ -30,6 +27,9 @@ internal sealed class VolumeLease(VolumeContext volume)
     /// <summary>Grows while the lease has ended.</summary>
     internal TimeSpan FrozenTime =>
         current is { Term.Length: > 0 } lease && problem is null ? lease.FrozenAt(services.BootTime()) : TimeSpan.Zero;
+
+    /// <summary>The length of a lease from the standbys.</summary>
+    private TimeSpan Duration => volume.Stored?.Record.LeaseLength ?? FailoverPolicy.MaxLease;
 
     internal bool IsHeldFor(VolumeRole role) => current.Term == TermOf(role) && IsHeld;
 
@@ -55,7 +55,7 @@ internal sealed class VolumeLease(VolumeContext volume)
         if (problem is { } reason)
             throw new IOException(reason);
         if (IsHeld && !(current.Until <= services.Leader.Current?.Until))
-            await AskAsync(role, standby, connect, stop);
+            await AskAsync(role, standby, Duration, connect, stop);
     }
 
     internal async Task EndAsync()
@@ -89,7 +89,7 @@ internal sealed class VolumeLease(VolumeContext volume)
             if (due <= TimeSpan.Zero && volume.Stored is { NeedsLease: true } role)
             {
                 var asked = new LeaseGrant(services.BootTime(), Duration);
-                var calls = Task.WhenAll(role.Record.Standbys.Select(standby => AskAsync(role, standby, connect, stop)));
+                var calls = Task.WhenAll(role.Record.Standbys.Select(standby => AskAsync(role, standby, asked.Duration, connect, stop)));
 
                 // A standby that does not respond is shown by its copies, which fail too.
                 await calls.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -102,11 +102,11 @@ internal sealed class VolumeLease(VolumeContext volume)
         }
     }
 
-    private async Task AskAsync(VolumeRole role, NodeId standby, VolumePeerConnect connect, CancellationToken stop)
+    private async Task AskAsync(VolumeRole role, NodeId standby, TimeSpan length, VolumePeerConnect connect, CancellationToken stop)
     {
         var rest = (current.Until - services.BootTime()) / 0.9;
-        var request = new VolumePeerRequest(volume.Name, role.Record.Id, role.Record.Epoch) { Lease = rest > Duration ? rest : Duration };
-        using var deadline = new Deadline(Duration.Clamp(), services.Time, stop);
+        var request = new VolumePeerRequest(volume.Name, role.Record.Id, role.Record.Epoch) { Lease = rest > length ? rest : length };
+        using var deadline = new Deadline(length.Clamp(), services.Time, stop);
         var (granted, _) = await VolumePeers.CallAsync(connect, role, standby, request, deadline.Token);
         await granted.DisposeAsync();
     }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Commands;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
@@ -18,6 +19,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     /// <summary>In memory if possible, because the nodes sync every change.</summary>
     private readonly string root = Path.Combine(Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"orch-{Guid.NewGuid():N}");
     private readonly HashSet<string> acknowledged = [];
+    private readonly ServiceId service;
     private Exception? broken;
     private int writes;
 
@@ -28,15 +30,12 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         (Random, Lab) = (new(~seed), new(seed, managers, nodes: managers, runsAgents: shape is null));
         foreach (var number in shape is null ? Enumerable.Range(2, workers) : Enumerable.Range(1, managers + workers))
             Nodes.Add(new(Lab, number, $"{root}/disks/{number}", (to, _, stop) => ConnectAsync(LivenessLab.Id(number), to, stop), this));
-        var labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}", [VolumeLabels.Every] = "5s" };
-        var mounts = SimulatedNode.Volumes.Select(name =>
-            new Mount { Type = "volume", Source = name, Target = $"/{name}", VolumeOptions = new() { Labels = labels } });
-        Lab.Create(new()
+        service = Lab.Create(new()
         {
             Name = "db", Mode = new() { Replicated = new() { Replicas = 1 } },
             TaskTemplate = new()
             {
-                ContainerSpec = new() { Image = "db:1", Mounts = [.. mounts] },
+                ContainerSpec = CreateContainer(copies, failoverAfter: null),
                 Placement = new() { Constraints = workers > 1 ? ["node.role==worker"] : [] },
             },
         });
@@ -83,6 +82,14 @@ internal sealed class DatabaseLab : ILogger, IDisposable
 
     internal void Rest() => Lab.Until(_ => IsAtRest, TimeSpan.FromMinutes(15), "the database runs and has its copies");
 
+    /// <param name="after">Null: the default.</param>
+    internal void SetFailoverAfter(string? after)
+    {
+        var stored = Lab.State.Services[service];
+        var template = stored.Spec.TaskTemplate with { ContainerSpec = CreateContainer(Volume.Policy.Copies, after) };
+        Lab.Do(now => new UpdateService(service, stored.Version.Index, stored.Spec with { TaskTemplate = template }) { At = now });
+    }
+
     internal void CheckDisks() => Assert.Empty(acknowledged.Except(Stored));
 
     internal string Describe() => string.Join('\n', History.DistinctBy(line => line[9..]).TakeLast(80)
@@ -115,6 +122,16 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         Note($"  {formatter(state, exception)} {exception?.Message}");
         if (exception is InvalidOperationException or NullReferenceException || History[^1].Contains("invariant broken"))
             broken ??= new InvalidOperationException(History[^1], exception);
+    }
+
+    private static ContainerSpec CreateContainer(int copies, string? failoverAfter)
+    {
+        var labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}", [VolumeLabels.Every] = "5s" };
+        if (failoverAfter is not null)
+            labels[VolumeLabels.FailoverAfter] = failoverAfter;
+        var mounts = SimulatedNode.Volumes.Select(name =>
+            new Mount { Type = "volume", Source = name, Target = $"/{name}", VolumeOptions = new() { Labels = labels } });
+        return new() { Image = "db:1", Mounts = [.. mounts] };
     }
 
     private static void Replace(string target, string source)

@@ -82,6 +82,7 @@ public sealed class DatabaseTests
         try
         {
             db.Rest();
+            db.SetFailoverAfter(seed % 4 < 2 ? null : "10s");
             backup = db.Lab.State;
             db.Nodes.ForEach(db.SnapshotDisk);
             for (var i = 0; i < Steps; i++)
@@ -118,6 +119,7 @@ public sealed class DatabaseTests
             ("power off", node.PowerOff), ("kill the daemon", node.KillDaemon), ("roll the disk back", () => db.RollBackDisk(node)),
             ("snapshot the disk", () => db.SnapshotDisk(node)), ("cut from the manager", () => db.Lab.CutNode(node.Number)),
             ("cut from the workers", () => db.Isolated.Add(node.Id)), ("heal", () => Heal(db)), ("promote", () => Promote(db, node.Id)),
+            ("change failover.after", () => db.SetFailoverAfter(db.Random.Chance(50) ? null : $"{10 + db.Random.Below(12)}s")),
             ("restore the swarm", () =>
             {
                 db.MayFork = true;

@@ -13,7 +13,10 @@ public sealed class VolumeSettingTests : AppliedApiScene
 
     [Theory]
     [InlineData("orch.copies=many", "label 'orch.copies' of the volume at '/data': expected a whole number from 0 to 5, not 'many'")]
-    [InlineData("orch.copies=1,orch.failover=never", "expected manual, or the setting max_age, not 'never'")]
+    [InlineData("orch.copies=1,orch.failover=never", "expected manual, or the settings after and max_age, not 'never'")]
+    [InlineData("orch.copies=1,orch.failover.after=9s", "expected a duration from 10s to 1h, not '9s'")]
+    [InlineData("orch.failover.after=10s", "a failover needs a standby copy")]
+    [InlineData("orch.copies=1,orch.failover=manual,orch.failover.after=10s", "but failover is manual")]
     [InlineData("orch.copies=1,orch.failover.max_age=10s", "must be longer than the time between two copies (every: 10s)")]
     [InlineData("orch.copies=1,orch.failover.max_age=10", "expected a duration, such as 10m or 2h, not '10'")]
     [InlineData("orch.failover=manual", "a failover needs a standby copy")]
