@@ -34,12 +34,13 @@ internal static class ServiceNames
     /// <exception cref="CommandException">The service runs no task, or several.</exception>
     internal static async Task<string?> FindContainerAsync(this Invocation call, string name, CancellationToken stop)
     {
+        var filters = Flags.Filters(null, ("service", name), ("desired-state", "running"));
+        var path = EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters)));
+        await call.Client.PrefetchAsync([new(ServiceQueries.ListPath(Flags.Filters(null))), new(path)], stop);
         if ((await ListAsync(call, stop)).FirstOrDefault(s => s.Spec.Name == name) is not { } service)
             return null;
-        var filters = Flags.Filters(null, ("service", service.Id.Value), ("desired-state", "running"));
-        var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
-            EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop);
-        List<ServiceTask> running = [.. tasks.Where(HasContainer).OrderBy(t => t.Slot)];
+        var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(path, stop);
+        List<ServiceTask> running = [.. tasks.Where(t => t.ServiceId == service.Id && HasContainer(t)).OrderBy(t => t.Slot)];
         return running switch
         {
             [var only] => only.Status.ContainerStatus!.ContainerId,

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
@@ -57,6 +58,7 @@ internal sealed class ProgressFeed(
         await EvaluateAsync(stop);
         if (IsOver && mayHaveOldVolumes)
         {
+            await PrefetchVerdictAsync(stop);
             poll.Expire(); // the verdict must not rest on volumes that are older than the tasks
             await EvaluateAsync(stop);
         }
@@ -86,6 +88,11 @@ internal sealed class ProgressFeed(
     }
 
     public ValueTask DisposeAsync() => Watch.DisposeAsync();
+
+    /// <summary>The verdict has the services' volumes and their routes.</summary>
+    private Task PrefetchVerdictAsync(CancellationToken stop) => Volumes.Count > 0 && Watch.Services.Any(RouteQueries.MayHaveRoutes)
+        ? call.Client.PrefetchAsync([new(VolumeQueries.All), new(RouteQueries.All)], stop)
+        : Task.CompletedTask;
 
     private async Task EvaluateAsync(CancellationToken stop)
     {

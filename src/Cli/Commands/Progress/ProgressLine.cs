@@ -14,6 +14,9 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
     /// <summary>The tasks run, but that is no success: none listens on a published port yet, or their data is missing.</summary>
     public bool HasCaveat { get; init; }
 
+    /// <summary>All tasks run, and only the end of their monitor period is awaited.</summary>
+    public bool IsVerifying { get; init; }
+
     /// <summary>That of the verdict.</summary>
     public ClusterProblem? Problem { get; init; }
 
@@ -46,7 +49,7 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
         {
             null when verdict.State == VerdictState.Running => Line(count),
             null when ServiceProblemPlan.HasNoTask(service, verdict.Progress) => Line($"{count}, waiting for a node"),
-            null when isComplete => Line($"{count}, {Verifying}"),
+            null when isComplete => Line($"{count}, {Verifying}") with { IsVerifying = true },
             null => Line(Activity(service, tasks, before) is { } activity ? $"{count}, {activity}" : count),
             nameof(ProblemTypes.UpdatesPaused) or nameof(ProblemTypes.CanaryWaits) or nameof(ProblemTypes.UpdateFailed) =>
                 Line(update?.Message ?? error, $"{name}: {update?.Message ?? "the update failed"}"),

@@ -28,16 +28,19 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
     /// <param name="tasks">The tasks of the services' current specs.</param>
     /// <param name="elapsed">The time since the wait began.</param>
     internal IReadOnlyList<ProgressLine> Evaluate(
-        IEnumerable<Service> services, IEnumerable<ServiceTask> tasks, IReadOnlyList<VolumeOverview> volumes, TimeSpan elapsed)
+        IReadOnlyCollection<Service> services, IEnumerable<ServiceTask> tasks, IReadOnlyList<VolumeOverview> volumes, TimeSpan elapsed)
     {
         var (tasksOf, now) = (tasks.ToLookup(t => t.ServiceId), scope.Began + elapsed);
         var (seen, allRun) = (new List<ProgressLine>(), true);
+
+        // The end of an update begins those of the services that restart with it, so only the time after that end counts.
+        var countsVerifying = !services.Any(service => service.Spec.Orch?.DependsOn.Any(dependency => dependency.Restart) == true);
         foreach (var service in services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal))
         {
             List<ServiceTask> own = [.. tasksOf[service.Id], .. baseline.LeftOnPausedNodes(service, tasksOf[service.Id])];
             var verdict = service.ServiceStatus?.Verdict ?? released.Judge(service, own, scope, now);
             var line = ProgressLine.From(service, verdict, own, baseline.Ended, now);
-            allRun &= line.State == VerdictState.Running;
+            allRun &= line.State == VerdictState.Running || (line.IsVerifying && countsVerifying);
             seen.Add(VolumeProgress.Annotate(service.Spec.Mode.IsJob ? line : Verify(service, own, line, elapsed), service.Id, volumes));
         }
 

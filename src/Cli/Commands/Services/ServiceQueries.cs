@@ -61,7 +61,7 @@ internal static class ServiceQueries
         return (rows, warnings.Where(warning => !shown.Any(error => warning.EndsWith(error, StringComparison.Ordinal))));
     }
 
-    private static string ListPath(IReadOnlyDictionary<string, IReadOnlyList<string>> filters) =>
+    internal static string ListPath(IReadOnlyDictionary<string, IReadOnlyList<string>> filters) =>
         EngineClient.Query("/services", ("status", "true"), ("filters", EngineClient.Filters(filters)));
 
     private static IEnumerable<string> DescribeRuns(IEnumerable<string> ids, Dictionary<ServiceId, Service> services) =>

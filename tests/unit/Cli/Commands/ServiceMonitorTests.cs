@@ -25,6 +25,23 @@ public sealed class ServiceMonitorTests
         Assert.Equal(("1/1 running", true), (At(2 + period, Running("a")).Text, monitor.IsDone));
     }
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void The_wait_ends_with_the_monitor_period_of_an_update_unless_a_restart_may_follow(bool restarts, bool isDone)
+    {
+        ServiceDependency dependency = new() { Service = "db", Restart = restarts };
+        service = service with { Spec = service.Spec with { Orch = new() { DependsOn = [dependency] } } };
+        SetVerdict(VerdictState.Progressing);
+        Assert.Equal("1/1 running, verifying that they keep running", At(0, Running("a")).Text);
+        SetVerdict(VerdictState.Running);
+        At(5, Running("a"));
+        Assert.Equal(isDone, monitor.IsDone);
+
+        void SetVerdict(VerdictState state) =>
+            service = service with { ServiceStatus = new() { Verdict = new(state, new(1, 0, 1)) } };
+    }
+
     [Fact]
     public void A_task_that_ran_before_the_deploy_is_watched_for_a_second()
     {

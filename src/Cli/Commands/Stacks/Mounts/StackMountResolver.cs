@@ -128,11 +128,11 @@ internal sealed class StackMountResolver(Invocation call, ProjectFolder? project
         StackSpec spec, StackPathClient cluster, MountContext context, CancellationToken stop)
     {
         var read = new Dictionary<string, IReadOnlyList<string>?>(StringComparer.Ordinal);
-        foreach (var service in spec.Services.Where(one => !one.Mode.IsJob))
+        var changed = spec.Services.Where(one => !one.Mode.IsJob && !AnonymousVolumePlan.HasSameImage(one, context.FindDeployed(one))).ToList();
+        await cluster.PrefetchVolumesAsync(changed.Select(one => one.TaskTemplate.ContainerSpec!.Image).Where(IsLookedUp), stop);
+        foreach (var service in changed)
         {
             var deployed = context.FindDeployed(service);
-            if (AnonymousVolumePlan.HasSameImage(service, deployed))
-                continue;
             if (await ReadAsync(service.TaskTemplate.ContainerSpec!.Image) is [_, ..] && deployed is not null)
                 await ReadAsync(deployed.Image);
         }
@@ -141,6 +141,8 @@ internal sealed class StackMountResolver(Invocation call, ProjectFolder? project
 
         async Task<IReadOnlyList<string>?> ReadAsync(string image) => read.TryGetValue(image, out var known)
             ? known
-            : read[image] = await cluster.ListVolumesAsync(image, AsksRegistries && image.Contains('@', StringComparison.Ordinal), stop);
+            : read[image] = await cluster.ListVolumesAsync(image, IsLookedUp(image), stop);
+
+        bool IsLookedUp(string image) => AsksRegistries && image.Contains('@', StringComparison.Ordinal);
     }
 }

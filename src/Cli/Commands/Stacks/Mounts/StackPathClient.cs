@@ -38,14 +38,26 @@ internal sealed class StackPathClient(Invocation call, string stack)
         {
             if (!asksRegistry)
                 return await call.FindLocalAsync(image, stop) is { } here ? [.. here.Config.Volumes.Keys] : null;
-            var credentials = RegistryHeader.From(await call.CredentialsAsync(image, stop));
-            return await call.Client.GetAsync<IReadOnlyList<string>>($"/orch/images/{EngineClient.Name(image)}/volumes", stop, credentials);
+            var request = await VolumesRequestAsync(image, stop);
+            return await call.Client.GetAsync<IReadOnlyList<string>>(request.Path, stop, request.Credentials);
         }
         catch (EngineException)
         {
             return null;
         }
     }
+
+    /// <summary>Prepares <see cref="ListVolumesAsync"/> for images that may be looked up in their registries.</summary>
+    internal async Task PrefetchVolumesAsync(IEnumerable<string> images, CancellationToken stop)
+    {
+        List<GetRequest> requests = [];
+        foreach (var image in call.Client.CanPrefetch ? images : [])
+            requests.Add(await VolumesRequestAsync(image, stop));
+        await call.Client.PrefetchAsync(requests, stop);
+    }
+
+    private async Task<GetRequest> VolumesRequestAsync(string image, CancellationToken stop) =>
+        new($"/orch/images/{EngineClient.Name(image)}/volumes", RegistryHeader.From(await call.CredentialsAsync(image, stop)));
 
     private async Task<T?> FindAsync<T>(string path, CancellationToken stop) where T : class
     {
