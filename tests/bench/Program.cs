@@ -39,6 +39,7 @@ return args switch
     ["scale", .. var rest] => await ScaleBench.RunAsync(rest),
     ["small", var former, .. var rest] => await SmallClusterBench.RunAsync(former, rest),
     ["hosts", var former, .. var rest] => await LeaderCostBench.RunAsync(former, rest),
+    ["laptop", "peers", .. var rest] => await PeerDeployBench.RunAsync(rest),
     ["laptop", var former, .. var rest] => await LaptopBench.RunAsync(former, rest),
     ["soak", .. var rest] => await SoakRun.RunAsync(rest),
     ["ask", .. var urls] => await SoakTraffic.RunAsync(urls),
@@ -89,6 +90,7 @@ static int Usage()
           scale chart SVG RESULTS…  time and memory against size, from the files of scale --save
           small FORMER-BINARY [ROUNDS]  1 and 30 replicas, memory, leader cut off; beside another release (package: iproute2)
           hosts FORMER-BINARY|alone [HOSTS [TASKS]]  the leader's CPU time in a lab of 50 hosts with 500 tasks, idle and for one more replica; beside another release
+          laptop peers [ROUNDS]  the same deploys beside Docker Compose and Docker Swarm (packages: openssh-server docker.io curl)
           laptop FORMER-BINARY [ROUNDS]  deploys, exec and logs through ssh with a round trip of 50 ms; beside another release (package: openssh-server)
           soak [MINUTES]      ten services with traffic on five hosts that are cut off, slowed down, filled, restarted and without power (packages: e2fsprogs iproute2)
           memory [CONTAINERS] PSS of daemon and shim, idle and with idle containers (package: iproute2)

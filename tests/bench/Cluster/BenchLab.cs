@@ -92,6 +92,8 @@ internal sealed class BenchLab : IAsyncDisposable
 
     internal async Task<string> NodeAsync(string host) => (await NodesAsync()).Single(n => Name(n!) == host)!["ID"]!.GetValue<string>();
 
+    internal async Task<string> HostAsync(string node) => Name((await NodesAsync()).Single(n => n!["ID"]!.GetValue<string>() == node)!);
+
     /// <summary>Waits until every host is ready and every manager reachable.</summary>
     /// <exception cref="TimeoutException">A node stays away, or some manager does not see another one.</exception>
     internal async Task ReadyAsync()

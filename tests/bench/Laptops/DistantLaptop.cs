@@ -1,38 +1,27 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Laptops;
 
-/// <summary>A laptop that reaches three managers through the real ssh and sshd, with a round trip of 50 ms between them.</summary>
-internal sealed class DistantLaptop(BenchLab lab, string binary) : IAsyncDisposable
+/// <summary>A laptop that reaches a daemon through the real ssh and sshd, with a round trip of 50 ms between them.</summary>
+/// <param name="binary">The program <c>orch</c> of both sides.</param>
+/// <param name="socket">That of the daemon.</param>
+internal sealed class DistantLaptop(string binary, string socket) : IAsyncDisposable
 {
-    private const string Stack = """
-        x-app: &app {build: ., init: true}
-        services:
-          web:
-            <<: *app
-            command: [httpd, -f, -p, "80", -h, /w]
-            deploy: {replicas: 3, update_config: {order: start-first}}
-            x-orch: {routes: [shop.test]}
-          worker: {<<: *app, command: [sh, -c, "echo started; exec sleep 1d"]}
-          migrate: {<<: *app, command: ["true"], x-orch: {run: before-deploy}}
-          db: {image: "busybox:latest", init: true, command: [sleep, 1d], volumes: [data:/d]}
-        volumes:
-          data: {x-orch: {copies: 1}}
-        """;
-
     private readonly DirectoryInfo home = Directory.CreateTempSubdirectory("orch-laptop-");
     private Process? sshd;
     private DelayRelay? relay;
 
-    internal static async Task<DistantLaptop> StartAsync(string binary, string name)
+    private string SearchPath => $"{home}/bin:{Environment.GetEnvironmentVariable("PATH")}";
+
+    /// <param name="stack">The text of the file <c>stack.yml</c>, beside a Dockerfile and a page.</param>
+    internal static async Task<DistantLaptop> StartAsync(string binary, string socket, string stack)
     {
-        var laptop = new DistantLaptop(await BenchLab.UpAsync(3, managers: 3, binary, name), binary);
+        var laptop = new DistantLaptop(binary, socket);
         try
         {
-            await laptop.PrepareAsync();
+            await laptop.PrepareAsync(stack);
             return laptop;
         }
         catch
@@ -44,11 +33,13 @@ internal sealed class DistantLaptop(BenchLab lab, string binary) : IAsyncDisposa
 
     internal Task EditAsync(string line) => File.WriteAllTextAsync($"{home}/app/index.html", line);
 
-    internal async Task<CommandCost> MeasureAsync(string arguments)
+    /// <param name="script">Runs in the application's folder. Both orch and docker reach the daemon.</param>
+    internal async Task<CommandCost> MeasureAsync(string script)
     {
         relay!.TakeCounts();
         var began = Stopwatch.GetTimestamp();
-        await RunAsync($"cd app; exec orch -H ssh://root@127.0.0.1:{relay.Port}{lab.Socket("host1")} {arguments} >../output 2>&1");
+        var url = $"ssh://root@127.0.0.1:{relay.Port}{socket}";
+        await RunAsync($"cd app; export ORCH_HOST={url} DOCKER_HOST={url}; exec >../output 2>&1; {script}");
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         var (logins, roundTrips) = relay.TakeCounts();
         return new(seconds, logins, roundTrips);
@@ -60,7 +51,6 @@ internal sealed class DistantLaptop(BenchLab lab, string binary) : IAsyncDisposa
             await relay.DisposeAsync();
         sshd?.Kill(entireProcessTree: true);
         sshd?.Dispose();
-        await lab.DisposeAsync();
         home.Delete(recursive: true);
     }
 
@@ -71,21 +61,22 @@ internal sealed class DistantLaptop(BenchLab lab, string binary) : IAsyncDisposa
         return ((IPEndPoint)probe.LocalEndpoint).Port;
     }
 
-    private async Task PrepareAsync()
+    private async Task PrepareAsync(string stack)
     {
         await RunAsync($"""
             mkdir -p app bin /run/sshd; ln -s {binary} bin/orch; ssh-keygen -q -t ed25519 -N '' -f key
+            mkdir -p .docker/cli-plugins; plugin=$(command -v docker-buildx) && ln -s "$plugin" .docker/cli-plugins
             echo 'FROM busybox:latest' >app/Dockerfile; echo 'COPY index.html /w/' >>app/Dockerfile
             printf '#!/bin/sh\nexec /usr/bin/ssh -F /dev/null -i %s/key %s "$@"\n' "$PWD" \
                 '-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=error' | install /dev/stdin bin/ssh
             """);
-        await File.WriteAllTextAsync($"{home}/app/stack.yml", Stack);
+        await File.WriteAllTextAsync($"{home}/app/stack.yml", stack);
         await EditAsync("first");
         var port = FindFreePort();
         string[] options =
         [
             $"ListenAddress=127.0.0.1:{port}", $"AuthorizedKeysFile={home}/key.pub", "StrictModes=no", "PidFile=none", "LogLevel=error",
-            $"SetEnv=PATH={home}/bin:/usr/bin HOME={home}",
+            $"SetEnv=PATH={SearchPath} HOME={home}",
         ];
         sshd = Process.Start("/usr/sbin/sshd", ["-D", "-f", "/dev/null", "-h", $"{home}/key", .. options.Select(option => $"-o{option}")]);
         await RunAsync($"until ssh -p {port} 127.0.0.1 true 2>/dev/null; do sleep 0.1; done");
@@ -95,7 +86,7 @@ internal sealed class DistantLaptop(BenchLab lab, string binary) : IAsyncDisposa
     private async Task RunAsync(string script)
     {
         var start = new ProcessStartInfo("sh", ["-ec", script]) { WorkingDirectory = home.FullName };
-        start.Environment["PATH"] = $"{home}/bin:/usr/bin";
+        start.Environment["PATH"] = SearchPath;
         start.Environment["HOME"] = home.FullName;
         using var shell = Process.Start(start)!;
         await shell.WaitForExitAsync();

@@ -1,11 +1,12 @@
 using System.Globalization;
+using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Laptops;
 
 /// <summary>Times the daily commands through ssh with a round trip of 50 ms. This release and another one run in turn.</summary>
 internal static class LaptopBench
 {
-    private const string Deploy = "stack deploy -c stack.yml s";
+    private const string Deploy = ShopFiles.OrchDeploy;
 
     /// <summary>The default time for which a deploy watches new tasks.</summary>
     private const double MonitorSeconds = 5;
@@ -13,8 +14,10 @@ internal static class LaptopBench
     internal static async Task<int> RunAsync(string former, string[] arguments)
     {
         var rounds = arguments is [var given] ? int.Parse(given, CultureInfo.InvariantCulture) : 5;
-        await using var own = await DistantLaptop.StartAsync(OrchBinary.Path, "own");
-        await using var other = await DistantLaptop.StartAsync(Path.GetFullPath(former), "former");
+        await using var ownLab = await BenchLab.UpAsync(3, managers: 3, OrchBinary.Path, "own");
+        await using var otherLab = await BenchLab.UpAsync(3, managers: 3, Path.GetFullPath(former), "former");
+        await using var own = await DistantLaptop.StartAsync(OrchBinary.Path, ownLab.Socket("host1"), ShopFiles.Orch);
+        await using var other = await DistantLaptop.StartAsync(Path.GetFullPath(former), otherLab.Socket("host1"), ShopFiles.Orch);
         await Task.WhenAll(own.MeasureAsync(Deploy), other.MeasureAsync(Deploy));
         await CompareAsync("a deploy that changes nothing", (laptop, _) => laptop.MeasureAsync(Deploy));
         await CompareAsync("one changed line, with a migration and three replicas, beyond the monitor period", async (laptop, round) =>
@@ -23,8 +26,8 @@ internal static class LaptopBench
             var cost = await laptop.MeasureAsync(Deploy);
             return cost with { Seconds = cost.Seconds - MonitorSeconds };
         });
-        await CompareAsync("exec", (laptop, _) => laptop.MeasureAsync("exec s_db true"));
-        await CompareAsync("service logs", (laptop, _) => laptop.MeasureAsync("service logs s_worker"));
+        await CompareAsync("exec", (laptop, _) => laptop.MeasureAsync("orch exec s_db true"));
+        await CompareAsync("service logs", (laptop, _) => laptop.MeasureAsync("orch service logs s_worker"));
         return 0;
 
         async Task CompareAsync(string what, Func<DistantLaptop, int, Task<CommandCost>> measure)

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Volumes;
 using System.Diagnostics;
 using Orchestrator.Tests.Bench.Cluster;
 
@@ -32,7 +33,7 @@ internal static class CopyBench
         await volume.SyncAsync();
         var theirs = await rsync.CopyAsync(volume.Data(from));
 
-        await volume.AddStandbyAsync(EverySeconds);
+        await volume.AddStandbyAsync($"{VolumeLabels.Every}={EverySeconds}s");
         await volume.CauseCopyAsync(from, to); // the change begins just after a copy, so that the next one has all of it
         files.Change(volume.Data(from));
         await volume.SyncAsync();

@@ -49,7 +49,7 @@ internal static class DatabaseBench
         await MeasureAsync(without);
         if (storage == StandbyStorage.Memory)
             await volume.KeepReplicasInMemoryAsync(standby, megabytes + SpareMegabytes);
-        await volume.AddStandbyAsync(everySeconds: null);
+        await volume.AddStandbyAsync();
         var before = await FreezeBench.ReadFreezesAsync(lab, primary);
         await MeasureAsync(with);
         await volume.UpdateAsync("--force");

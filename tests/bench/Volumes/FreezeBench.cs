@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Volumes;
 using System.Globalization;
 using Orchestrator.Tests.Bench.Cluster;
 
@@ -19,7 +20,7 @@ internal static class FreezeBench
     {
         await using var lab = await BenchLab.UpAsync(2, managers: 1);
         var (volume, from, to) = await CopyBench.FillAsync(lab, files);
-        await volume.AddStandbyAsync(EverySeconds);
+        await volume.AddStandbyAsync($"{VolumeLabels.Every}={EverySeconds}s");
         await volume.CauseCopyAsync(from, to);
         var (freezes, reads) = (new List<double>(), new List<double>());
         for (var round = 0; round < Rounds; round++)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Tests.Bench.Cluster;
 
@@ -16,7 +17,8 @@ internal sealed class LabDatabase(BenchLab lab, LabVolume volume, string address
     private string Folder => Path.Combine(lab.Data("host1"), "pgbench");
 
     /// <summary>The working directory must be the repository's root.</summary>
-    internal static async Task<LabDatabase> StartAsync(BenchLab lab, int megabytes)
+    /// <param name="entry">The host at which clients reach the port; by default the database's own.</param>
+    internal static async Task<LabDatabase> StartAsync(BenchLab lab, int megabytes, string? entry = null)
     {
         await lab.RunAsync("exec", "host1", "--", "sh", "-ec", $"""
             '{Path.GetFullPath("examples/images/postgres/make")}' >/dev/null
@@ -28,7 +30,7 @@ internal sealed class LabDatabase(BenchLab lab, LabVolume volume, string address
         var (primary, _) = await volume.CreateAsync(
             "--secret", "source=db-password,uid=70", "--config", "source=hba,target=/etc/hba", "--env", "HBA_FILE=/etc/hba",
             "--publish", "5432:5432", "--stop-grace-period", "60s", Image);
-        var database = new LabDatabase(lab, volume, await lab.AddressAsync(primary));
+        var database = new LabDatabase(lab, volume, await lab.AddressAsync(entry ?? primary));
         await database.RunAsync($"await; pgbench -i -q -s {Math.Ceiling(megabytes / MegabytesPerScale)}");
         await volume.SyncAsync();
         return database;
@@ -65,6 +67,15 @@ internal sealed class LabDatabase(BenchLab lab, LabVolume volume, string address
             .Select(fields => double.Parse($"{fields[4]}.{fields[5].PadLeft(6, '0')}", CultureInfo.InvariantCulture)).Order().ToList();
         Directory.Delete(Folder, recursive: true);
         return ends.Zip(ends.Skip(1), (before, after) => after - before).Max();
+    }
+
+    /// <summary>The seconds from the start of an action that ends the server until the next commit.</summary>
+    internal async Task<double> MeasureOutageAsync(Func<Task> action)
+    {
+        var began = Stopwatch.GetTimestamp();
+        await action();
+        await RunAsync($"await; {Load} -t 1");
+        return Stopwatch.GetElapsedTime(began).TotalSeconds;
     }
 
     /// <summary>The script's command <c>await</c> waits for the server, and does not wait for a lost packet to be sent again.</summary>

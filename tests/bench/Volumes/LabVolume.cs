@@ -6,7 +6,7 @@ using Orchestrator.Tests.Bench.Services;
 
 namespace Orchestrator.Tests.Bench.Volumes;
 
-/// <summary>A service and its volume, both named <c>bench</c>, in a lab of two hosts.</summary>
+/// <summary>A service and its volume, both named <c>bench</c>, in a lab.</summary>
 /// <param name="target">The volume's path in the container.</param>
 internal sealed class LabVolume(BenchLab lab, string target)
 {
@@ -49,23 +49,27 @@ internal sealed class LabVolume(BenchLab lab, string target)
         {
             var volume = (await lab.Driver("host1").GetAsync<VolumeOverview>($"orch/volumes/{Name}", timeout.Token)).Volume;
             if (isReady(volume))
-                return volume.Primary.Value == await lab.NodeAsync("host1") ? ("host1", "host2") : ("host2", "host1");
+            {
+                var primary = await lab.HostAsync(volume.Primary.Value);
+                return (primary, primary == "host1" ? "host2" : "host1");
+            }
+
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, timeout.Token);
         }
     }
 
     /// <summary>Restarts the task, and returns when the other host has an instant.</summary>
-    internal async Task AddStandbyAsync(int? everySeconds)
+    /// <param name="settings">Further labels, as <c>NAME=VALUE</c>.</param>
+    internal async Task AddStandbyAsync(params string[] settings)
     {
-        var every = everySeconds is null ? "" : $",volume-label={VolumeLabels.Every}={everySeconds}s";
-        await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=1{every}");
+        await UpdateAsync("--force", "--mount-add", string.Join(",volume-label=", [Mount, $"{VolumeLabels.Copies}=1", .. settings]));
         await UntilAsync(volume => volume.Status.Standbys.Any(standby => standby.SnapshotTime is not null));
     }
 
     /// <summary>Restarts the task, and returns when the standby's copy is gone.</summary>
     internal async Task RemoveStandbyAsync(string standby)
     {
-        await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=0");
+        await UpdateAsync("--force", "--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=0");
         await lab.RunAsync(
             "exec", standby, "--", "timeout", "300", "sh", "-c", "while [ -d \"$0\" ]; do sleep 0.1; done", Replica(standby));
     }
