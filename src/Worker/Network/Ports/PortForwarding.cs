@@ -20,6 +20,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
 
     /// <summary>The tables that exist. That of IPv6, and IPv6 forwarding, exist only while the host uses them.</summary>
     private readonly Dictionary<AddressFamily, RuleTable> tables = new() { [AddressFamily.InterNetwork] = new() };
+    private readonly Dictionary<HeldPort, (uint Inode, string Text)> holders = [];
 
     /// <summary>The families for which the host has rules.</summary>
     internal IReadOnlyCollection<AddressFamily> Families => tables.Keys;
@@ -167,12 +168,22 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     internal string Explain(HeldPort port)
         => state.PublishedBy(port.Protocol, port.HostIp, port.Port) ?? ExplainForeign(port);
 
-    /// <summary>Says which other program has a port.</summary>
-    internal static string ExplainForeign(HeldPort port)
-        => SocketTable.Read().DescribeHolder(port.Protocol, port.HostIp, port.Port)
-            ?? (port.HostIp is { } ip && !IPAddress.Any.Equals(ip)
-                ? $"port {new HostPort(port.Protocol, port.Port)} cannot be published on {ip}: it is in use, or the host does not have that address"
-                : $"port {new HostPort(port.Protocol, port.Port)} is already in use by another process");
+    /// <summary>Says which other program has a port. Each change of the services asks again, so a known socket needs no search.</summary>
+    internal string ExplainForeign(HeldPort port)
+    {
+        var sockets = SocketTable.Read();
+        var name = new HostPort(port.Protocol, port.Port);
+        if (sockets.Find(port.Protocol, port.HostIp, port.Port) is not { } socket)
+        {
+            return port.HostIp is { } ip && !IPAddress.Any.Equals(ip)
+                ? $"port {name} cannot be published on {ip}: it is in use, or the host does not have that address"
+                : $"port {name} is already in use by another process";
+        }
+
+        if (!holders.TryGetValue(port, out var known) || known.Inode != socket.Inode)
+            holders[port] = known = (socket.Inode, sockets.DescribeHolder(port.Protocol, port.HostIp, port.Port)!);
+        return known.Text;
+    }
 
     private void Rebuild(AddressFamily family)
     {

@@ -85,7 +85,7 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
         {
             if (await TryHoldForServicesAsync([ServicePortPlan.Held(port)]) is not [var taken, ..])
                 continue;
-            var holder = await kernel.Thread.RunAsync(() => PortForwarding.ExplainForeign(taken));
+            var holder = await kernel.Thread.RunAsync(() => forwarding.ExplainForeign(taken));
             conflicts.Add(new(port.Protocol, port.HostIp, port.Port, $"{holder}; its clients reach service {port.ServiceName} instead"));
         }
 

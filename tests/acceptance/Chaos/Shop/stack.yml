@@ -46,13 +46,11 @@ volumes:
     x-orch:
       copies: ${COPIES}
       every: 2s
-      failover: { after: 10s }
       backup: { to: "${FOLDER}/backups", schedule: "*/10 * * * *", keep: { last: 3 }, password: backup_password, before: "true" }
   log:
     x-orch:
       copies: ${COPIES}
       every: 3300ms
-      failover: { after: 10s }
 secrets:
   key: { file: ./key }
   backup_password: { external: true }
