@@ -53,7 +53,7 @@ internal static class CommandTable
     internal static Command Root(IReadOnlyList<string> args, Shell shell)
     {
         // Not the parser's own root, which loads translated texts for its options in every command.
-        var root = new Command(Program, "Runs stacks of containers on one host or many.");
+        var root = new Command(Program, "Runs stacks of containers on one node or many.");
         RootFlags.AddTo(root);
         root.Options.Add(new Option<bool>("--version", "-v") { Description = "Print version information and quit" });
         root.Options.Add(

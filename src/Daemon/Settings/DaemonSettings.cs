@@ -50,7 +50,7 @@ public static class DaemonSettings
         new("--cgroup-parent", "cgroup-parent", SettingKind.Text, "Set parent cgroup for all containers",
             (o, v) => o with { CgroupParent = v[0] }),
         new("--default-addr-pool", "swarm-default-addr-pools", SettingKind.Pools,
-            "Default address pools for the networks of a swarm that is initialized on this node (base=10.0.0.0/8,size=24)",
+            "Default address pools for the networks of a cluster that is initialized on this node (base=10.0.0.0/8,size=24)",
             (o, v) => o with { DefaultAddressPools = v })
         {
             HelpName = "pool",
@@ -173,7 +173,7 @@ public static class DaemonSettings
         .. CleanupOptions.Settings,
         .. TaskLogOptions.Settings,
         .. DeviceOptions.Settings,
-        new("--backup-to", "backup-to", SettingKind.Text, "While this host is a manager, back the swarm up into this directory",
+        new("--backup-to", "backup-to", SettingKind.Text, "While this node is a manager, back the cluster up into this directory",
             (o, v) => o with { BackupTo = v[0] })
         {
             HelpName = "path",

@@ -12,7 +12,7 @@ internal static class JournalCommands
 {
     private const string Sqlite = "sqlite";
 
-    internal static Command Create(Shell shell) => Flags.Group("journal", "Manage the journal of this host's manager", Copy(shell));
+    internal static Command Create(Shell shell) => Flags.Group("journal", "Manage the journal of this node's manager", Copy(shell));
 
     private static Command Copy(Shell shell)
     {

@@ -27,7 +27,7 @@ internal static class DemoCommand
     internal static Command Create(Shell shell)
     {
         var port = Flags.Integer("--port", "Port of the web page (default 8080, or the next free port)");
-        var demo = new Command("demo", "Run a demo stack on this host; 'demo down' removes it").WithAction(
+        var demo = new Command("demo", "Run a demo stack on this machine; 'demo down' removes it").WithAction(
             shell, [port], async (call, stop) => await UpAsync(call, call.Get(port), stop));
         demo.Subcommands.Add(DemoDown.Create(shell));
         return demo;

@@ -12,7 +12,7 @@ internal static class ShutdownCommand
     internal static Command Create(Shell shell)
     {
         var execRoot = TeardownCommand.ExecRootFlag();
-        return new Command("shutdown", "Hand this host's tasks and volumes over to other nodes, and stop its containers and its daemon")
+        return new Command("shutdown", "Hand this node's tasks and volumes over to other nodes, and stop its containers and its daemon")
             .WithAction(shell, [execRoot], async (call, stop) =>
             {
                 if (!Environment.IsPrivilegedProcess)

@@ -23,7 +23,7 @@ internal static class TeardownCommand
         var keep = Flags.Switch("--keep-data",
             "Stop the containers and remove what would not survive a reboot, but keep the data root: the next daemon continues with it");
         var yes = Flags.Switch("--yes", "Confirm the removal, which cannot be undone", "-y");
-        return new Command("teardown", "Remove orch from this host: containers, networks, mounts, cgroups and files").WithAction(
+        return new Command("teardown", "Remove orch from this machine: containers, networks, mounts, cgroups and files").WithAction(
             shell, [dataRoot, execRoot, keep, yes], (call, stop) =>
         {
             if (!Environment.IsPrivilegedProcess)

@@ -25,7 +25,7 @@ internal static class DashboardCommand
 
     internal static Command Create(Shell shell)
     {
-        var listen = Flags.Text("--listen", "Address for browsers. One that other hosts can reach also needs --tlscert, --tlskey, and --users or --password-file (default 127.0.0.1 and a free port)", "IP:PORT");
+        var listen = Flags.Text("--listen", "Address for browsers. One that other machines can reach also needs --tlscert, --tlskey, and --users or --password-file (default 127.0.0.1 and a free port)", "IP:PORT");
         var readOnly = Flags.Switch("--read-only", "Refuse everything that changes the cluster, terminals, and the files of containers");
         var certificate = Flags.Text(TlsFiles.CertificateFlag, "Certificate for https, in PEM, followed by its issuers", "file");
         var key = Flags.Text(TlsFiles.KeyFlag, "Private key of the certificate, in PEM", "file");

@@ -22,7 +22,7 @@ internal static class HelpExamples
             new("orch swarm update --notify URL", "get alerts in a chat or on a phone"),
             new("orch user create ci --role deployer --stack shop", "deploy from CI"),
             new("orch setup --name prod root@192.0.2.2", "add a server to the cluster prod"),
-            new("orch node replace host1 root@192.0.2.4", "replace a server"),
+            new("orch node replace host1 root@192.0.2.4", "replace a node"),
             new("orch node upgrade --all", "upgrade orch"),
         ],
         [_, "stack", ..] => Select(path, Stacks),
@@ -63,9 +63,9 @@ internal static class HelpExamples
 
     private static HelpExample[] Cluster =>
     [
-        new("orch swarm init", "make this host a cluster of one node"),
+        new("orch swarm init", "make this server a cluster of one node"),
         new("orch swarm init --advertise-addr 192.0.2.1", "choose among its addresses"),
-        new("orch swarm join-token worker", "print the command that joins a host"),
+        new("orch swarm join-token worker", "print the command that joins a server"),
         new("orch swarm join --token TOKEN 192.0.2.1:2377", "join a cluster"),
         new("orch swarm update --acme-directory letsencrypt", "get certificates for routes"),
         new("orch swarm update --notify https://ntfy.example/ops", "get a message when something fails"),
@@ -85,7 +85,7 @@ internal static class HelpExamples
 
     private static HelpExample[] Others =>
     [
-        new("orch setup root@192.0.2.1", "make a cluster of one server"),
+        new("orch setup root@192.0.2.1", "make a cluster of one node"),
         new("orch setup --name prod --firewall root@192.0.2.2", "add one to prod, with ufw switched on"),
         new("orch setup --dry-run root@web1 root@web2 root@web3", "show the plan for three"),
         new("orch setup --name staging admin@192.0.2.9", "make a separate cluster"),
@@ -122,7 +122,7 @@ internal static class HelpExamples
         new("orch top", "nodes, services and failures, live"),
         new("orch top web", "the processes of a container"),
         new("orch daemon --validate", "check /etc/orch/daemon.json"),
-        new("orch system check", "can this host run containers?"),
+        new("orch system check", "can this machine run containers?"),
         new("orch system df", "the disk space that orch uses"),
         new("orch lab up 3", "three hosts on this machine"),
         new("orch lab exec host1 -- orch node ls", "run a command on one of them"),

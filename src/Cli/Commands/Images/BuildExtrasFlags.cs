@@ -9,7 +9,7 @@ internal sealed class BuildExtrasFlags
     private readonly Option<string[]> secret = Flags.List(
         "--secret", "Secret to expose to the build (format: \"id=mysecret[,src=/local/secret|,env=VARIABLE]\")", "stringArray");
     private readonly Option<string[]> ssh = Flags.List("--ssh",
-        "SSH agent socket to expose to the build (format: \"default|<id>[=<socket>]\"), if the daemon is on this host", "stringArray");
+        "SSH agent socket to expose to the build (format: \"default|<id>[=<socket>]\"), if the daemon is on this machine", "stringArray");
     private readonly Option<string[]> contexts = Flags.List(
         "--build-context", "Additional build contexts (e.g., name=path)", "stringArray");
     private readonly Option<string[]> cacheFrom = Flags.List(

@@ -173,7 +173,7 @@ internal static class ImageCommands
     {
         var change = Flags.List("--change", "Apply Dockerfile instruction to the created image", "list", "-c");
         var message = Flags.Text("--message", "Set commit message for imported image", "string", "-m");
-        var platform = Flags.Text("--platform", "Set platform if server is multi-platform capable");
+        var platform = Flags.Text("--platform", "Set platform if the daemon is multi-platform capable");
         var source = Flags.One("file|URL|-");
         var name = new Argument<string?>("REPOSITORY[:TAG]") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("import", "Import the contents from a tarball to create a filesystem image")

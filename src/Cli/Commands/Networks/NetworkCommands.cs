@@ -57,7 +57,7 @@ internal static class NetworkCommands
         var scope = Flags.Text("--scope", "Control the network's scope");
         var ipv4 = Flags.Switch("--ipv4", "Enable IPv4 address assignment (default true)");
         var ipv6 = Flags.Switch("--ipv6", "Enable IPv6 address assignment");
-        var ingress = Flags.Switch("--ingress", "Create swarm routing-mesh network");
+        var ingress = Flags.Switch("--ingress", "Create the cluster's routing-mesh network");
         var configOnly = Flags.Switch("--config-only", "Create a configuration only network");
         var configFrom = Flags.Text("--config-from", "The network from which to copy the configuration", "network");
         var name = Flags.One("NETWORK");

@@ -72,7 +72,7 @@ internal static class NodeCommands
     private static Command List(Shell shell)
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display IDs"));
-        return new Command("ls", "List nodes in the swarm").Also("list").WithAction(shell, [filter, format, quiet], async (call, stop) =>
+        return new Command("ls", "List nodes in the cluster").Also("list").WithAction(shell, [filter, format, quiet], async (call, stop) =>
         {
             var nodes = await call.Client.GetAsync<IReadOnlyList<Node>>(
                 EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
@@ -156,12 +156,12 @@ internal static class NodeCommands
 
     private static Command Remove(Shell shell)
     {
-        var force = Flags.Switch("--force", "Force remove a node from the swarm", "-f");
+        var force = Flags.Switch("--force", "Force remove a node from the cluster", "-f");
         var wipe = Flags.Switch(
-            "--wipe", "Also remove orch from the host, with all its data: name the node as [USER@]HOST, as for \"orch node add\"");
+            "--wipe", "Also remove orch from the node, with all its data: name the node as [USER@]HOST, as for \"orch node add\"");
         var ssh = NodeAddCommand.SshOptions();
         var names = Flags.Several("NODE");
-        return new Command("rm", "Remove one or more nodes from the swarm").Also("remove")
+        return new Command("rm", "Remove one or more nodes from the cluster").Also("remove")
             .WithAction(shell, [force, wipe, ssh, names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
@@ -181,8 +181,8 @@ internal static class NodeCommands
     {
         var names = Flags.Several("NODE");
         return new Command(verb, role == NodeRole.Manager
-            ? "Promote one or more nodes to manager in the swarm"
-            : "Demote one or more nodes from manager in the swarm")
+            ? "Promote one or more nodes to manager in the cluster"
+            : "Demote one or more nodes from manager in the cluster")
             .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
                 if (!await ChangeAsync(call, name, node => node.Spec.Role == role ? null : node.Spec with { Role = role }, stop))

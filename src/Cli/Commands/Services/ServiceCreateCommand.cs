@@ -21,7 +21,7 @@ internal static class ServiceCreateCommand
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
-        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to swarm agents");
+        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");
         var (force, image) = (LossPrompt.ForceFlag(), Flags.One("IMAGE"));
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
         return new Command("create", "Create a new service").WithAction(

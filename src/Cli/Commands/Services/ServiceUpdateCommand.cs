@@ -21,7 +21,7 @@ internal static class ServiceUpdateCommand
         var force = Flags.Switch("--force", "Force update even if no changes require it, and do not ask before a loss");
         var rollback = Flags.Switch("--rollback", "Rollback to previous specification");
         var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
-        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to swarm agents");
+        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
         var name = Flags.One("SERVICE");

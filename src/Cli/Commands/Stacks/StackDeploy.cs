@@ -54,7 +54,7 @@ internal static class StackDeploy
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
             "--resolve-image", "Query the registry to resolve image digest and supported platforms (\"always\", \"changed\", \"never\")");
-        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to Swarm agents");
+        var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");
         var name = new Argument<string?>("STACK")
         {
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",

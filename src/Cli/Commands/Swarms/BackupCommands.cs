@@ -25,7 +25,7 @@ internal static class BackupCommands
         var secret = new BackupSecretFlags("Seal with this public key, so that only its private key opens the backup");
         var init = Flags.Switch("--init", "Go on without the snapshots of a repository that has vanished, and create it again");
         var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("backup", "Write everything that a new swarm needs to a file: services, secrets, configs, networks, nodes, CA and tokens. - means standard output; without FILE it goes to the swarm's repository")
+        return new Command("backup", "Write everything that a new cluster needs to a file: services, secrets, configs, networks, nodes, CA and tokens. - means standard output; without FILE it goes to the cluster's repository")
             .WithAction(shell, [.. secret.All, init, file], async (call, stop) =>
         {
             if (call.Get(file) is null)
@@ -63,7 +63,7 @@ internal static class BackupCommands
         var dataPath = Flags.Text("--data-path-addr", "Address or interface to use for data path traffic");
         var repository = new SwarmSnapshots();
         var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("restore", "Continue a swarm from a backup, with this host as its only manager. - means standard input")
+        return new Command("restore", "Continue a cluster from a backup, with this server as its only manager. - means standard input")
             .WithAction(shell, [.. secret.All, .. repository.All, listen, advertise, dataPath, file], async (call, stop) =>
         {
             var backup = repository.IsChosen(call, call.Get(file)) ? null : await ReadAsync(call, call.Get(file)!, stop);

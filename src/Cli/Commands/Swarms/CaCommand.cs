@@ -14,7 +14,7 @@ internal static class CaCommand
 
     internal static Command Create(Shell shell)
     {
-        var rotate = Flags.Switch("--rotate", "Rotate the swarm CA - if no certificate or key are provided, new ones will be generated");
+        var rotate = Flags.Switch("--rotate", "Rotate the cluster's CA - if no certificate or key are provided, new ones will be generated");
         var certificate = Flags.Text("--ca-cert", "Path to the PEM-formatted root CA certificate to use for the new cluster", "pem-file");
         var key = Flags.Text("--ca-key", "Path to the PEM-formatted root CA key to use for the new cluster", "pem-file");
         var expiry = Flags.Text("--cert-expiry", "Validity period for node certificates (ns|us|ms|s|m|h)", "duration");

@@ -9,14 +9,14 @@ internal static class JoinCommand
 {
     internal static Command Create(Shell shell)
     {
-        var token = Flags.Text("--token", "Token for entry into the swarm");
+        var token = Flags.Text("--token", "Token for entry into the cluster");
         var listen = Flags.Text("--listen-addr", "Listen address (format: <ip|interface>[:port])", "node-addr");
         var advertise = Flags.Text("--advertise-addr", "Advertised address (format: <ip|interface>[:port])");
         var dataPath = Flags.Text("--data-path-addr", "Address or interface to use for data path traffic");
         var availability = Flags.Text("--availability", "Availability of the node (active, pause, drain)");
         var managers = Flags.Several("HOST:PORT");
-        managers.Description = "Managers of the swarm, tried one after the other; separate them by spaces or commas";
-        return new Command("join", "Join a swarm as a node and/or manager").WithAction(
+        managers.Description = "Managers of the cluster, tried one after the other; separate them by spaces or commas";
+        return new Command("join", "Join a cluster as a node and/or manager").WithAction(
             shell, [token, listen, advertise, dataPath, availability, managers], async (call, stop) =>
         {
             var request = new SwarmJoinRequest

@@ -11,9 +11,9 @@ internal sealed class SwarmBackupFlags
     private const string DefaultSchedule = "@hourly";
 
     private readonly Option<string?> to = Flags.Text(
-        "--backup-to", $"Back up the swarm into this restic repository: a folder, sftp:… or s3:… ({Off}: stop)", "repository");
+        "--backup-to", $"Back up the cluster into this restic repository: a folder, sftp:… or s3:… ({Off}: stop)", "repository");
     private readonly Option<string?> schedule = Flags.Text(
-        "--backup-schedule", $"Cron expression for the swarm's backups, in UTC (default {DefaultSchedule})", "cron");
+        "--backup-schedule", $"Cron expression for the cluster's backups, in UTC (default {DefaultSchedule})", "cron");
     private readonly Option<string?> keep = Flags.Text(
         "--backup-keep", $"Snapshots to keep, such as last=24,daily=30 (default and {Off}: no limit)", "periods");
     private readonly Option<string?> password = Flags.Text("--backup-password", "Name of the secret with the repository's password", "secret");

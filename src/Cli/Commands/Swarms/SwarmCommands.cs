@@ -33,7 +33,7 @@ internal static class SwarmCommands
         var heartbeat = Flags.Text("--dispatcher-heartbeat", "Dispatcher heartbeat period (ns|us|ms|s|m|h)", "duration");
         var history = Flags.Text("--task-history-limit", "Task history retention limit", "int");
         var more = new SwarmSpecFlags();
-        return new Command("init", "Initialize a swarm").WithAction(
+        return new Command("init", "Initialize a cluster").WithAction(
             shell, [listen, advertise, dataPath, dataPort, pool, mask, availability, force, locked, expiry, heartbeat, history,
                 .. more.All], async (call, stop) =>
         {
@@ -82,7 +82,7 @@ internal static class SwarmCommands
     private static Command Inspect(Shell shell)
     {
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
-        return new Command("inspect", "Display detailed information on the swarm").WithAction(shell, [format], async (call, stop) =>
+        return new Command("inspect", "Display detailed information on the cluster").WithAction(shell, [format], async (call, stop) =>
         {
             var swarm = await call.Client.GetJsonAsync("/swarm", stop);
             await call.Shell.Out.WriteLineAsync(call.Get(format) is null or "" or "json"
@@ -94,8 +94,8 @@ internal static class SwarmCommands
 
     private static Command Leave(Shell shell)
     {
-        var force = Flags.Switch("--force", "Force this node to leave the swarm, ignoring warnings", "-f");
-        return new Command("leave", "Leave the swarm").WithAction(shell, [force], async (call, stop) =>
+        var force = Flags.Switch("--force", "Force this node to leave the cluster, ignoring warnings", "-f");
+        return new Command("leave", "Leave the cluster").WithAction(shell, [force], async (call, stop) =>
         {
             await call.Client.SendAsync(HttpMethod.Post, EngineClient.Query("/swarm/leave", ("force", call.Get(force) ? "1" : null)), stop);
             await call.Shell.Out.WriteLineAsync("Node left the swarm.");

@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Commands.Swarms;
 /// <summary><c>orch swarm unlock</c> and <c>orch swarm unlock-key</c></summary>
 internal static class UnlockCommands
 {
-    internal static Command Unlock(Shell shell) => new Command("unlock", "Unlock swarm").WithAction(shell, [], async (call, stop) =>
+    internal static Command Unlock(Shell shell) => new Command("unlock", "Unlock the cluster").WithAction(shell, [], async (call, stop) =>
     {
         var info = await call.Client.GetAsync<InfoReply>("/info", stop);
         if (info.Swarm.LocalNodeState == LocalNodeState.Inactive)

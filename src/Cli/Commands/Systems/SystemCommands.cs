@@ -21,7 +21,7 @@ internal static class SystemCommands
     /// <summary>As Go names it.</summary>
     private static string ClientOs => OperatingSystem.IsWindows() ? "windows" : OperatingSystem.IsMacOS() ? "darwin" : HostPlatform.Os;
 
-    internal static Command Create(Shell shell) => Flags.Group("system", "Show and free disk space, and check a server",
+    internal static Command Create(Shell shell) => Flags.Group("system", "Show and free disk space, and check this machine",
     [
         DiskUsage.Create(shell), SystemPrune.Create(shell), Info(shell), Events(shell), CertificatesCommand.Create(shell),
         ManualCommand.Create(shell), DialCommand.Create(shell), .. HostCommandNames.CreateGroup("system", shell),
@@ -141,7 +141,7 @@ internal static class SystemCommands
         var until = Flags.Text("--until", "Stream events until this timestamp");
         var audit = Flags.Switch(
             "--audit", "Show the audit trail: changes, execs, copies and refusals, with user and address");
-        return new Command("events", "Get real time events from the server")
+        return new Command("events", "Get real time events from the daemon")
             .WithAction(shell, [filter, format, since, until, audit], async (call, stop) =>
         {
             var text = call.Get(format);

@@ -41,7 +41,7 @@ export function removeNode(node) {
     const removal = force => force ? `orch node rm --force ${quote(name)}` : `orch node rm ${quote(name)}`;
     ask({
         title: `Remove ${name} from the cluster?`, name, action: 'Remove', done: `${name} is removed`,
-        text: ['Do this only if the host is gone for good: it can return only as a new node.',
+        text: ['Do this only if the node is gone for good: it can return only as a new node.',
             node.ManagerStatus && ' It is a manager, so it is demoted first.'],
         fields: () => [
             prediction({ lose: node.ID }),

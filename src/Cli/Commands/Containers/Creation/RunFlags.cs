@@ -10,7 +10,7 @@ namespace Orchestrator.Cli.Commands.Containers.Creation;
 internal sealed class RunFlags
 {
     private readonly Option<string?> name = Flags.Text("--name", "Assign a name to the container");
-    private readonly Option<string?> platform = Flags.Text("--platform", "Set platform if server is multi-platform capable");
+    private readonly Option<string?> platform = Flags.Text("--platform", "Set platform if the daemon is multi-platform capable");
     private readonly Option<string?> pull = Flags.Text("--pull", "Pull image before running (always, missing, never)");
     private readonly Option<bool> quiet = Flags.Switch("--quiet", "Suppress the pull output", "-q");
     private readonly Option<string?> cidFile = Flags.Text("--cidfile", "Write the container ID to the file");

@@ -16,13 +16,13 @@ internal static class NodeAddCommand
 
     internal static Command Create(Shell shell)
     {
-        var manager = Flags.Switch("--manager", "Add the host as a manager");
+        var manager = Flags.Switch("--manager", "Add the server as a manager");
         var labels = Flags.List("--label", "Add a node label (key=value)", "list");
-        var advertise = Flags.Text("--advertise-addr", "Address at which other nodes reach the host (format: <ip|interface>[:port])");
+        var advertise = Flags.Text("--advertise-addr", "Address at which other nodes reach the server (format: <ip|interface>[:port])");
         var source = new ReleaseFlags();
         var ssh = SshOptions();
         var name = Flags.One("[USER@]HOST[:PORT]");
-        return new Command("add", "Install orch on another host through ssh, and add it to the swarm")
+        return new Command("add", "Install orch on a server through ssh, and add it to the cluster")
             .WithAction(shell, [manager, labels, advertise, .. source.Options, ssh, name], async (call, stop) =>
         {
             await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager

@@ -14,7 +14,7 @@ namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 /// <summary><c>orch node upgrade</c>: checks all nodes, prints the plan, and upgrades one node at a time. Repeated, it continues.</summary>
 internal sealed class NodeUpgradeCommand
 {
-    private readonly Option<bool> all = Flags.Switch("--all", "Upgrade all nodes of the swarm", "-a");
+    private readonly Option<bool> all = Flags.Switch("--all", "Upgrade all nodes of the cluster", "-a");
     private readonly Option<bool> yes = Flags.Switch("--yes", "Do not ask for confirmation", "-y");
     private readonly Option<bool> dryRun = Flags.Switch("--dry-run", "Check the nodes and print the plan, but change nothing");
     private readonly Option<string[]> logins = Flags.List(
