@@ -4,9 +4,9 @@ using System.Text.RegularExpressions;
 namespace Orchestrator.Tests.Acceptance.Manual;
 
 /// <summary>
-/// Turns a page into a bash script. A block whose first line is <c># NAME</c> is saved, and other <c>sh</c> blocks are run. A comment
-/// <c>&lt;!-- test: COMMAND --&gt;</c> does what the page's prose asks of the reader, such as waiting. After
-/// <c>&lt;!-- test: fails --&gt;</c>, the next block's last command has to fail.
+/// Turns a page into a bash script. A block whose first line is <c># NAME</c> is saved, one with <c># add to NAME</c> is merged into that
+/// YAML file, and other <c>sh</c> blocks are run. A comment <c>&lt;!-- test: COMMAND --&gt;</c> does what the page's prose asks of the
+/// reader, such as waiting. After <c>&lt;!-- test: fails --&gt;</c>, the next block's last command has to fail.
 /// </summary>
 internal static partial class PageScript
 {
@@ -39,7 +39,10 @@ internal static partial class PageScript
             else if (part["step"].Success)
                 script.Append(part["step"].Value).Append('\n');
             else if (part["file"].Success)
-                script.Append("cat >").Append(part["file"].Value).Append(" <<'END_OF_BLOCK'\n").Append(text).Append("END_OF_BLOCK\n");
+            {
+                script.Append(part["add"].Success ? $"python3 {ReaderLab.Scripts}/merge.py " : "cat >").Append(part["file"].Value)
+                    .Append(" <<'END_OF_BLOCK'\n").Append(text).Append("END_OF_BLOCK\n");
+            }
             else if (part["language"].Value == "sh")
             {
                 script.Append(fails ? $"if\n{text}then echo 'the page says that this command fails'; exit 1; fi\n" : text);
@@ -61,7 +64,7 @@ internal static partial class PageScript
     private static string Normalize(string line) =>
         string.Join(' ', Varying().Replace(line, "").Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
 
-    [GeneratedRegex(@"^<!-- test: (?<step>[^\n]*) -->$|^```(?<language>\w*)\n(?<text>(# (?<file>[A-Za-z.]+)\n)?.*?)^```$",
+    [GeneratedRegex(@"^<!-- test: (?<step>[^\n]*) -->$|^```(?<language>\w*)\n(?<text>(# (?<add>add to )?(?<file>[A-Za-z.]+)\n)?.*?)^```$",
         RegexOptions.Multiline | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]
     private static partial Regex Part();
 

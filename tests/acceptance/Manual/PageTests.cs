@@ -1,24 +1,21 @@
 namespace Orchestrator.Tests.Acceptance.Manual;
 
-/// <summary>Runs the commands of the guide as they are written, and checks what the pages promise.</summary>
+/// <summary>Runs the commands of the guide's main pages as they are written, and checks what the pages promise.</summary>
 public sealed class PageTests
 {
     [Fact]
-    public async Task The_guide_leads_from_an_empty_server_to_a_site_that_survives_the_loss_of_all_servers()
+    public async Task The_guide_leads_from_an_empty_server_to_a_site_that_survives_the_loss_of_all_nodes()
     {
         using var work = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(4, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
         var reader = new ReaderLab(lab, work);
-        await reader.PrepareAsync("postgres:17", "postgres:18", "python:3.13-slim");
+        await reader.PrepareAsync("postgres:17", "python:3.13-slim");
         var (release, workstation) = (await reader.MakeReleaseAsync(), reader.Workstation);
 
-        await reader.FollowAsync("docs/guide/quick-start.md", "/var/root", release);
-        string[] pages = ["web-app", "three-servers", "https", "databases", "backups", "deploys", "team", "servers", "troubleshooting"];
-        foreach (var page in pages)
-            await reader.FollowAsync($"docs/guide/{page}.md", "/var/root/shop", release);
+        await reader.FollowGuideAsync(release, "web-app", "deploys", "backups", "more-nodes", "team");
 
         foreach (var host in lab.Hosts.Take(3))
-            await workstation.EventuallyAsync($"curl -fsS --connect-to ::{host}: https://shop.example/", "^Hello, visitor ([89]|..+)\\.");
+            await workstation.EventuallyAsync($"curl -fsS --connect-to ::{host}: https://shop.example/", "^Hello, visitor ([6-9]|..+)\\.");
         await workstation.ShowsAsync("orch setup root@node1.shop.example root@node3.shop.example", "^Nothing to change");
         await workstation.RefusedAsync("curl -sS --max-time 2 node1.shop.example:2377", "timed out|Timeout");
         foreach (var (folder, password, host) in new[] { ("backups", "backup", "shop_data"), ("swarm-backups", "swarm", "@swarm") })
@@ -30,9 +27,6 @@ public sealed class PageTests
         }
 
         await workstation.RefusedAsync("sh -c 'ORCH_TOKEN=$(cat ~/cluster/ci_token) orch service logs staging_web'", "staging_web");
-        var pings = await File.ReadAllTextAsync(work.At("pings.log"));
-        Assert.Matches("/alerts .*\"test\":true", pings);
-        Assert.Matches("/ping/KEY", pings);
 
         await reader.FollowAsync("docs/guide/recovery.md", "/var/root/shop", release);
     }

@@ -2,7 +2,7 @@ namespace Orchestrator.Tests.Acceptance.Manual;
 
 /// <summary>
 /// Gives a lab the guide's names and addresses. apt, ssh, ufw, cron and restic are the real programs, on hosts that have their own
-/// /etc, /usr and /var. The switch is the workstation, and also Debian's mirror, the storage, the Git server and the monitor.
+/// /etc, /usr and /var. The switch is the workstation, and also Debian's mirror, the storage and every other machine.
 /// </summary>
 /// <remarks>
 /// Unlike a reader's: <c>./orch</c> compiles nothing, and <c>./test</c> does nothing. The lab starts the daemons, and
@@ -13,7 +13,7 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
 {
     internal const string Subnet = "10.0.0.0/24";
 
-    private static readonly string Scripts = Checkout.At("tests/acceptance/Manual/Scripts");
+    internal static readonly string Scripts = Checkout.At("tests/acceptance/Manual/Scripts");
 
     private readonly LabAuthority authority = new(lab, work);
 
@@ -27,6 +27,8 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
     internal async Task PrepareAsync(params string[] images)
     {
         await MakeFilesAsync();
+        if (images.Contains("wordpress:6", StringComparer.Ordinal)) // an installation would start Apache on this machine
+            await CommandRunner.Machine.RunAsync($"env -C {work.Path} apt-get download -qq -o APT::Sandbox::User=root wordpress");
         foreach (var image in images)
         {
             await Login("host1").RunAsync($"{Scripts}/make-image {image}");
@@ -58,6 +60,14 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
         script => script.Replace(
             "--acme-directory letsencrypt", $"--acme-directory https://acme.example:14000/dir --acme-ca {authority.ServerCertificate}",
             StringComparison.Ordinal));
+
+    /// <summary>Follows the guide's first page, and then these pages in the folder that it has made.</summary>
+    internal async Task FollowGuideAsync(string variable, params string[] pages)
+    {
+        await FollowAsync("docs/guide/quick-start.md", "/var/root", variable);
+        foreach (var page in pages)
+            await FollowAsync($"docs/guide/{page}.md", "/var/root/shop", variable);
+    }
 
     /// <summary>The reader's clone and key, and a mirror with the packages of the guide that this machine lacks.</summary>
     private Task<string> MakeFilesAsync() => CommandRunner.Machine.WithInput($$"""

@@ -9,14 +9,14 @@ public sealed class ReadmeTests
         using var work = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(3, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
         var reader = new ReaderLab(lab, work);
-        await reader.PrepareAsync("nginx:1", "postgres:17");
+        await reader.PrepareAsync("mariadb:10.11", "wordpress:6");
         await reader.Workstation.RunAsync("sh -c 'mkdir lib && mount --bind lib /var/lib'"); // a data root cannot be on an overlay
 
         Assert.Matches("GET .* -> Hello", await reader.FollowAsync("README.md", "clone", await reader.MakeReleaseAsync()));
 
-        await lab.Orch().EventuallyAsync("service ls --format {{.Replicas}}", "^1/1\n3/3$");
-        await reader.Workstation.EventuallyAsync("curl -fsS https://shop.example/", "^Welcome to nginx");
-        await lab.Orch().EventuallyAsync("volume ls", "shop_data .* 1/1");
+        await lab.Orch().EventuallyAsync("service ls --format {{.Replicas}}", "^1/1\n1/1$");
+        await reader.Workstation.EventuallyAsync("curl -fsSL https://blog.shop.example/", "<title>WordPress");
+        await lab.Orch().EventuallyAsync("volume ls", "blog_db [^\n]* 1/1.*blog_html [^\n]* 1/1");
         await reader.Workstation.RunAsync("clone/orch demo down");
         Assert.False(Path.Exists(work.At("lib/orch-demo")));
     }

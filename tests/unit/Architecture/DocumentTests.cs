@@ -80,7 +80,7 @@ public sealed partial class DocumentTests
     [Fact]
     public void The_guide_is_short() => Assert.InRange(
         DocumentPage.All.Where(page => page.IsGuide).SelectMany(page => page.Text.Split(' ', '\n')).Count(word => word.Length > 0),
-        1, 20_000);
+        1, 14_000);
 
     /// <summary>The acceptance tests run <c>sh</c> blocks, save named files, and look for the lines of <c>text</c> blocks.</summary>
     [Fact]
@@ -94,7 +94,7 @@ public sealed partial class DocumentTests
     [Fact]
     public void Every_page_of_the_guide_is_named_by_an_acceptance_test()
     {
-        var tests = string.Concat(Directory.GetFiles(Checkout.At("tests/acceptance/Manual"), "*Tests.cs").Select(File.ReadAllText));
+        var tests = string.Concat(Directory.GetFiles(Checkout.At("tests/acceptance/Manual"), "*.cs").Select(File.ReadAllText));
         Assert.All(
             DocumentPage.All.Where(page => page.IsGuide),
             page => Assert.Matches($"[\"/]{Path.GetFileNameWithoutExtension(page.Name)}[\".]", tests));
@@ -195,7 +195,7 @@ public sealed partial class DocumentTests
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex PageMention();
 
-    [GeneratedRegex(@"\A# [A-Za-z.]+\n", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"\A# (add to )?[A-Za-z.]+\n", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex FileName();
 
     /// <summary>A user who builds a program has to name its project.</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manual;
 
-/// <summary>Files that the manual shows work when they are copied. The acceptance tests run the files of the guide.</summary>
+/// <summary>Files that the manual shows work when they are copied. The acceptance tests run those of guide and README.</summary>
 public sealed class SampleTests
 {
     [Fact]
@@ -13,12 +13,11 @@ public sealed class SampleTests
     {
         var samples = (
             from page in DocumentPage.All
-            where !page.IsGuide // its files need each other and their variables
+            where !page.IsGuide && page.Name != "README.md" // their files need each other and their variables
             from block in page.Blocks
             where block.Language == "yaml" && block.Text.Split('\n').Contains("services:", StringComparer.Ordinal)
             select (page.Name, Result: Read(block.Text))).ToList();
 
-        Assert.Contains(samples, sample => sample.Name == "README.md");
         Assert.Contains(samples, sample => sample.Name == "docs/reference/compose.md");
         Assert.Empty(samples.SelectMany(sample => sample.Result.Problems.Select(problem => $"{sample.Name}: {problem}")));
     }

@@ -15,7 +15,7 @@ internal static class HelpGroups
     /// <summary>A group with fewer options is not worth its heading.</summary>
     private const int MinGroupedOptions = 2;
 
-    private const string OnThisHost = "of this host";
+    private const string OnThisHost = "of this node";
 
     /// <param name="path">The command's full name, such as <c>orch stack</c>.</param>
     internal static IReadOnlyList<HelpGroup<Command>> Commands(string path, Command command)
