@@ -1,11 +1,13 @@
+using System.IO.Compression;
 using System.Reflection;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Dashboard;
 
-/// <summary>The page's files, which are embedded compressed and sent as they are. They hold nothing secret.</summary>
+/// <summary>The page's files, which are embedded compressed, as browsers take them. They hold nothing secret.</summary>
 internal static class PageFiles
 {
     internal const string Index = "index.html";
@@ -30,11 +32,18 @@ internal static class PageFiles
             return;
         }
 
-        headers.ContentEncoding = "gzip";
         headers.ContentType = TypeOf(path);
-        http.Response.ContentLength = file.Length;
+        headers.Vary = HeaderNames.AcceptEncoding;
+        var acceptsGzip = http.Request.GetTypedHeaders().AcceptEncoding.Any(coding => coding is { Value.Value: "gzip", Quality: not 0 });
+        if (acceptsGzip)
+        {
+            headers.ContentEncoding = "gzip";
+            http.Response.ContentLength = file.Length;
+        }
+
+        await using var body = acceptsGzip ? file : new GZipStream(file, CompressionMode.Decompress);
         if (!HttpMethods.IsHead(http.Request.Method))
-            await file.CopyToAsync(http.Response.Body, http.RequestAborted);
+            await body.CopyToAsync(http.Response.Body, http.RequestAborted);
     }
 
     private static string TypeOf(string path) => Path.GetExtension(path) switch

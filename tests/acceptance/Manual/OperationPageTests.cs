@@ -20,7 +20,7 @@ public sealed class OperationPageTests
         await workstation.ShowsAsync("sh -c 'ORCH_TOKEN=$(cat ~/cluster/ci_token) orch stack ls --format {{.Name}}'", "^shop$");
         await workstation.EventuallyAsync("curl -fsS --connect-to ::host4: https://shop.example/", "^Hello, visitor");
         await workstation.EventuallyAsync(
-            "curl -sS --compressed --connect-to ::host4: https://orch.shop.example/", "<title>orch: log in");
+            "curl -sS --connect-to ::host4: https://orch.shop.example/", "<title>orch: log in");
         Assert.DoesNotMatch("staging|preview", await workstation.RunAsync("orch volume ls --all"));
         var pings = await File.ReadAllTextAsync(work.At("pings.log"));
         Assert.Matches("/alerts .*\"test\":true", pings);

@@ -37,6 +37,20 @@ public sealed class DashboardServerTests : IAsyncLifetime
         Assert.Contains("samesite=strict", cookie, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("identity", null)]
+    [InlineData("br, gzip", "gzip")]
+    public async Task Only_a_client_that_accepts_gzip_gets_it(string accepted, string? encoding)
+    {
+        using var client = new HttpClient();
+        client.DefaultRequestHeaders.Add("Accept-Encoding", accepted);
+
+        using var page = await client.GetAsync(server.Address);
+
+        Assert.Equal(encoding, page.Content.Headers.ContentEncoding.SingleOrDefault());
+        Assert.Equal(encoding is null, (await page.Content.ReadAsStringAsync()).Contains("<title>", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_browser_that_has_lost_its_session_does_not_get_the_page_from_its_cache()
     {
