@@ -89,9 +89,11 @@ public sealed class OwnerTests : MountScene
             services:
               db: {image: db, volumes: ['./data:/data', 'plain:/plain', 'own:/own']}
               logs: {image: web, volumes: ['/srv/logs:/logs']}
+              cache: {image: web, volumes: [{type: volume, target: /cache, x-orch: {data: local}}]}
             volumes: {plain: , own: {x-orch: {copies: 2}}}
             """);
         Assert.Equal(["1", "1", "2", "1"], MountsOf("db").Select(mount => PathMounts.Label(mount, VolumeLabels.Copies)));
         Assert.Contains("WARNING: x-orch.volumes does not cover the path /srv/logs", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("does not cover the anonymous volume", output, StringComparison.Ordinal);
     }
 }
