@@ -16,6 +16,13 @@ public sealed class ReplaceTests
         await shell.RunAsync("orch service create --name db --init --constraint node.labels.disk==ssd --mount source=data,target=/data "
             + "busybox:latest sleep 1d");
         await shell.RunAsync("orch exec db sh -c 'echo row >/data/rows'");
+        await shell.RunAsync("orch service create --name old --init --constraint node.labels.disk==ssd --mount source=left,target=/data "
+            + "busybox:latest sleep 1d");
+        await shell.RunAsync("orch exec old touch /data/file");
+        await shell.RunAsync("orch service rm old");
+        await shell.EventuallyAsync("orch ps --all --format '{{.Names}}'", "^db[^\n]*$");
+        await shell.RefusedAsync($"orch node replace {Laptop.Unattended} host1 {Login(4)}", "volume left is only on.*Nothing was changed");
+        await shell.RunAsync("orch volume rm --force left");
 
         await shell.ShowsAsync($"orch node replace {Laptop.Unattended} host1 {Login(4)}", "disk=ssd.*has replaced host1. The cluster has 3");
         await shell.ShowsAsync(Nodes, "^host2 Ready\nhost3 Ready\nhost4 Ready$");

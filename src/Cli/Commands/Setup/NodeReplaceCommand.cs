@@ -64,9 +64,9 @@ internal sealed class NodeReplaceCommand
         var old = NodeNames.Find([.. nodes.Where(node => node.Id.Value != server.Swarm?.NodeId)], call.Get(name), problems)
             ?? throw new CommandException(problems[0] + (server.IsNew ? "" : $", apart from {server.Name}, which is a node already"));
         var services = await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop);
-        var volumes = (await call.Client.OwnedVolumesOrFailAsync(stop)).Select(overview => overview.Volume);
+        var volumes = (await call.Client.OwnedVolumesOrFailAsync(stop)).Select(overview => overview.Volume).ToList();
         var plan = NodeReplacePlan.Create(old, server.Facts.Hostname, services, volumes);
-        return plan is { IsAlive: true, Stranded.Count: > 0 } && !call.Get(force)
+        return plan.IsAlive && plan.Warnings.Any() && !call.Get(force)
             ? throw new CommandException($"{string.Join('\n', plan.Warnings)}\nNothing was changed. --force goes on all the same.")
             : plan;
     }

@@ -11,6 +11,9 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
 {
     internal bool IsAlive => Old.Status.State == NodeState.Ready;
 
+    /// <summary>The volumes of a running node that no task takes along to another one.</summary>
+    internal IReadOnlyList<string> Unmounted { get; private init; } = [];
+
     internal string Name => SurveyedNode.NameOf(Old);
 
     internal string Steps => (IsAlive, Old.Spec.Role) switch
@@ -22,11 +25,13 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
 
     internal IEnumerable<string> Warnings => Stranded
         .Select(service => $"service {service} may run only on {Name}: change its constraint, or it stays down")
+        .Concat(Unmounted.Select(volume => $"volume {volume} is only on {Name}, and no service mounts it: "
+            + "move it (orch volume move) or remove it (orch volume rm)"))
         .Concat(OnlyCopies.Select(volume => $"volume {volume} has its data only on {Name}, so that node is removed only with --force. "
             + $"To continue from a backup: orch volume restore {volume}"));
 
     /// <param name="hostname">The host name of the new server.</param>
-    internal static NodeReplacePlan Create(Node old, string hostname, IEnumerable<Service> services, IEnumerable<OwnedVolume> volumes)
+    internal static NodeReplacePlan Create(Node old, string hostname, IEnumerable<Service> services, IReadOnlyList<OwnedVolume> volumes)
     {
         List<string> lost = [$"node.id=={old.Id.Value}"];
         if (!string.Equals(old.Description?.Hostname, hostname, StringComparison.OrdinalIgnoreCase))
@@ -34,6 +39,14 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
         var stranded = services.Where(service => (service.Spec.TaskTemplate.Placement?.Constraints ?? [])
             .Any(constraint => lost.Contains(constraint.Replace(" ", "", StringComparison.Ordinal), StringComparer.OrdinalIgnoreCase)));
         var only = volumes.Where(volume => old.Status.State != NodeState.Ready && volume.Standbys.Count == 0);
-        return new(old, [.. stranded.Select(service => service.Spec.Name)], [.. only.SelectMany(volume => volume.OnlyOn(old.Id))]);
+        var unmounted = from volume in volumes
+                        where old.Status.State == NodeState.Ready && volume.Move is null
+                        from name in volume.OnlyOn(old.Id)
+                        where name != volume.Name || volume.Users.Count == 0
+                        select name;
+        return new(old, [.. stranded.Select(service => service.Spec.Name)], [.. only.SelectMany(volume => volume.OnlyOn(old.Id))])
+        {
+            Unmounted = [.. unmounted],
+        };
     }
 }
