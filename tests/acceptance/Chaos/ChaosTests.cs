@@ -13,7 +13,7 @@ public sealed class ChaosTests
         var settings = ChaosSettings.FromEnvironment();
         var steps = settings.ChooseSteps();
         ShopRun.Log($"ORCH_CHAOS_SEED={settings.Seed}");
-        using var folder = new ShopFolder();
+        using var folder = new ShopFolder(Environment.GetEnvironmentVariable("ORCH_CHAOS_FAILOVER_AFTER"));
         await using var lab = await LabCluster.UpAsync(3);
         await using var disks = await LabDisks.AttachAsync(lab);
         await Wait.UntilAsync(() => lab.AssertNodesReadyAsync("host1"));

@@ -6,7 +6,8 @@ using Orchestrator.Tests.Acceptance.Chaos.Checking;
 namespace Orchestrator.Tests.Acceptance.Chaos.Shop;
 
 /// <summary>The files outside of the hosts' disks: the stack, the backups, and the records of tasks and of the alerts' receiver.</summary>
-internal sealed class ShopFolder : IDisposable
+/// <param name="failoverAfter">That setting of the stack's volumes; null: the default.</param>
+internal sealed class ShopFolder(string? failoverAfter = null) : IDisposable
 {
     private readonly ScratchFolder folder = new();
     private readonly double bootedAt = Period.Now - ParseTime(File.ReadAllText("/proc/uptime").Split(' ')[0]);
@@ -16,6 +17,14 @@ internal sealed class ShopFolder : IDisposable
     internal async Task FillAsync()
     {
         (await Shell.RunAsync("cp", ["-rT", Checkout.At("tests/acceptance/Chaos/Shop"), folder.Path])).Succeeded();
+        if (failoverAfter is not null)
+        {
+            const string Copies = "copies: ${COPIES}";
+            var stack = await File.ReadAllTextAsync(At("stack.yml"));
+            var edited = stack.Replace(Copies, $"{Copies}\n      failover: {{ after: {failoverAfter} }}", StringComparison.Ordinal);
+            await File.WriteAllTextAsync(At("stack.yml"), edited);
+        }
+
         File.Copy("/bin/busybox", At("image/busybox"));
         Directory.CreateDirectory(At("witness"));
     }
