@@ -29,7 +29,7 @@ internal static class PeerDeployBench
             new("orch", own, ShopFiles.OrchDeploy, "-k --connect-to ::127.0.0.1: https://shop.test",
                 script => lab.RunAsync("exec", "host1", "--", "sh", "-c", script)),
             new("Compose", compose, ShopFiles.ComposeDeploy, "'http://10.255.255.2:808[0-2]'", OnDockerHostAsync),
-            new("Swarm", swarm, ShopFiles.SwarmDeploy, "http://10.255.255.2:8083", OnDockerHostAsync),
+            new("Swarm", swarm, ShopFiles.SwarmDeploy, "'http://10.255.255.2:[32768-32799]'", OnDockerHostAsync),
         ];
         foreach (var tool in tools)
             await ChangeAsync(tool, "first");
@@ -68,7 +68,10 @@ internal static class PeerDeployBench
         await tool.Laptop.EditAsync(page);
         var began = Stopwatch.GetTimestamp();
         var deploy = tool.Laptop.MeasureAsync(tool.Deploy);
-        await tool.RunOnServerAsync($"timeout 120 sh -c \"until curl -s -m 0.2 {tool.Request} | grep -q {page}; do sleep 0.05; done\"");
+        var poll = $"until curl -s -m 0.2 {tool.Request} | grep -q {page}; do sleep 0.05; done";
+        var served = tool.RunOnServerAsync($"timeout 120 sh -c \"{poll}\"");
+        await await Task.WhenAny(deploy, served); // a failed deploy says more than the timeout
+        await served;
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         await deploy;
         return seconds;

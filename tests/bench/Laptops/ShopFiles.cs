@@ -35,7 +35,10 @@ internal static class ShopFiles
           data:
         """;
 
-    /// <summary>Swarm neither builds nor migrates, so <see cref="SwarmDeploy"/> does.</summary>
+    /// <summary>
+    /// Swarm neither builds nor migrates, so <see cref="SwarmDeploy"/> does. Each task gets the host's next free port, because Swarm's
+    /// routing mesh needs a kernel with IPVS.
+    /// </summary>
     internal const string Swarm = """
         version: "3.8"
         x-app: &app {image: "${IMAGE}", init: true, entrypoint: [/bin/busybox]}
@@ -44,7 +47,7 @@ internal static class ShopFiles
             <<: *app
             command: [httpd, -f, -p, "80", -h, /w]
             deploy: {replicas: 3, update_config: {order: start-first}}
-            ports: ["8083:80"]
+            ports: [{target: 80, mode: host}]
           worker: {<<: *app, command: [sh, -c, "echo started; exec /bin/busybox sleep 1d"]}
           db: {image: "busybox:latest", init: true, command: [/bin/busybox, sleep, 1d], volumes: [data:/d]}
         volumes:

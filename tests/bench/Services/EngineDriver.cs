@@ -89,7 +89,7 @@ internal sealed class EngineDriver : IDisposable
         var started = Stopwatch.GetTimestamp();
         await SendAsync("services/create", spec);
         while (await CountAsync(name, "running") < replicas)
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
+            await PauseAsync(started);
         return Stopwatch.GetElapsedTime(started).TotalSeconds;
     }
 
@@ -106,7 +106,7 @@ internal sealed class EngineDriver : IDisposable
         await SendAsync(
             $"services/{service["ID"]!.GetValue<string>()}/update?version={service["Version"]!["Index"]!.GetValue<ulong>()}", spec);
         while (await CountNewAsync(name, change) < replicas)
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
+            await PauseAsync(started);
         return Stopwatch.GetElapsedTime(started).TotalSeconds;
     }
 
@@ -119,7 +119,7 @@ internal sealed class EngineDriver : IDisposable
         var started = Stopwatch.GetTimestamp();
         await SendAsync($"services/{name}/update?version={service["Version"]!["Index"]!.GetValue<ulong>()}", spec);
         while (await CountAsync(name, "running") < replicas)
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
+            await PauseAsync(started);
         return Stopwatch.GetElapsedTime(started).TotalSeconds;
     }
 
@@ -134,6 +134,10 @@ internal sealed class EngineDriver : IDisposable
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
         }
     }
+
+    /// <summary>A list of the tasks takes CPU time from them, so the pause between two grows to a fiftieth of the measured time.</summary>
+    private static Task PauseAsync(long started) =>
+        Task.Delay(TimeSpan.FromMilliseconds(Math.Max(5, Stopwatch.GetElapsedTime(started).TotalMilliseconds / 50)), TimeProvider.System);
 
     private async Task<int> CountNewAsync(string service, ulong change)
     {
