@@ -16,8 +16,12 @@ internal sealed class ListUnion<T>(IComparer<T> order) where T : class
     internal bool Any(Func<T, bool> matches) => lists.Values.Any(list => list.Any(matches));
 
     /// <summary>The longest list often has all items, and is then not copied.</summary>
-    internal IReadOnlyList<T> ToList() => lists.Values.OrderByDescending(list => list.Count)
-        .Aggregate((IReadOnlyList<T>)[], (all, list) => SortedLists.Union(all, SortedLists.Except(list, all, order), order));
+    internal IReadOnlyList<T> ToList()
+    {
+        var longest = lists.Values.MaxBy(list => list.Count) ?? [];
+        var rest = new SortedSet<T>(lists.Values.SelectMany(list => SortedLists.Except(list, longest, order)), order);
+        return SortedLists.Union(longest, [.. rest], order);
+    }
 
     internal IReadOnlyList<T> Except(ListUnion<T> other)
     {

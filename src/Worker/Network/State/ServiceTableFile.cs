@@ -16,13 +16,13 @@ internal sealed record ServiceTableEdit(
 /// </summary>
 internal sealed class ServiceTableFile(string path)
 {
-    /// <summary>A table of fewer bytes is always written whole.</summary>
-    private const int SmallTable = 16 * 1024;
+    /// <summary>So many bytes may be appended to a small table too: ext4 writes a file to the disk when it replaces another.</summary>
+    private const int MinCapacity = 16 * 1024;
 
     /// <summary>The table in the file; null: unknown.</summary>
     private ServiceTable? saved;
 
-    /// <summary>The bytes that may still be appended. The changes never outgrow the table, which bounds the file and its reading.</summary>
+    /// <summary>The bytes that may still be appended. It bounds the file and its reading.</summary>
     private int capacity;
 
     internal string Path => path;
@@ -56,7 +56,7 @@ internal sealed class ServiceTableFile(string path)
         {
             var complete = NetworkJson.ServiceTable.Write(table);
             AtomicFile.ReplaceUnsynced(path, [.. complete, (byte)'\n']);
-            capacity = complete.Length < SmallTable ? 0 : complete.Length;
+            capacity = Math.Max(complete.Length, MinCapacity);
         }
 
         saved = table;
