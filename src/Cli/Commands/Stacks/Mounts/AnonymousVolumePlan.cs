@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Settings;
@@ -33,7 +32,7 @@ internal static class AnonymousVolumePlan
 
         Mount? Name(Mount mount)
         {
-            var written = context.File.Paths.GetValueOrDefault(ComposePath.KeyOf(context.KeyOf(service), mount.Target)) ?? new(default);
+            var written = context.FindPath(service, mount);
             var known = named.Find(old => old.Target == mount.Target);
             if (written.IsLocal)
                 return null;

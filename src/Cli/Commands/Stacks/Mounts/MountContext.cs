@@ -62,6 +62,10 @@ internal sealed class MountContext(string stack, ComposeFile file, StackMounts d
     /// <summary>The service's key in the file.</summary>
     internal string KeyOf(ServiceSpec service) => service.Name[(stack.Length + 1)..];
 
+    /// <summary>The mount's settings in the file. They are empty if it has none.</summary>
+    internal ComposePath FindPath(ServiceSpec service, Mount mount) =>
+        file.Paths.GetValueOrDefault(ComposePath.KeyOf(KeyOf(service), mount.Target)) ?? new(default);
+
     /// <summary>A volume of the stack. A label without a value is left out.</summary>
     internal Mount Volume(string name, string target, params IEnumerable<(string Name, string? Value)> labels)
     {

@@ -128,7 +128,8 @@ internal sealed class StackMountResolver(Invocation call, ProjectFolder? project
         StackSpec spec, StackPathClient cluster, MountContext context, CancellationToken stop)
     {
         var read = new Dictionary<string, IReadOnlyList<string>?>(StringComparer.Ordinal);
-        var changed = spec.Services.Where(one => !one.Mode.IsJob && !AnonymousVolumePlan.HasSameImage(one, context.FindDeployed(one))).ToList();
+        var changed = spec.Services.Where(one => !one.Mode.IsJob && !AnonymousVolumePlan.HasSameImage(one, context.FindDeployed(one)))
+            .ToList();
         await cluster.PrefetchVolumesAsync(changed.Select(one => one.TaskTemplate.ContainerSpec!.Image).Where(IsLookedUp), stop);
         foreach (var service in changed)
         {

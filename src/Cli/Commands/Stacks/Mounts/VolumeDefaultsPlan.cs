@@ -27,7 +27,7 @@ internal static class VolumeDefaultsPlan
         {
             if (NodePaths.WritesData(mount))
                 gaps[$"the path {mount.Source}"] = "it belongs to a node; \"x-orch: {data: follow}\" on its mount makes it a volume";
-            if (mount.Type != "volume" || PathMounts.IsPlacement(mount) || PathMounts.Label(mount, VolumeLabels.Data) == "local")
+            if (mount.Type != "volume" || PathMounts.IsPlacement(mount) || context.FindPath(service, mount).IsLocal)
                 return mount;
             var subject = mount.Source is null ? $"the anonymous volume at {mount.Target} of {service.Name}" : $"volume {mount.Source}";
             if (FindBlocker(service, mount, context) is { } blocker)

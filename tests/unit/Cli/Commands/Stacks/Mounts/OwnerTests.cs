@@ -94,6 +94,6 @@ public sealed class OwnerTests : MountScene
             """);
         Assert.Equal(["1", "1", "2", "1"], MountsOf("db").Select(mount => PathMounts.Label(mount, VolumeLabels.Copies)));
         Assert.Contains("WARNING: x-orch.volumes does not cover the path /srv/logs", output, StringComparison.Ordinal);
-        Assert.DoesNotContain("does not cover the anonymous volume", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("at /cache", output, StringComparison.Ordinal);
     }
 }
