@@ -78,5 +78,6 @@ internal static class PeerDeployBench
     }
 
     /// <param name="Request">The arguments with which curl gets the page on the server.</param>
-    private sealed record Tool(string Name, DistantLaptop Laptop, string Deploy, string Request, Func<string, Task<string>> RunOnServerAsync);
+    private sealed record Tool(
+        string Name, DistantLaptop Laptop, string Deploy, string Request, Func<string, Task<string>> RunOnServerAsync);
 }

@@ -3,7 +3,7 @@ using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Volumes;
 
-/// <summary>The time from the power cut of PostgreSQL's host until a client commits again. That host is a manager, and does not lead.</summary>
+/// <summary>The time from the power cut of PostgreSQL's host until a client commits again. That host is not the leader.</summary>
 internal static class FailoverBench
 {
     private const int Rounds = 3, Megabytes = 15;

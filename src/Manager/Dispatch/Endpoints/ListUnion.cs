@@ -18,9 +18,9 @@ internal sealed class ListUnion<T>(IComparer<T> order) where T : class
     /// <summary>The longest list often has all items, and is then not copied.</summary>
     internal IReadOnlyList<T> ToList()
     {
-        var longest = lists.Values.MaxBy(list => list.Count) ?? [];
-        var rest = new SortedSet<T>(lists.Values.SelectMany(list => SortedLists.Except(list, longest, order)), order);
-        return SortedLists.Union(longest, [.. rest], order);
+        var maxList = lists.Values.MaxBy(list => list.Count) ?? [];
+        var rest = new SortedSet<T>(lists.Values.SelectMany(list => SortedLists.Except(list, maxList, order)), order);
+        return SortedLists.Union(maxList, [.. rest], order);
     }
 
     internal IReadOnlyList<T> Except(ListUnion<T> other)

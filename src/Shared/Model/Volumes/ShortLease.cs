@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model.Volumes;
 
-/// <summary>The shorter lease that <c>failover.after</c> needs. A failover may count on it only when all longer leases have ended.</summary>
+/// <summary>The shorter lease that <c>failover.after</c> needs. A failover counts on it when all longer leases have ended.</summary>
 public sealed record ShortLease
 {
     [JsonAs(typeof(NanosecondsContract))] public required TimeSpan Length { get; init; }
