@@ -12,13 +12,18 @@ internal sealed record ShopVersion(int Web, int Key, int Store)
 /// <summary>Deploys and backs up <c>stack.yml</c>, and records both.</summary>
 internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copies)
 {
+    /// <summary>A stack that the last release has deployed keeps its bind mounts as they are.</summary>
+    private readonly bool isOfThisRelease = cluster.Binaries[cluster.Manager] == OrchBinary.Path;
+
     internal ShopVersion Version { get; private set; } = new(1, 1, 1);
 
     internal ImmutableList<Deploy> Deploys { get; private set; } = [];
 
     internal ImmutableList<Backup> Backups { get; private set; } = [];
 
-    private string DeployLine => $"stack deploy --quiet --compose-file {folder.At("stack.yml")} shop";
+    private string CommonLine => $"stack deploy --quiet --compose-file {folder.At("stack.yml")} shop";
+
+    private string DeployLine => isOfThisRelease ? $"{CommonLine} --compose-file {folder.At("shared-folder.yml")}" : CommonLine;
 
     internal async Task CreateAsync()
     {
@@ -52,7 +57,7 @@ internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copi
     internal Task DeployBrokenAsync() => WithVariables(cluster.Orch, web: "broken").RefusedAsync(DeployLine, "shop_web");
 
     internal Task DeployWithDockerAsync() => WithVariables(new(["docker", "-H", $"unix://{cluster.Lab.Socket(cluster.Manager)}"]))
-        .RunAsync($"{DeployLine} --detach --resolve-image never");
+        .RunAsync($"{CommonLine} --detach --resolve-image never");
 
     internal async Task DeployAndRollBackAsync()
     {

@@ -28,7 +28,7 @@ services:
     build: { context: image, args: { BUILD: "${STORE}" } }
     init: true
     command: [/store]
-    volumes: ["data:/data", "log:/log", "witness:/witness"]
+    volumes: ["data:/data", "log:/log", "${FOLDER}/witness:/witness"]
     deploy:
       update_config: { monitor: 1s }
       restart_policy: { delay: 1s }
@@ -37,13 +37,10 @@ services:
   report:
     <<: *pushed
     command: [sh, -c, "date +%s >>/witness/jobs"]
-    volumes: ["witness:/witness"]
+    volumes: ["${FOLDER}/witness:/witness"]
     deploy: { mode: replicated-job, restart_policy: { condition: none } }
     x-orch: { schedule: { cron: "* * * * *", history: 3 } }
 volumes:
-  # All hosts share this folder. A bind mount would keep its users on one of them.
-  witness:
-    driver_opts: { type: none, o: bind, device: "${FOLDER}/witness" }
   # The intervals differ, so that separate copies would not be of one instant by chance.
   data:
     x-orch:
