@@ -32,7 +32,7 @@ public sealed partial class DashboardTests : IAsyncLifetime
 
         address = new Uri(Address().Match(line ?? throw new InvalidOperationException("orch dashboard ended")).Value);
         using var page = await browser.GetAsync(address, CancellationToken.None);
-        Assert.Contains("main.js", await Unpacked(page), StringComparison.Ordinal);
+        Assert.Contains("main.js", await page.Content.ReadAsStringAsync(CancellationToken.None), StringComparison.Ordinal);
         browser.DefaultRequestHeaders.Add("Cookie", page.Headers.GetValues("Set-Cookie").Single().Split(';')[0]);
     }
 
@@ -148,14 +148,6 @@ public sealed partial class DashboardTests : IAsyncLifetime
             screen.Append(Encoding.UTF8.GetString(buffer, 0, read.Count));
         await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit.Token);
         return screen.ToString();
-    }
-
-    private static async Task<string> Unpacked(HttpResponseMessage page)
-    {
-        await using var content = new System.IO.Compression.GZipStream(
-            await page.Content.ReadAsStreamAsync(CancellationToken.None), System.IO.Compression.CompressionMode.Decompress);
-        using var reader = new StreamReader(content);
-        return await reader.ReadToEndAsync(CancellationToken.None);
     }
 
     [GeneratedRegex(@"http://\S+key=\w+", RegexOptions.CultureInvariant)]
