@@ -1,10 +1,10 @@
-using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.WhatIf;
 

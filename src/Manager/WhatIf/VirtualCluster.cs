@@ -1,13 +1,13 @@
-using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.WhatIf;
 

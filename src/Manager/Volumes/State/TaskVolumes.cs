@@ -32,8 +32,8 @@ internal static class TaskVolumes
         state.Volumes.Count > 0 && task.OccupiesNode && SlotVolumes.AreMountedBy(task) && IsDisplaced(state, task);
 
     /// <summary>A volume of the task has failed over from its node, so the task is frozen or has ended.</summary>
-    internal static bool IsFenced(ClusterState state, ServiceTask task) => state.Volumes.Count > 0 && SlotVolumes.AreMountedBy(task)
-        && FindUsed(state, task).Any(volume => volume.HasFailedOverFrom(task.NodeId));
+    internal static bool IsFenced(ClusterState state, ServiceTask task) =>
+        Used(state, task).Any(volume => volume.HasFailedOverFrom(task.NodeId));
 
     /// <summary>A task that <see cref="MustFollow"/> goes on for now: its data is being copied ahead.</summary>
     internal static bool RunsDuringCopy(ClusterState state, ServiceTask task) => task.DesiredState == TaskState.Running
