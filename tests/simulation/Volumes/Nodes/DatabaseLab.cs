@@ -90,6 +90,12 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         Lab.Do(now => new UpdateService(service, stored.Version.Index, stored.Spec with { TaskTemplate = template }) { At = now });
     }
 
+    internal void RollBack()
+    {
+        var stored = Lab.State.Services[service];
+        Lab.Do(now => new UpdateService(service, stored.Version.Index, stored.Spec, Rollback: true) { At = now });
+    }
+
     internal void CheckDisks() => Assert.Empty(acknowledged.Except(Stored));
 
     internal string Describe() => string.Join('\n', History.DistinctBy(line => line[9..]).TakeLast(80)

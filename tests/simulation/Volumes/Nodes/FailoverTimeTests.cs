@@ -17,10 +17,17 @@ public sealed class FailoverTimeTests : IDisposable
     public void The_task_runs_on_the_standby_that_long_after_a_power_cut(string? after, int seconds)
     {
         Set(after);
-        var cutAt = db.Lab.Now;
-        db.Primary.PowerOff();
-        AwaitFailover();
-        Assert.InRange((db.Lab.Now - cutAt).TotalSeconds, seconds - 1, seconds + 1);
+        Assert.InRange(SecondsOfFailover(), seconds - 1, seconds + 1);
+    }
+
+    [Fact]
+    public void A_rollback_of_the_setting_brings_back_the_long_lease_and_the_default_time()
+    {
+        Set("10s");
+        db.RollBack();
+        db.Lab.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Null(db.Volume.ShortLease);
+        Assert.InRange(SecondsOfFailover(), 29, 31);
     }
 
     [Fact]
@@ -61,6 +68,14 @@ public sealed class FailoverTimeTests : IDisposable
     {
         db.SetFailoverAfter(after);
         db.Lab.RunFor(TimeSpan.FromSeconds(20));
+    }
+
+    private double SecondsOfFailover()
+    {
+        var cutAt = db.Lab.Now;
+        db.Primary.PowerOff();
+        AwaitFailover();
+        return (db.Lab.Now - cutAt).TotalSeconds;
     }
 
     private void CutPrimary()

@@ -80,6 +80,13 @@ public sealed class WhatIfTests
     }
 
     [Fact]
+    public async Task The_downtime_of_a_database_is_the_failover_time_of_its_volume()
+    {
+        scene.Run(Mounting(Scene.Spec("db"), "data", "volume", (VolumeLabels.Copies, "1"), (VolumeLabels.FailoverAfter, "10s")));
+        AssertFinding(await PredictAsync(LoseFirst), "until a standby takes over (10 seconds) and a new task has started");
+    }
+
+    [Fact]
     public async Task A_set_outlasts_the_data_of_one_member_but_not_of_two_and_a_drain_takes_the_data_along()
     {
         scene.Join(4, 5);
