@@ -53,6 +53,9 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
 
     internal bool IsUrgent => parts.HasFlag(FeedParts.Urgent);
 
+    /// <summary>Whether the first message is still to be made.</summary>
+    internal bool IsNew => tables is null;
+
     /// <summary>Whether the session has sent all earlier messages.</summary>
     internal bool IsReady { get; private set; }
 
@@ -92,7 +95,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     /// <summary>Returns the messages that bring the node up to date; none if the marked parts have turned out the same.</summary>
     internal IReadOnlyList<Assignments> Take()
     {
-        var (state, isFirst) = (dispatch.Map.State, tables is null);
+        var (state, isFirst) = (dispatch.Map.State, IsNew);
         var (assigned, removed) = TakeTasks(state);
         var plan = parts.HasFlag(FeedParts.Payloads)
             ? PayloadPlan.Plan(state, [.. state.Tasks.OnNode(Node.Id).Where(IsAssigned)], payloads)

@@ -25,7 +25,8 @@ internal sealed class SendQueue
     /// <summary>A pause lasts at least this long, so that the loop does not wake for each message.</summary>
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(10);
 
-    // A feed that becomes urgent is in both queues. Entries that are outdated are skipped.
+    // A feed can be in several queues. Entries that are outdated are skipped.
+    private readonly Queue<NodeFeed> opening = [];
     private readonly Queue<NodeFeed> urgent = [];
     private readonly Queue<NodeFeed> ordinary = [];
     private TimeSpan paidUntil;
@@ -42,7 +43,12 @@ internal sealed class SendQueue
     internal TimeSpan? WakeAt => urgent.Count + ordinary.Count == 0 ? null
         : (paidUntil - Burst > lastTake ? paidUntil - Burst : lastTake) + MinPause;
 
-    internal void Add(NodeFeed feed) => (feed.IsUrgent ? urgent : ordinary).Enqueue(feed);
+    internal void Add(NodeFeed feed)
+    {
+        (feed.IsUrgent ? urgent : ordinary).Enqueue(feed);
+        if (feed.IsNew)
+            opening.Enqueue(feed);
+    }
 
     internal void CountChanges(int tasks, TimeSpan now)
     {
@@ -56,11 +62,8 @@ internal sealed class SendQueue
     {
         lastTake = now;
         CountChanges(0, now);
-        while (paidUntil - now < Burst && (urgent.Count > 0 || (ordinary.Count > 0 && !IsPaused)))
+        while (paidUntil - now < Burst && Dequeue() is { } feed)
         {
-            var takesUrgent = urgent.Count > 0 && (ordinary.Count == 0 || IsPaused || urgentInSuccession < UrgentWeight);
-            urgentInSuccession = takesUrgent ? urgentInSuccession + 1 : 0;
-            var feed = (takesUrgent ? urgent : ordinary).Dequeue();
             if (!feed.IsReady || !feed.IsMarked || feed.Node.Feed != feed)
                 continue;
             var weight = feed.IsUrgent ? 1.0 / UrgentWeight : Math.Clamp(changes.Before / ChangesPerSlowdown, 1, MaxSlowdown);
@@ -69,5 +72,27 @@ internal sealed class SendQueue
         }
 
         return null;
+    }
+
+    private NodeFeed? Dequeue()
+    {
+        // First messages go ahead: after a change of leader every stop waits for all nodes, so updates of the others gain nothing.
+        while (!IsPaused && opening.TryDequeue(out var first))
+        {
+            if (first.IsNew)
+                return first;
+        }
+
+        var hasOrdinary = ordinary.Count > 0 && !IsPaused;
+        if (urgent.Count > 0 && (!hasOrdinary || urgentInSuccession < UrgentWeight))
+        {
+            urgentInSuccession++;
+            return urgent.Dequeue();
+        }
+
+        if (!hasOrdinary)
+            return null;
+        urgentInSuccession = 0;
+        return ordinary.Dequeue();
     }
 }

@@ -143,6 +143,18 @@ public sealed class LargeClusterTests
         Assert.Same(feeds[^1], queue.Take(queue.WakeAt!.Value));
     }
 
+    [Fact]
+    public void The_first_message_of_a_session_goes_ahead_of_urgent_updates()
+    {
+        dispatch.Synchronize();
+        var feeds = Sessions.ConvertAll(session => session.Feed);
+        feeds.ForEach(feed => feed.SetReady());
+        feeds.ForEach(feed => feed.Mark(FeedParts.Rows | FeedParts.Urgent));
+        var opened = dispatch.Open(feeds[^1].Node.Id, acceptsDifferences: true).Feed;
+        opened.SetReady();
+        Assert.Same(opened, dispatch.Dispatch.Queue.Take(TimeSpan.Zero));
+    }
+
     private static string Address(ServiceTask task) => task.NetworksAttachments[0].Addresses[0].Split('/')[0];
 
     private ServiceId Publish(ulong replicas, params string[] networks)
