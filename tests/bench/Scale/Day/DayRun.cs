@@ -30,9 +30,8 @@ internal sealed class DayRun(LoopbackManagers managers, Fleet fleet, ScaleOption
 
         await OperateAsync(length / 2, stop);
         await CheckTermAsync(term, stop);
-        var (clock, sessions) = (Stopwatch.StartNew(), fleet.Nodes.Select(node => node.Sessions).ToList());
+        var returning = PrintReturnAsync(stop);
         var killed = await managers.KillLeaderAsync(stop);
-        var returning = PrintReturnAsync(clock, sessions, stop);
         term = await ReadTermAsync(stop);
         Console.WriteLine($"leader killed: manager {managers.Leader + 1} leads in term {term}");
         await OperateAsync(length / 10, stop);
@@ -49,11 +48,13 @@ internal sealed class DayRun(LoopbackManagers managers, Fleet fleet, ScaleOption
         return ledger.Violations == 0;
     }
 
-    /// <summary>Nodes that are cut off do not count.</summary>
-    private async Task PrintReturnAsync(Stopwatch clock, List<int> sessionsBefore, CancellationToken stop)
+    /// <summary>A node that is cut off now or later does not count, because the end of its cut decides when it returns.</summary>
+    private async Task PrintReturnAsync(CancellationToken stop)
     {
-        await fleet.UntilAsync(_ => fleet.Nodes.Zip(sessionsBefore).All(n => !n.First.IsConnected || n.First.Sessions > n.Second), stop);
-        Console.WriteLine($"    all agents have sessions and their tasks again after {clock.Elapsed.TotalSeconds:F1} s");
+        var clock = Stopwatch.StartNew();
+        var before = fleet.Nodes.Where(node => node.IsConnected).Select(node => (Node: node, node.Loop, node.Sessions)).ToList();
+        await fleet.UntilAsync(_ => before.TrueForAll(then => then.Loop.IsCompleted || then.Node.Sessions > then.Sessions), stop);
+        Console.WriteLine($"    all {before.Count} agents have sessions and their tasks again after {clock.Elapsed.TotalSeconds:F1} s");
     }
 
     private async Task OperateAsync(TimeSpan duration, CancellationToken stop)
