@@ -48,6 +48,7 @@ public sealed class BrowserTests
     public async Task Every_page_is_legible_and_without_a_fault_of_accessibility()
     {
         await using var journey = await Journey.BeginAsync();
+        journey.Limit *= 2; // it checks every page in each look
         await TakeAsync(journey, "look_journey.js");
     }
 
@@ -73,6 +74,7 @@ public sealed class BrowserTests
         Assert.SkipUnless(ClientPrograms.Has("node") && ClientPrograms.Has("chromium"), "node or chromium is not on this machine");
         var packages = await ClientPrograms.NpmAsync("tests/acceptance/Dashboard/Npm");
         Directory.CreateDirectory(Pictures);
+        using var cpuOfBrowser = await LabBudget.Machine.AdmitAsync(LabBudget.HostsPerCpu);
 
         // Chromium ends its requests whenever a link or an address changes, so it gets a network namespace in which none does.
         await journey.RunAsync(
