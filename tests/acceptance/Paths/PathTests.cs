@@ -40,7 +40,7 @@ public sealed class PathTests
         await CarriesTrafficAsync(lab, mtu: 1430);
         await lab.Inside("host1").ShowsAsync("nft list ruleset ip6", lab.Address("host2"));
 
-        await first.RunAsync("service create --name notes --init --constraint node.hostname!=host3 --mount type=volume,src=notes,dst=/data "
+        await first.RunAsync("service create --name notes --init --constraint node.hostname!=host1 --mount type=volume,src=notes,dst=/data "
             + "busybox sh -c 'hostname >>/data/starts; wc -l </data/starts; exec sleep 1d'");
         await first.RunAsync("node update --availability drain " + await first.RunAsync("service ps notes --format {{.Node}}"));
         await first.EventuallyAsync("service logs --raw notes", "(?m)^2$");

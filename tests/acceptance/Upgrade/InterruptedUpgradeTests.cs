@@ -42,7 +42,7 @@ public sealed class InterruptedUpgradeTests
             var text = await upgrade.RunAsync("--all");
 
             ShopRun.Log(text);
-            Assert.Matches("(?s)host1: is unlocked.*4 nodes run orch", text);
+            Assert.Matches("(?s)host1: is unlocked.*4 nodes run the program", text);
         }
     }
 }
