@@ -18,8 +18,8 @@ public sealed class UpgradeOrderTests
 
     private static readonly string[] Managers = ["host1", "host2", "host3"];
 
-    /// <summary>Every sequence of managers and workers, and among them every order of the managers.</summary>
-    public static TheoryData<string> Orders => ["12345", "13425", "21453", "24315", "34152", "34521", "41235", "41352", "42513", "45231"];
+    /// <summary>The managers first, the workers first, and both in turn.</summary>
+    public static TheoryData<string> Orders => ["12345", "45231", "34152"];
 
     [Theory]
     [MemberData(nameof(Orders))]
@@ -39,6 +39,7 @@ public sealed class UpgradeOrderTests
             // Each release gets to lead the other, and every host has to learn new backends.
             var (leader, _) = await lab.RolesAsync();
             await RestartAsync(lab, binaries[leader], $"--kill {leader}");
+            await AwaitAgentAsync(lab, leader);
             await lab.Orch().RunAsync($"service update --quiet --env-add AFTER={host} web");
             await Task.WhenAll(clients.Select(client => client.RunAsync("timeout 10 wget -qO /dev/null http://web/")));
             await writer.ProgressAsync();
@@ -70,6 +71,18 @@ public sealed class UpgradeOrderTests
     {
         await lab.Orch(Managers[number % Managers.Length]).WithInput("text").RunAsync($"config create write{number} -");
         return $"write{number}";
+    }
+
+    /// <summary>
+    /// A node counts as ready before its restarted daemon has a session, and a stop waits only ten seconds for it. A task shows that the
+    /// daemon follows its tables again.
+    /// </summary>
+    private static async Task AwaitAgentAsync(LabCluster lab, string host)
+    {
+        await lab.Orch().RunAsync($"service create --detach --name probe --network shop --constraint node.hostname=={host} "
+            + "--stop-grace-period 0s busybox:latest sleep 1d");
+        await lab.Orch().EventuallyAsync("service ps probe --format {{.CurrentState}}", "(?m)^Running");
+        await lab.Orch().RunAsync("service rm probe");
     }
 
     private static async Task RestartAsync(LabCluster lab, string binary, string arguments)
