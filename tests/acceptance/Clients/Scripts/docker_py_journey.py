@@ -388,7 +388,7 @@ def a_service_is_changed():
 def the_cluster_goes():
     client.services.get("front").remove()
     equal([], client.services.list())
-    eventually("no container", lambda: not client.containers.list(all=True))
+    eventually("no container", lambda: not client.containers.list(all=True, ignore_removed=True))
     client.secrets.list()[0].remove()
     client.configs.list()[0].remove()
     eventually("the network to be free", lambda: client.networks.get("mesh").remove() is None)
