@@ -18,12 +18,16 @@ public sealed class UpgradeOrderTests
 
     private static readonly string[] Managers = ["host1", "host2", "host3"];
 
-    /// <summary>The managers first, the workers first, and both in turn.</summary>
-    public static TheoryData<string> Orders => ["12345", "45231", "34152"];
+    [Fact]
+    public Task Managers_first_loses_no_write_no_request_and_no_container() => UpgradeAsync("12345");
 
-    [Theory]
-    [MemberData(nameof(Orders))]
-    public async Task An_upgrade_in_any_order_loses_no_write_no_request_and_no_container(string order)
+    [Fact]
+    public Task Workers_first_loses_no_write_no_request_and_no_container() => UpgradeAsync("45231");
+
+    [Fact]
+    public Task Both_in_turn_loses_no_write_no_request_and_no_container() => UpgradeAsync("34152");
+
+    private static async Task UpgradeAsync(string order)
     {
         await using var lab = await LabCluster.PlanAsync();
         await lab.Control(ReleasedBinary.Path, "up").RunAsync("5");
