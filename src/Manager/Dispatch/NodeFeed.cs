@@ -80,14 +80,14 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     internal void Mark(TaskId task, FeedParts more)
     {
         var wasMarked = IsMarked;
-        if (tables is not null)
+        if (!IsNew)
             (tasks ??= []).Add(task);
         Mark(more, wasMarked);
     }
 
     internal void Mark(BackendPool pool, FeedParts more)
     {
-        if (tables is not null)
+        if (!IsNew)
             (pools ??= []).Add(pool);
         Mark(more | FeedParts.Rows);
     }
@@ -147,7 +147,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
 
     private (List<TaskAssignment> Assigned, List<TaskId> Removed) TakeTasks(ClusterState state)
     {
-        if (tables is null)
+        if (IsNew)
             return ([.. state.Tasks.OnNode(Node.Id).Where(IsAssigned).Select(task => Assignment(state, task))], []);
         var (assigned, removed) = (new List<TaskAssignment>(), new List<TaskId>());
         foreach (var id in tasks?.Order() ?? Enumerable.Empty<TaskId>())
