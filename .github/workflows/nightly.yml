@@ -19,3 +19,9 @@ jobs:
     with:
       command: .ci/full ${{ matrix.shard }}/6
       logs: logs-${{ matrix.shard }}
+  # The shards run as root, so they cannot notice a test that fails without it.
+  user:
+    uses: ./.github/workflows/suite.yml
+    with:
+      command: useradd -m user && chown -R user . && setpriv --reuid user --regid user --init-groups env HOME=/home/user ./test
+      logs: logs-user

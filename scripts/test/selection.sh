@@ -71,7 +71,8 @@ release_classes() {
 
 # The classes of the integration tests that need neither root nor a package.
 unprivileged_classes() {
-    printf 'Orchestrator.Tests.Integration.%s\n' {Control,Gossip,Rpc}.'*' Raft.{LargeEntry,MemberChange,RaftNode,'Sqlite*',ThreeVoters}Tests
+    printf 'Orchestrator.Tests.Integration.%s\n' {Control,Gossip,Rpc}.'*' Raft.Sqlite'*' \
+        Raft.{LargeEntry,MemberChange,RaftNode,SealedJournal,ThreeVoters}Tests
 }
 
 leave_privileged() { leave integration "the classes with containers, networks, daemons or PostgreSQL, which need root"; }

@@ -1,8 +1,9 @@
+using System.Diagnostics;
 using System.IO.Enumeration;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>The tables by which <c>./test</c> chooses tests follow the folders and classes that exist.</summary>
+/// <summary>The tables and lists by which <c>./test</c> chooses tests follow the folders and classes that exist.</summary>
 public sealed class QuickTableTests
 {
     private static readonly string[][] Rows = Read("quick.txt");
@@ -21,15 +22,20 @@ public sealed class QuickTableTests
     [Theory]
     [InlineData("quick.txt")]
     [InlineData("release.txt")]
-    public void Every_pattern_matches_a_class(string table)
-    {
-        var root = Checkout.At("tests/integration");
-        var classes = Directory.EnumerateFiles(root, "*Tests.cs", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(root, file)[..^".cs".Length].Replace('/', '.')).Append("simulation").ToList();
+    public void Every_pattern_matches_a_class(string table) =>
+        AssertFilters([.. Read(table).SelectMany(row => row[1..]).Where(pattern => pattern != "simulation")]);
 
-        Assert.DoesNotContain(
-            Read(table).SelectMany(row => row[1..]),
-            pattern => !classes.Exists(name => FileSystemName.MatchesSimpleExpression(pattern, name)));
+    [Theory]
+    [InlineData("unprivileged_classes")]
+    [InlineData("client_classes")]
+    public async Task Every_pattern_of_a_function_matches_a_class(string function)
+    {
+        using var bash = Process.Start(new ProcessStartInfo("bash", ["-c", $"root=.; . scripts/test/selection.sh; {function}"])
+        {
+            WorkingDirectory = Checkout.At(""), RedirectStandardOutput = true, UseShellExecute = false,
+        })!;
+        var output = await bash.StandardOutput.ReadToEndAsync();
+        AssertFilters(output.Replace("Orchestrator.Tests.Integration.", "", StringComparison.Ordinal).TrimEnd().Split('\n'));
     }
 
     internal static string[][] Read(string table) =>
@@ -37,4 +43,15 @@ public sealed class QuickTableTests
         .. File.ReadLines(Checkout.At($"scripts/test/{table}")).Where(line => !line.StartsWith('#'))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
     ];
+
+    /// <summary>A pattern follows the suite's namespace in a filter of xunit, which takes a wildcard only at a filter's ends.</summary>
+    private static void AssertFilters(string[] patterns)
+    {
+        var root = Checkout.At("tests/integration");
+        var classes = Directory.EnumerateFiles(root, "*Tests.cs", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(root, file)[..^".cs".Length].Replace('/', '.')).ToList();
+
+        Assert.DoesNotContain(patterns, pattern => pattern.TrimEnd('*').Contains('*', StringComparison.Ordinal));
+        Assert.DoesNotContain(patterns, pattern => !classes.Exists(name => FileSystemName.MatchesSimpleExpression(pattern, name)));
+    }
 }

@@ -283,6 +283,7 @@ public sealed class RetryTests
     /// <summary>Attaches a filter that accepts no packet, so a request stays on its way (SO_ATTACH_FILTER, socket(7)).</summary>
     private static unsafe void DropIncoming(Socket socket)
     {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "a filter on a TCP socket needs root in newer kernels");
         var returnZero = 6UL;
         socket.SetRawSocketOption(1, 26, MemoryMarshal.AsBytes<nint>([1, (nint)(&returnZero)]));
     }

@@ -16,6 +16,7 @@ public sealed class DeepPathTests : IDisposable
     [Fact]
     public void A_layer_with_deep_files_is_unpacked_read_copied_and_written_again()
     {
+        LayerOwners.SkipWithoutRoot();
         var (first, second) = (New("first"), New("second"));
         Unpack(first, to =>
         {

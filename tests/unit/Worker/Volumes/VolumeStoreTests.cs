@@ -94,6 +94,7 @@ public sealed class VolumeStoreTests : IDisposable
     [Fact]
     public async Task A_volume_is_filled_once_and_a_copy_that_fails_leaves_it_empty()
     {
+        const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
         var store = Start();
         await store.HoldAsync(Named("data"), "c1", None);
         var failed = await Assert.ThrowsAsync<VolumeException>(() => store.FillAsync("data", into =>
@@ -107,13 +108,12 @@ public sealed class VolumeStoreTests : IDisposable
         await store.FillAsync("data", Writes("image"));
         await store.FillAsync("data", Writes("again"));
         Assert.Equal("image", File.ReadAllText(Path.Combine(store.MountpointOf("data"), "a")));
-        Assert.Equal(
-            UnixFileMode.UserRead | UnixFileMode.UserExecute, File.GetUnixFileMode(store.MountpointOf("data")) & (UnixFileMode)0x1ff);
+        Assert.Equal(Mode, File.GetUnixFileMode(store.MountpointOf("data")) & (UnixFileMode)0x1ff);
 
         static Func<string, bool> Writes(string text) => into =>
         {
             File.WriteAllText(Path.Combine(into, "a"), text);
-            File.SetUnixFileMode(into, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+            File.SetUnixFileMode(into, Mode);
             return true;
         };
     }

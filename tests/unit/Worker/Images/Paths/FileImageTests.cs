@@ -8,6 +8,8 @@ namespace Orchestrator.Tests.Unit.Worker.Images.Paths;
 
 public sealed class FileImageTests
 {
+    public FileImageTests() => LayerOwners.SkipWithoutRoot();
+
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Theory]

@@ -33,6 +33,7 @@ internal sealed class FakeServers : IAsyncDisposable
                 syswrite STDOUT, $b while sysread $s, $b, 65536 } else {
                 close STDOUT; syswrite $s, $b while sysread STDIN, $b, 65536; shutdown $s, 1 unless $keep }' "$host.sock" "$1"
         }
+        get() { printf 'GET %s HTTP/1.0\r\n\r\n' "$1" | dial keep | sed '1,/^\r$/d'; }
         case $1 in *dial-stdio*) dial ''; exit ;; esac
         """;
 
@@ -42,9 +43,9 @@ internal sealed class FakeServers : IAsyncDisposable
         *ORCH_UPLOAD*) ;;
         'cd /job'*) [ "$code" != 255 ] || exit 255; printf '%s\nruns\n' "$code" ;;
         *) if grep -q install-upload "$input"; then
-               code=$(curl -s --unix-socket "$host.sock" http://host/ssh/install) && echo /job
+               code=$(get /ssh/install) && echo /job
            else
-               curl -s --unix-socket "$host.sock" http://host/ssh/look
+               get /ssh/look
            fi ;;
         esac
         """;

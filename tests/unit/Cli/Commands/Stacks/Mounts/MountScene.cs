@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Support;
+using Orchestrator.Tests.Unit.Worker.Images;
 using Orchestrator.Tests.Unit.Worker.Images.Paths;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks.Mounts;
@@ -72,6 +73,8 @@ public abstract class MountScene : IAsyncLifetime
     private protected async Task<string> DeployAsync(string compose)
     {
         var ran = await TryAsync(compose);
+        if (Uploads > 0)
+            LayerOwners.SkipWithoutRoot();
         Assert.True(ran.Code == 0, ran.Error);
         return ran.Out + ran.Error;
     }
