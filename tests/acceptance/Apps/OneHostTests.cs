@@ -16,6 +16,8 @@ public sealed class OneHostTests
 
         await app.Orch.RunAsync("node update --availability active host3");
         app.Write("compose.yml", Compose("{type: bind, source: /run/appdata, target: /data, x-orch: {data: follow}}"));
+        await app.Orch.RefusedAsync("stack deploy --resolve-image never app", "written by app_db, app_dump.*orch stack stop app");
+        await app.Orch.RunAsync("stack stop app");
         await app.DeployAsync("filled once from /run/appdata");
         await app.Orch.RunAsync("node update --availability drain host3");
         Assert.Equal("host2", await lab.OneHostAsync(2, except: "host3"));
@@ -24,7 +26,7 @@ public sealed class OneHostTests
         static string Compose(string mount) => $$"""
             services:
               db: {{{AppFolder.Idle}}, volumes: [{{mount}}]}
-              dump: {{{AppFolder.Idle}}, volumes: [{{mount}}]}
+              dump: {image: busybox:latest, command: [sleep, 1d], stop_grace_period: 2s, volumes: [{{mount}}]} # it ignores SIGTERM
             """;
     }
 

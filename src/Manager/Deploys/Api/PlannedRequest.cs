@@ -54,7 +54,9 @@ internal sealed class PlannedRequest
             throw ClusterAccess.Refused(WithPruneAdvice() ?? refusal!);
         if (command is DeployStack deploy && !consent.IsForced)
             Require(RefusalKind.Denied, VariablePolicy.Check(Before, DryRun, deploy));
-        var writers = command is DeployStack stack ? new SecondWriterPlan(Before, DryRun.State, stack).Check() : [];
+        var writers = command is DeployStack stack
+            ? new SecondWriterPlan(Before, DryRun.State, stack).Check().Concat(new PathCopyPlan(Before, DryRun.State, stack.Name).Check())
+            : [];
         Require(RefusalKind.Conflict, [.. writers, .. decision.CheckProtection()]);
         return DryRun;
     }

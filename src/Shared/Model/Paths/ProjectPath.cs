@@ -22,6 +22,9 @@ public readonly record struct ProjectPath(string Place, bool IsFile)
         return inner.StartsWith(outer + "/", StringComparison.Ordinal) ? inner[(outer.Length + 1)..] : null;
     }
 
+    /// <summary>Whether the paths are the same, or one is below the other.</summary>
+    public static bool Overlap(string first, string second) => (Below(first, second) ?? Below(second, first)) is not null;
+
     /// <summary>A folder ends with a slash.</summary>
     public override string ToString() => IsFile ? Place : Place + "/";
 }

@@ -37,7 +37,8 @@ internal static class FolderPlan
     internal static List<Folder> List(IReadOnlyList<BoundPath> paths, MountContext context, Func<string, bool?> isFile)
     {
         var recorded = Recorded(context).ToList();
-        var volumes = recorded.FindAll(known => known.Volume is not null && paths.Any(path => Overlap(known.Path.Place, path.Place))
+        var volumes = recorded.FindAll(known => known.Volume is not null
+            && paths.Any(path => ProjectPath.Overlap(known.Path.Place, path.Place))
             && (isFile(known.Path.Place) ?? known.Path.IsFile) == known.Path.IsFile);
         foreach (var path in paths.Where(path => path.IsWritten || path.Written.AsksForVolume).OrderBy(path => path.Place.Length))
         {
@@ -131,6 +132,4 @@ internal static class FolderPlan
         let rest = ProjectPath.Below(place, folder.Path.Place)
         where folder.Volume is not null && rest is { Length: > 0 }
         select (folder, rest);
-
-    private static bool Overlap(string a, string b) => (ProjectPath.Below(a, b) ?? ProjectPath.Below(b, a)) is not null;
 }

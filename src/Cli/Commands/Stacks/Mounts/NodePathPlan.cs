@@ -81,7 +81,7 @@ internal static class NodePathPlan
     private static int Weight(PathStatus status) => (status.HasContent ? 2 : 0) + (status.IsMounted ? 1 : 0);
 
     private static IEnumerable<BoundPath> Overlapping(BoundPath path, List<BoundPath> all) => all.Where(other =>
-        (ProjectPath.Below(other.NodeSource, path.NodeSource) ?? ProjectPath.Below(path.NodeSource, other.NodeSource)) is not null);
+        ProjectPath.Overlap(other.NodeSource, path.NodeSource));
 
     private static IEnumerable<string> Keys(ServiceSpec service, List<BoundPath> data) => !MountContext.CanStayOnOneNode(service)
         ? []

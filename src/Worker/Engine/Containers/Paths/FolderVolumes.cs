@@ -27,7 +27,7 @@ internal sealed class FolderVolumes(ContainerServices services)
     internal static IEnumerable<ContainerSnapshot> ListMounting(IEnumerable<ContainerSnapshot> containers, string path, bool writersOnly) =>
         containers.Where(found => found.IsRunning && Plan.MountPlan.Build(found.Container.HostConfig, []).Points.Any(point =>
             point.Type == "bind" && (point.Rw || !writersOnly) && !NodePaths.IsOfSystem(point.Source)
-            && (ProjectPath.Below(path, point.Source) ?? ProjectPath.Below(point.Source, path)) is not null));
+            && ProjectPath.Overlap(path, point.Source)));
 
     /// <param name="layers">Those of the container's image.</param>
     /// <exception cref="IOException">The files cannot be had or written.</exception>

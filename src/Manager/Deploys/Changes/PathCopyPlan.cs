@@ -1,0 +1,47 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>
+/// Refuses a deploy that fills a new volume from a node's path while the stack may still write that path. The first task that mounts the
+/// volume makes the copy, and fails beside a writer. By then its predecessor has stopped, so the service would be down.
+/// </summary>
+internal sealed class PathCopyPlan(ClusterState before, ClusterState after, string stack)
+{
+    internal IEnumerable<Problem> Check() =>
+        from service in after.ServiceIndex.InStack(stack)
+        from mount in VolumeMounts.All(service.Spec.TaskTemplate)
+        let path = PathMounts.Label(mount, PathMounts.SourceLabel)
+        where path is not null && !before.Volumes.ContainsKey(mount.Source ?? "")
+        group service by path into users
+        let writers = ListWriters(users.Key)
+        where writers.Count > 0 && !users.All(user => IsOnlySuccessor(user, writers))
+        select Refuse(users.First(), users.Key, writers);
+
+    /// <summary>An update stops a volume's writer before the next task of its slot starts. It orders no other tasks.</summary>
+    private static bool IsOnlySuccessor(Service service, List<ServiceTask> writers) =>
+        writers is [var writer] && writer.ServiceId == service.Id && service.Spec.Mode.Replicated is not { Replicas: > 1 };
+
+    /// <summary>A task on a node that is down does not count, because no command can end it.</summary>
+    private List<ServiceTask> ListWriters(string path) =>
+    [
+        .. from service in before.ServiceIndex.InStack(stack)
+           from task in WrittenData.ListWriters(before.Tasks, service.Id)
+           where !before.NodeIndex.Down.ContainsKey(task.NodeId)
+           where NodePaths.Written(task.Spec).Any(written => ProjectPath.Overlap(written, path))
+           select task,
+    ];
+
+    private Problem Refuse(Service service, string path, List<ServiceTask> writers)
+    {
+        var names = writers.Select(task => before.Services[task.ServiceId].Spec.Name).Distinct().Order(StringComparer.Ordinal);
+        var message = $"the path {path} cannot be copied into its volume while it is written by {string.Join(", ", names)}. "
+            + $"Stop the stack, and deploy again: orch stack stop {ShellQuoting.Quote(stack)}";
+        return new($"services.{service.Spec.Name}", message) { Member = "TaskTemplate.ContainerSpec.Mounts" };
+    }
+}
