@@ -29,7 +29,7 @@ internal sealed class FakeServers : IAsyncDisposable
     private const string Login = """
         [ -e "$host.sock" ] || exit 255
         dial() {
-            perl -MIO::Socket::UNIX -e '$s = IO::Socket::UNIX->new(shift); $keep = shift; if (fork) {
+            perl -MSocket -e 'socket $s, AF_UNIX, SOCK_STREAM, 0; connect $s, pack_sockaddr_un shift or die $!; $keep = shift; if (fork) {
                 syswrite STDOUT, $b while sysread $s, $b, 65536 } else {
                 close STDOUT; syswrite $s, $b while sysread STDIN, $b, 65536; shutdown $s, 1 unless $keep }' "$host.sock" "$1"
         }
