@@ -56,8 +56,8 @@ internal static class MovePlan
             : VolumeDecision.Edit(leaving.Select(volume => VolumeEdits.BeginMove(volume, new() { Number = 0, Target = target.Value })));
     }
 
-    /// <summary>A volume that joins the group during a move goes to the same target.</summary>
-    private static VolumeDecision Align(VolumeGroup group, VolumeMove move) => VolumeDecision.Edit(group.Volumes
+    /// <summary>Sends all volumes to the move's target, also one that has joined the group during the move.</summary>
+    internal static VolumeDecision Align(VolumeGroup group, VolumeMove move) => VolumeDecision.Edit(group.Volumes
         .Where(volume => volume.Move is { } own
             ? own.Target != move.Target
             : volume.Follows(group.State) && volume.Primary != move.Target && CanSend(group, volume))

@@ -59,7 +59,7 @@ internal static class MoveTargetPlan
         {
             var next = new VolumeMove { Number = 0, Target = other,
                 FailedTargets = [.. move.FailedTargets.Where(n => n != other), move.Target] };
-            return VolumeDecision.Edit(moving.Select(volume => VolumeEdits.BeginMove(volume, next)));
+            return MovePlan.Align(group, next);
         }
 
         var until = move.IsStopping && !isDown ? now + FinalRetryDelay : now;
@@ -87,9 +87,13 @@ internal static class MoveTargetPlan
         && group.Live.GroupBy(task => (task.ServiceId, task.Slot)).Any(slot => slot.All(task => task.NodeId != moving[0].Primary));
 
     /// <summary>Failed targets come last, and are tried in turn: the operator may repair any of them.</summary>
-    private static NodeId? FindOther(NodeChoice choice, VolumeMove move, List<NodeId> primaries) =>
-        choice.FindTarget([.. primaries, .. move.FailedTargets, move.Target])
-        ?? move.FailedTargets.Except(primaries).Where(choice.CanTake).Select(node => (NodeId?)node).FirstOrDefault();
+    private static NodeId? FindOther(NodeChoice choice, VolumeMove move, List<NodeId> primaries)
+    {
+        // A node that has only some of the volumes can receive the others.
+        var complete = primaries.Count == 1 ? primaries : [];
+        return choice.FindTarget([.. complete, .. move.FailedTargets, move.Target])
+            ?? move.FailedTargets.Except(complete).Where(choice.CanTake).Select(node => (NodeId?)node).FirstOrDefault();
+    }
 
     /// <summary>A replacement could not be prepared on the target, and none has been since.</summary>
     private static bool IsRejected(VolumeGroup group, VolumeMove move) => move.StalledUntil is null && group.Live.Any(old => old.MayRun

@@ -34,7 +34,7 @@ internal sealed class MistakeRun
         for (var i = 0; i < Changes; i++)
         {
             var revisions = lab.State.StackHistories[StackLab.Stack].Revisions;
-            if (random.Chance(20))
+            if (random.Chance(20) && revisions.Count > 0) // a first deploy has no version during its migration
                 lab.Apply(lab.Rollback(revisions[random.Below(revisions.Count)].Stamp.Number));
             else
                 Deploy(isWrong: random.Chance(40));
