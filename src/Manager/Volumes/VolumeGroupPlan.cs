@@ -14,8 +14,17 @@ internal static class VolumeGroupPlan
         .OrElse(() => LeasePlan.Plan(group, now))
         .OrElse(() => FailoverPlan.Plan(group, now))
         .OrElse(() => PlacementVolumePlan.Plan(group, now))
-        .OrElse(() => Place(group, now))
+        .OrElse(() => PlaceForUpdates(group, now))
         .OrElse(() => StandbyPlan.Plan(group, now));
+
+    /// <summary>The data stays with a restarted former version only until a node can take the update.</summary>
+    private static VolumeDecision PlaceForUpdates(VolumeGroup group, DateTimeOffset now)
+    {
+        if (group.Updated is not { } updated)
+            return Place(group, now);
+        var hasNode = new NodeChoice(updated.Writers).FindTarget([]) is not null;
+        return Place(hasNode ? updated : group, now).OrElse(() => VolumeDecision.WaitFor(VolumeWaits.Capacity));
+    }
 
     /// <summary>Readers move with the data. If no node can take them too, the data goes where its writers can run, and they wait.</summary>
     private static VolumeDecision Place(VolumeGroup group, DateTimeOffset now)

@@ -45,7 +45,14 @@ internal sealed class VolumeGroup
 
     /// <summary>The newest live task of each user: those that the group's node has to take.</summary>
     internal IReadOnlyList<ServiceTask> Wanted =>
-        field ??= [.. Live.GroupBy(task => (task.ServiceId, task.Slot)).Select(slot => slot.Last())];
+        field ??= [.. Live.GroupBy(task => (task.ServiceId, task.Slot)).Select(ChooseWanted)];
+
+    /// <summary>
+    /// The group that wants the tasks of open updates, where a former version has restarted after them; null if none has.
+    /// </summary>
+    internal VolumeGroup? Updated => Wanted.Any(task => !IsUpToDate(task) && Live.Any(other => IsUpdateOf(other, task)))
+        ? new(this, Users) { WantsUpdates = true }
+        : null;
 
     /// <summary>The templates of <see cref="Wanted"/>, and those of the services that have no such task at present.</summary>
     internal IReadOnlyList<TaskSpec> Templates => field ??=
@@ -57,8 +64,10 @@ internal sealed class VolumeGroup
     /// <summary>The group without the users that only read; this one if it has no such users, or no others.</summary>
     internal VolumeGroup Writers => field ??=
         Users.Count > 1 && Users.Where(Writes).ToList() is { Count: > 0 } writers && writers.Count < Users.Count
-            ? new(this, writers)
+            ? new(this, writers) { WantsUpdates = WantsUpdates }
             : this;
+
+    private bool WantsUpdates { get; init; }
 
     /// <summary>Whether the node satisfies the constraints of all users, and has their paths.</summary>
     internal bool IsAllowedOn(Node node) => FindPathElsewhere(node) is null && MayKeepCopies(node);
@@ -82,6 +91,15 @@ internal sealed class VolumeGroup
         where task.ServiceId == use.Service && task.IsLive && task.MayRun && SlotVolumes.Writes(task, volume.Name)
             && !State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
         select task).FirstOrDefault();
+
+    private ServiceTask ChooseWanted(IEnumerable<ServiceTask> slot) =>
+        WantsUpdates ? slot.LastOrDefault(IsUpToDate, slot.Last()) : slot.Last();
+
+    private bool IsUpdateOf(ServiceTask next, ServiceTask task) =>
+        next.ServiceId == task.ServiceId && next.Slot == task.Slot && IsUpToDate(next);
+
+    private bool IsUpToDate(ServiceTask task) =>
+        ReferenceEquals(task.Spec, State.Services.GetValueOrDefault(task.ServiceId)?.Spec.TaskTemplate);
 
     private bool Writes(VolumeUser user) => State.Services.GetValueOrDefault(user.ServiceId) is { } service
         && State.Tasks.InSlot(user.ServiceId, new(user.Slot)).Where(task => task.IsLive).SelectMany(SlotVolumes.For)

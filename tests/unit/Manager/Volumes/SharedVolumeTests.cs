@@ -98,6 +98,24 @@ public sealed class SharedVolumeTests : VolumeScene
         Assert.Equal((null, First), (Volume.Move, Running.NodeId));
     }
 
+    [Fact]
+    public void An_update_that_waits_for_a_node_gets_the_volume_although_the_former_version_has_restarted()
+    {
+        Add(Scene.Spec("other"));
+        Constrain("node.labels.disk==fast");
+        Scene.Report(Running, TaskState.Failed);
+        Run(seconds: 5);
+        Assert.Equal(First, Running.NodeId);
+
+        var node = Scene.State.Nodes[Third];
+        var labels = new Dictionary<string, string> { ["disk"] = "fast" };
+        Do(new UpdateNode(Third, node.Version.Index, node.Spec with { Labels = labels }) { At = Scene.Now });
+
+        FinishMove();
+        Assert.Equal(Third, Running.NodeId);
+        Assert.Equal(["node.labels.disk==fast"], Running.Spec.Placement!.Constraints);
+    }
+
     private static ServiceSpec Placed(ServiceSpec spec, Placement placement) =>
         spec with { TaskTemplate = spec.TaskTemplate with { Placement = placement } };
 
