@@ -29,7 +29,9 @@ internal static class VolumeGroupPlan
     /// <summary>Readers move with the data. If no node can take them too, the data goes where its writers can run, and they wait.</summary>
     private static VolumeDecision Place(VolumeGroup group, DateTimeOffset now)
     {
-        if (group.Writers == group || group.Writers.Live.Count == 0)
+        // Writers without a task begin no move away from the readers. But a move or a reset that is open has to end.
+        var isOpen = group.Volumes.Any(volume => volume is { Move: not null } or { Reset: not null });
+        if (group.Writers == group || (group.Writers.Live.Count == 0 && !isOpen))
             return ResetOrMove(group, now);
         var choice = new NodeChoice(group);
         var stays = group.Volumes.All(volume => choice.NeedsNoMove(volume.Primary));
