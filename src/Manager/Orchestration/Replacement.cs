@@ -43,7 +43,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         ReplacementCause.Rebalanced when successor is { IsServing: true, RunningSince: { } since } =>
             Context.State.CountedFrom(since) + (Context.Rollout.Monitor < MaxMoveMonitor ? Context.Rollout.Monitor : MaxMoveMonitor),
         ReplacementCause.Rebalanced => At(Context.IsPrepared(successor!)),
-        ReplacementCause.Outdated => At(Context.IsLost(task) || HasUpdateThatTakesOver(slot, task)),
+        ReplacementCause.Outdated => At((Context.IsLost(task) && successor is not null) || HasUpdateThatTakesOver(slot, task)),
         _ => Now,
     };
 
@@ -88,17 +88,11 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private bool IsExclusive =>
         slot.IsExclusive(task) || (cause == ReplacementCause.Misplaced && slot.Service.Spec.UpdateConfig?.Order != "start-first");
 
-    /// <summary>The update's new task finds no node, so the slot goes on with the old version.</summary>
-    private bool OutlastsUpdate => slot.Live.Length == 2 && task.Status.State != TaskState.Rejected
-        && SlotProgress.IsBlockedTask(successor!) && Context.KeepsVersionOf(task);
-
     /// <summary>With the restart condition <c>none</c> a task is never replaced: nobody knows whether a lost one has ended.</summary>
     private bool MayMove => !slot.Service.Spec.Mode.IsGlobal && RestartRule.MayMove(task);
 
-    private bool IsNewest => slot.Live[^1].Id == task.Id;
-
     /// <summary>No other live task stands for the slot: neither a newer one, nor one that this task was to replace.</summary>
-    private bool RepresentsSlot => IsNewest && slot.ReplacedBy(task) is null;
+    private bool RepresentsSlot => slot.IsNewest(task) && slot.ReplacedBy(task) is null;
 
     /// <summary>A replacement that failed for good is not followed by another one.</summary>
     private bool NeedsOtherNode => successor is null && RepresentsSlot && MayMove && !GivenUpReplacements(slot, task).Any();
@@ -118,7 +112,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     /// The ended task is followed by another one. Of several live tasks only the newest is, or the slot would keep too many. A replacement
     /// is not if the task that it was to replace can stay after all.
     /// </summary>
-    private bool IsRestarted => (successor is null ? IsNewest : OutlastsUpdate)
+    private bool IsRestarted => successor is null && slot.IsNewest(task)
         && (!slot.Service.Spec.Mode.IsGlobal || Context.State.Nodes.ContainsKey(slot.Id.Node))
         && (slot.ReplacedBy(task) is not { } old || !Context.MayStay(old))
         && (HasFailed ? RestartRule.WantsAnother(task, slot.Tasks) : RestartRule.MayMove(task));

@@ -88,8 +88,12 @@ internal sealed class Slot
         };
     }
 
-    /// <summary>The live tasks beside this one that have not ended.</summary>
-    internal IEnumerable<ServiceTask> Others(ServiceTask task) => Live.Where(t => t.Id != task.Id && !t.Status.State.IsTerminal());
+    /// <summary>The live tasks beside this one that have not ended, without a blocked update.</summary>
+    internal IEnumerable<ServiceTask> Others(ServiceTask task) =>
+        Live.Where(t => t.Id != task.Id && !t.Status.State.IsTerminal() && !IsBlockedUpdate(t, task));
+
+    /// <summary>No live task is newer than this live one, except a blocked update.</summary>
+    internal bool IsNewest(ServiceTask task) => Live.Last(t => !IsBlockedUpdate(t, task)).Id == task.Id;
 
     /// <summary>The tasks of other slots that have to end before this one starts.</summary>
     internal IEnumerable<ServiceTask> EvictedBy(ServiceTask task) => (task.Handover?.Evicts ?? []).Select(Context.State.Tasks.Find)
@@ -116,7 +120,8 @@ internal sealed class Slot
         task.Replaces is { } replaces ? Live.FirstOrDefault(t => t.Id == replaces.TaskId) : null;
 
     /// <summary>The live task that takes this one's place: its replacement, or the new task that an update has started beside it.</summary>
-    internal ServiceTask? SuccessorOf(ServiceTask task) => ReplacementOf(task) ?? UpdatesOf(task).FirstOrDefault();
+    internal ServiceTask? SuccessorOf(ServiceTask task) =>
+        ReplacementOf(task) ?? UpdatesOf(task).FirstOrDefault(next => !IsBlockedUpdate(next, task));
 
     /// <summary>
     /// The live tasks that an update has created for this one. The old task may be up to date again: an update for a dependency's restart
@@ -125,6 +130,12 @@ internal sealed class Slot
     internal IEnumerable<ServiceTask> UpdatesOf(ServiceTask task) => Context.IsUpToDate(task)
         ? Live.SkipWhile(t => t.Id != task.Id).Skip(1).Where(t => Context.IsUpToDate(t) && ReplacedBy(t) is null)
         : Live.Where(Context.IsUpToDate);
+
+    /// <summary>
+    /// The update's new task finds no node. The old version then restarts, and leaves a drained or lost node, as if it were alone.
+    /// </summary>
+    private bool IsBlockedUpdate(ServiceTask next, ServiceTask old) =>
+        SlotProgress.IsBlockedTask(next) && Context.IsUpToDate(next) && Context.KeepsVersionOf(old);
 
     private IEnumerable<SlotVolume> OwnedVolumes(TaskSpec template) =>
         template.ContainerSpec is { Mounts.Count: > 0 } ? TaskVolumes.Owned(Context.State, Service, template, Id.Number) : [];
