@@ -51,7 +51,7 @@ internal static class ReplacementPlan
             }
         }
 
-        return waits;
+        return DependsOnOtherSlots(slot) ? waits with { WaitsForMembers = true } : waits;
     }
 
     /// <summary>The update has reached the slot: creates its new task. Tasks that serve stay until that one can take over.</summary>
@@ -95,6 +95,10 @@ internal static class ReplacementPlan
             && !context.IsLost(task) && context.KeepsVersionOf(task)
             && slot.Tasks.Any(t => t.RunningSince is not null && ReferenceEquals(t.Spec, task.Spec));
     }
+
+    /// <summary>Beside a blocked update, an old task is replaced by its own version only while no slot serves the new one.</summary>
+    private static bool DependsOnOtherSlots(Slot slot) => slot.Live.Any(SlotProgress.IsBlockedTask)
+        && slot.Live.Any(task => !slot.Context.IsUpToDate(task) && !(task.IsServing && IsUndisturbed(slot, task)));
 
     /// <summary>The common case, decided without asking for each cause: the slot's only task has no reason to leave.</summary>
     private static bool IsUndisturbed(Slot slot, ServiceTask task) => !task.Status.State.IsTerminal()

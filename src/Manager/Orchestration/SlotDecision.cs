@@ -21,7 +21,7 @@ internal sealed record SlotDecision
     /// <summary>The task that the step stops for an update, a drain or its constraints. <see cref="QuorumPlan"/> may defer it.</summary>
     internal (ServiceTask Task, ReplacementCause Cause)? Disruption { get; init; }
 
-    /// <summary>A stop is put off until other members serve: the slot has to be planned again when any slot of its service is.</summary>
+    /// <summary>The step depends on which other slots serve: the slot has to be planned again when any slot of its service is.</summary>
     internal bool WaitsForMembers { get; init; }
 
     /// <summary>The slot stays empty because the cluster has reached its <see cref="TaskLimit"/>.</summary>

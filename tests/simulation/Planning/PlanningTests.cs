@@ -10,6 +10,7 @@ public sealed class PlanningTests
     [Theory]
     [MemberData(nameof(Batches))]
     [InlineData(new ulong[] { 12009052 })] // a node leaves during a handover
+    [InlineData(new ulong[] { 97524133331092 })] // another slot decides whether an old task stays beside a blocked update
     public void The_keys_miss_no_work_of_the_full_pass_and_the_indexes_equal_those_made_from_nothing(ulong[] seeds) =>
         Run(seeds, seed => new(seed));
 
