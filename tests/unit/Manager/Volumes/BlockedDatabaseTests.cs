@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 
