@@ -30,7 +30,9 @@ public sealed partial class TemplateFuzzTests
         input => Assert.NotNull(Template.Parse(Encoding.UTF8.GetString(input)).Render(Data)))
     {
         Error = typeof(TemplateException),
-        MaxAllocation = input => (16L * Printf.MaxWidth) + (2000L * input.Length),
+        MaxAllocation = input => LongRange().IsMatch(Encoding.UTF8.GetString(input))
+            ? 1000L * RenderBudget.MaxSteps
+            : (16L * Printf.MaxWidth) + (2000L * input.Length),
     };
 
     private static readonly Fuzzer Tasks = new(
@@ -78,6 +80,10 @@ public sealed partial class TemplateFuzzTests
             ? task.Expand(text)
             : task.ExpandPayload(text, new(_ => "variable", _ => "secret", _ => null)));
     }
+
+    /// <summary>A loop over a number is bounded by the limit of steps, and not by the template's length.</summary>
+    [GeneratedRegex(@"range[^}]*\d{4}", RegexOptions.CultureInvariant)]
+    private static partial Regex LongRange();
 
     /// <summary>The reference: right, but cubic for braces that are not closed.</summary>
     [GeneratedRegex(@"\{\{\s*(?<name>.*?)\s*\}\}", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
