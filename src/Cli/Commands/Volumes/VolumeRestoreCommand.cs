@@ -7,6 +7,8 @@ namespace Orchestrator.Cli.Commands.Volumes;
 /// <summary><c>orch volume restore</c>. It reads the repository first, so a wrong password or snapshot changes nothing.</summary>
 internal static class VolumeRestoreCommand
 {
+    private static readonly TimeSpan FormerNameTimeout = TimeSpan.FromSeconds(10);
+
     internal static Command Create(Shell shell)
     {
         var repository = new RepositoryFlags("Restore on this node (default: the volume's node, unless that is lost)");
@@ -78,7 +80,9 @@ internal static class VolumeRestoreCommand
             begun = downloaded;
         }
 
-        if (await VolumeFollower.UntilEpochAsync(call, begun, "restore", "restored", stop) is not { } ended)
+        if (await VolumeFollower.UntilEpochAsync(call, begun, "restore", "restored", stop) is not { } restored)
+            return false;
+        if (await WaitForFormerNameAsync(call, restored, stop) is not { } ended)
             return false;
         var epoch = VolumeFollower.RequestedEpoch(begun.Volume);
         foreach (var copy in ended.Volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.Epoch == epoch - 1))
@@ -86,5 +90,15 @@ internal static class VolumeRestoreCommand
         if (ended.Volume.FormerCopies.Any(copy => copy is { KeptAs: null, Kind: FormerCopyKind.Diverged } && copy.Epoch == epoch - 1))
             await call.Shell.Out.WriteLineAsync("Its former data, if any, is kept under another name: see \"orch volume inspect\".");
         return true;
+    }
+
+    /// <summary>The primary may name its former data one report later. Another node is not waited for, because it may be down.</summary>
+    private static async Task<VolumeOverview?> WaitForFormerNameAsync(Invocation call, VolumeOverview restored, CancellationToken stop)
+    {
+        var began = call.Shell.Time.GetTimestamp();
+        return HasEnded(restored.Volume) ? restored : await VolumeFollower.UntilAsync(call, restored, HasEnded, "restore", stop);
+
+        bool HasEnded(OwnedVolume seen) => call.Shell.Time.GetElapsedTime(began) >= FormerNameTimeout
+            || !seen.FormerCopies.Any(copy => copy.Node == seen.Primary && copy is { KeptAs: null, Kind: FormerCopyKind.Diverged });
     }
 }
