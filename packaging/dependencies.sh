@@ -11,7 +11,7 @@ when_unlocked() { # COMMAND…
         lock_output=$(LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 "$@" 2>&1 </dev/null 7>&- 8>&- 9>&-) || lock_status=$?
         [ $lock_status != 0 ] || break
         lock_holder=$(printf '%s\n' "$lock_output" |
-            grep -m 1 -E "Could not get lock|locked by another process|can't create transaction lock.*temporarily") || break
+            grep -m 1 -E "Could not get lock|locked by .* process|can't create transaction lock.*temporarily") || break
         [ $lock_attempts -lt 300 ] || fail "the package manager is still busy after 15 minutes: $lock_holder"
         [ $lock_attempts != 0 ] || note "waiting for another program that installs packages (${lock_holder#E: })"
         lock_attempts=$((lock_attempts + 1))
