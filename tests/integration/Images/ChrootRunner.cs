@@ -9,9 +9,12 @@ namespace Orchestrator.Tests.Integration.Images;
 /// <summary>Runs RUN steps with the host's unshare, mount and chroot: enough to see what a step changes.</summary>
 internal sealed class ChrootRunner : IBuildRunner
 {
-    private const string Script = """
+    /// <summary>From util-linux 2.39 on, <c>mount</c> would use fsconfig(2), which takes no option of more than 255 bytes.</summary>
+    internal const string MountOverlay = "LIBMOUNT_FORCE_MOUNT2=always mount -t overlay overlay";
+
+    private const string Script = $"""
         set -e
-        mount -t overlay overlay -o "lowerdir=$LOWER,upperdir=$UPPER,workdir=$WORK,redirect_dir=off,metacopy=off" "$MERGED"
+        {MountOverlay} -o "lowerdir=$LOWER,upperdir=$UPPER,workdir=$WORK,redirect_dir=off,metacopy=off" "$MERGED"
         exec chroot "$MERGED" /bin/busybox env -i "$@"
         """;
 

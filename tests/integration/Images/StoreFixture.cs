@@ -67,7 +67,8 @@ internal sealed class StoreFixture : IDisposable, IProgress<ProgressMessage>
         {
             var merged = Directory.CreateDirectory(folder.At("merged")).FullName;
             var empty = Directory.CreateDirectory(folder.At("empty")).FullName;
-            return Shell($"set -e; mount -t overlay overlay -o 'lowerdir={string.Join(':', stack.LowerDirs)}:{empty}' {merged}; M={merged}; {command}", "unshare", "-m", "--propagation", "private");
+            var mount = $"{ChrootRunner.MountOverlay} -o 'lowerdir={string.Join(':', stack.LowerDirs)}:{empty}' {merged}";
+            return Shell($"set -e; {mount}; M={merged}; {command}", "unshare", "-m", "--propagation", "private");
         }
         finally
         {

@@ -7,14 +7,14 @@ namespace Orchestrator.Tests.Integration.Images;
 public sealed class ZstdTests
 {
     [Theory]
-    [InlineData("docker-archive")]
-    [InlineData("oci-archive")]
-    public async Task An_archive_and_its_layers_are_taken(string kind)
+    [InlineData("docker-archive", "")] // this format has no compressed layers
+    [InlineData("oci-archive", "--dest-compress-format zstd")]
+    public async Task An_archive_and_its_layers_are_taken(string kind, string compression)
     {
         using var store = await StoreFixture.StartAsync();
         using var folder = new ScratchFolder();
         await File.WriteAllBytesAsync(folder.At("in.tar"), TestImages.Busybox());
-        StoreFixture.Shell($"cd {folder.Path} && skopeo copy --insecure-policy --dest-compress-format zstd docker-archive:in.tar {kind}:out.tar:zipped/busybox:1 && zstd -q out.tar");
+        StoreFixture.Shell($"cd {folder.Path} && skopeo copy --insecure-policy {compression} docker-archive:in.tar {kind}:out.tar:zipped/busybox:1 && zstd -q out.tar");
         var id = await store.LoadAsync(await File.ReadAllBytesAsync(folder.At("out.tar.zst")));
         Assert.StartsWith("BusyBox", await store.InOverlayAsync(id, "chroot $M /bin/busybox | head -1"));
 

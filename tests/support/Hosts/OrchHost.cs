@@ -158,7 +158,11 @@ internal sealed class OrchHost : IAsyncDisposable
     internal Task<ShellResult> OrchInsideAsync(params string[] arguments) => InsideAsync([OrchBinary.Choose(arguments), .. arguments]);
 
     /// <summary>Runs the stock docker client against this host.</summary>
-    internal Task<ShellResult> DockerAsync(params string[] arguments) => Shell.RunAsync("docker", ["-H", $"unix://{Socket}", .. arguments]);
+    internal Task<ShellResult> DockerAsync(params string[] arguments)
+    {
+        StockClient.Require();
+        return Shell.RunAsync("docker", ["-H", $"unix://{Socket}", .. arguments]);
+    }
 
     /// <summary>Runs a program inside the host's namespaces.</summary>
     internal Task<ShellResult> InsideAsync(params string[] command) => Shell.RunAsync(Inside[0], [.. Inside[1..], .. command]);
