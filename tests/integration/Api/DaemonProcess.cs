@@ -126,8 +126,11 @@ internal sealed class DaemonProcess : IAsyncDisposable
         Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    internal Task<(int Code, string Out, string Error)> DockerAsync(params string[] arguments) =>
-        RunAsync("docker", ["-H", $"unix://{SocketPath}", .. arguments]);
+    internal Task<(int Code, string Out, string Error)> DockerAsync(params string[] arguments)
+    {
+        StockClient.Require();
+        return RunAsync("docker", ["-H", $"unix://{SocketPath}", .. arguments]);
+    }
 
     internal static async Task<(int Code, string Out, string Error)> RunAsync(string program, params string[] arguments)
     {
