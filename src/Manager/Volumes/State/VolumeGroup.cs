@@ -44,13 +44,12 @@ internal sealed class VolumeGroup
     ];
 
     /// <summary>The newest live task of each user: those that the group's node has to take.</summary>
-    internal IReadOnlyList<ServiceTask> Wanted =>
-        field ??= [.. Live.GroupBy(task => (task.ServiceId, task.Slot)).Select(ChooseWanted)];
+    internal IReadOnlyList<ServiceTask> Wanted => field ??= [.. Slots.Select(ChooseWanted)];
 
     /// <summary>
     /// The group that wants the tasks of open updates, where a former version has restarted after them; null if none has.
     /// </summary>
-    internal VolumeGroup? Updated => Wanted.Any(task => !IsUpToDate(task) && Live.Any(other => IsUpdateOf(other, task)))
+    internal VolumeGroup? Updated => Slots.Any(slot => !IsUpToDate(ChooseWanted(slot)) && slot.Any(IsUpToDate))
         ? new(this, Users) { WantsUpdates = true }
         : null;
 
@@ -68,6 +67,8 @@ internal sealed class VolumeGroup
             : this;
 
     private bool WantsUpdates { get; init; }
+
+    private IEnumerable<IEnumerable<ServiceTask>> Slots => Live.GroupBy(task => (task.ServiceId, task.Slot));
 
     /// <summary>Whether the node satisfies the constraints of all users, and has their paths.</summary>
     internal bool IsAllowedOn(Node node) => FindPathElsewhere(node) is null && MayKeepCopies(node);
@@ -94,9 +95,6 @@ internal sealed class VolumeGroup
 
     private ServiceTask ChooseWanted(IEnumerable<ServiceTask> slot) =>
         WantsUpdates ? slot.LastOrDefault(IsUpToDate, slot.Last()) : slot.Last();
-
-    private bool IsUpdateOf(ServiceTask next, ServiceTask task) =>
-        next.ServiceId == task.ServiceId && next.Slot == task.Slot && IsUpToDate(next);
 
     private bool IsUpToDate(ServiceTask task) =>
         ReferenceEquals(task.Spec, State.Services.GetValueOrDefault(task.ServiceId)?.Spec.TaskTemplate);
