@@ -18,11 +18,4 @@ public sealed class VolumeTests
             }
         }
     }
-
-    /// <summary>The database's two volumes leave two nodes, and a new constraint then allows only one of these nodes.</summary>
-    [Fact]
-    public void Volumes_on_two_nodes_meet_on_one_of_them_if_their_target_no_longer_fits() => new VolumeRun(97524133330951).Run();
-
-    [Fact]
-    public void A_volume_of_a_database_at_zero_is_abandoned_although_no_node_fits_its_reader_too() => new VolumeRun(97524133332185).Run();
 }

@@ -116,6 +116,20 @@ public sealed class SharedVolumeTests : VolumeScene
         Assert.Equal(["node.labels.disk==fast"], Running.Spec.Placement!.Constraints);
     }
 
+    [Fact]
+    public void A_volume_of_a_database_at_zero_is_abandoned_although_no_node_fits_its_reader_too()
+    {
+        Add(Placed(Scene.Spec("other"), new() { Constraints = ["node.id==node-1"] }));
+        var db = Scene.State.ServiceIndex.Named("db")!;
+        Do(new UpdateService(db.Id, db.Version.Index, db.Spec with { Mode = Scene.Spec("db", 0).Mode }) { At = Scene.Now });
+        Drain();
+
+        Do(new AbandonVolume("data") { At = Scene.Now });
+
+        Assert.Null(Volume.Reset);
+        Assert.Equal((Second, VolumeOriginKind.Empty), (Volume.Primary, Volume.Origin.Kind));
+    }
+
     private static ServiceSpec Placed(ServiceSpec spec, Placement placement) =>
         spec with { TaskTemplate = spec.TaskTemplate with { Placement = placement } };
 
