@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;
@@ -38,8 +39,57 @@ public sealed class PathCopyTests
         Assert.Equal("", FileScene.MessageOf(await scene.DeployAsync(null, Stack(Services, "data"))));
     }
 
-    /// <summary>The volume has the label that the client gives a path with <c>data: follow</c>.</summary>
+    [Theory]
+    [InlineData("node-1", false, true)]
+    [InlineData("node-1", true, false)]
+    [InlineData("node-2", false, false)]
+    public async Task A_service_outside_the_stack_prevents_the_copy_if_it_writes_on_that_node(string node, bool readOnly, bool isRefused)
+    {
+        await scene.RunAsync(Stack(Database, "/srv/db"));
+        scene.Users.Do(new JoinNode(Scene.NodeOf(2, NodeRole.Worker)) { At = scene.Users.Scene.Now });
+        RunSync(node, readOnly);
+
+        var message = FileScene.MessageOf(await scene.DeployAsync(null, Stack(Database, "data")));
+
+        Assert.Matches(isRefused ? "written by shop_db, sync. Stop these services, and deploy again" : "^$", message);
+    }
+
+    [Fact]
+    public async Task A_service_outside_the_stack_may_write_the_path_after_the_copy()
+    {
+        const string Global = "db: {image: 'db:1', volumes: ['DATA:/data'], deploy: {mode: global}}";
+        await scene.RunAsync(Stack(Global, "data"));
+        RunSync("node-1", readOnly: false);
+
+        Assert.Equal("", FileScene.MessageOf(await scene.DeployAsync(null, Stack(Global + ", web: {image: 'web:1'}", "data"))));
+    }
+
+    [Fact]
+    public async Task A_deployer_without_a_grant_for_the_path_does_not_learn_who_writes_it()
+    {
+        RunSync("node-1", readOnly: false);
+
+        var refused = await scene.DeployAsync("ci", Stack(Database, "data"));
+
+        Assert.Equal(403, refused.Status);
+        Assert.DoesNotContain("sync", FileScene.MessageOf(refused), StringComparison.Ordinal);
+    }
+
+    private void RunSync(string node, bool readOnly)
+    {
+        var mount = new Mount { Type = "bind", Source = "/srv", Target = "/srv", ReadOnly = readOnly };
+        var template = new TaskSpec
+        {
+            ContainerSpec = new() { Image = "sync:1", Mounts = [mount] },
+            Placement = new() { Constraints = [$"node.id=={node}"] },
+        };
+        scene.Users.Scene.Create(Scene.Spec("sync") with { TaskTemplate = template });
+        scene.Users.Run();
+        Assert.Contains(scene.Users.Scene.Tasks, task => task is { ServiceName: "sync", Status.State: TaskState.Running });
+    }
+
+    /// <summary>The volume has the labels that the client gives a path with <c>data: follow</c>.</summary>
     private static StackSpec Stack(string services, string source) => FileScene.Read(
         $"services: {{{services.Replace("DATA", source, StringComparison.Ordinal)}}}\n"
-        + "volumes: {data: {labels: {orch.path: /srv/db/, orch.source: /srv/db}}}");
+        + "volumes: {data: {labels: {orch.path: /srv/db/, orch.source: /srv/db, orch.node: node-1}}}");
 }
