@@ -49,7 +49,7 @@ public sealed class BackupReader(ResticClient restic, string name)
     {
         Invariant.Assert(FileTree.Names(folder).Count == 0, "a restore overwrites nothing");
         var space = new SpaceGuard(folder) { Spare = Spare };
-        var stats = restic.Check(await restic.RunAsync(new(["stats", "--json", "--no-lock", snapshot.Id], "/"), stop));
+        var stats = restic.Check(await restic.QueryAsync(new(["stats", "--json", snapshot.Id], "/"), stop));
         var (bytes, files) = ResticOutput.ReadSize(stats.Output);
         var help = await restic.RunAsync(new(["restore", "--help"]), stop);
         var keepsHoles = help.Output.Contains("--sparse", StringComparison.Ordinal); // since 0.15
@@ -116,7 +116,7 @@ public sealed class BackupReader(ResticClient restic, string name)
     {
         if (BackupRepository.IsFolder(restic.Location) && !Path.Exists(restic.Location))
             return null;
-        var exit = await restic.RunAsync(new(["snapshots", "--json", "--no-lock", $"--tag={ResticOutput.OwnTag}", .. filter]), stop);
+        var exit = await restic.QueryAsync(new(["snapshots", "--json", $"--tag={ResticOutput.OwnTag}", .. filter]), stop);
         return exit.Code == 0 ? ResticOutput.ReadSnapshots(exit.Output)
             : restic.Describe(exit) is { Failure: not ResticFailure.NoRepository } failure ? throw failure
             : null;

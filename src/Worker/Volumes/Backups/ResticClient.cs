@@ -15,6 +15,8 @@ internal sealed record ResticCall(string[] Arguments, string? Folder = null)
 
     /// <summary>Whether restic waits for the other end of its input or output.</summary>
     internal Func<bool>? IsHeldUp { get; init; }
+
+    internal ResticCall WithoutLock() => this with { Arguments = [.. Arguments, "--no-lock"] };
 }
 
 /// <summary>Runs restic on one repository. Every failure is a <see cref="ResticException"/>.</summary>
@@ -87,6 +89,14 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
         }
     }
 
+    /// <summary>Runs a short command without a lock, and once more if a prune has deleted a file under it.</summary>
+    internal async Task<ChildExit> QueryAsync(ResticCall call, CancellationToken stop)
+    {
+        var first = await RunAsync(call.WithoutLock(), stop);
+        var isRepeated = first.Code != 0 && Describe(first).Failure == ResticFailure.MissingFile;
+        return isRepeated ? await RunAsync(call.WithoutLock(), stop) : first;
+    }
+
     /// <summary>
     /// Runs a command that only reads. Without a lock it holds up no backup, and keys that only read are enough. But a prune may move the
     /// data under it, so a failure counts only if it recurs with a lock.
@@ -94,12 +104,14 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
     /// <param name="reset">Undoes the first attempt.</param>
     internal async Task RunReadingAsync(ResticCall call, Action? reset, CancellationToken stop)
     {
-        var first = await RunAsync(call with { Arguments = [.. call.Arguments, "--no-lock"] }, stop);
+        var first = await RunAsync(call.WithoutLock(), stop);
         if (first.Code == 0)
             return;
         reset?.Invoke();
-        if (first.IsTimedOut || (await RunLockedAsync(call, stop)).Code != 0)
-            throw Describe(first);
+        var failure = Describe(first);
+        var isAway = first.IsTimedOut && failure.Failure != ResticFailure.MissingFile;
+        if (isAway || (await RunLockedAsync(call, stop)).Code != 0)
+            throw failure;
     }
 
     internal ChildExit Check(ChildExit exit) => exit.Code == 0 ? exit : throw Describe(exit);

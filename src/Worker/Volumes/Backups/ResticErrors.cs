@@ -9,6 +9,8 @@ internal static class ResticErrors
 {
     private const int MaxDetailLength = 400;
 
+    private static readonly string[] PrunedFileTypes = ["snapshot", "index", "data"];
+
     /// <param name="redact">Removes the secrets from what restic has written.</param>
     internal static ResticException Describe(ChildExit exit, string repository, Func<string, string> redact)
     {
@@ -27,6 +29,16 @@ internal static class ResticErrors
 
         if (!exit.IsTimedOut && lines.Exists(IsMissingConfig))
             return new($"there is no repository at {repository}: check its name") { Failure = ResticFailure.NoRepository };
+
+        // Older releases ask for such a file again and again, which looks like a stall.
+        if (lines.Exists(IsMissingFile) && !Has("repository contains errors"))
+        {
+            var advice = "try again if old snapshots were just being removed, and else see \"restic check\"";
+            return new($"a file of {repository} is missing: {advice} (restic: {Detail(exit.Errors, repository, redact)})")
+            {
+                Failure = ResticFailure.MissingFile,
+            };
+        }
 
         var sentence =
             Has("no space left on device", "quota exceeded") ? $"a disk is full: free some space on this node or at {repository}"
@@ -54,8 +66,14 @@ internal static class ResticErrors
     }
 
     /// <summary>restic asks "Is there a repository…?" also when the back end is away or refuses, so that question proves nothing.</summary>
-    private static bool IsMissingConfig(string line) => line.Contains("unable to open config file", StringComparison.Ordinal)
-        && (line.Contains("does not exist", StringComparison.Ordinal) || line.EndsWith("no such file or directory", StringComparison.Ordinal));
+    private static bool IsMissingConfig(string line) =>
+        line.Contains("unable to open config file", StringComparison.Ordinal) && IsNotFound(line);
+
+    private static bool IsMissingFile(string line) =>
+        PrunedFileTypes.Any(type => line.Contains($"Load(<{type}/", StringComparison.Ordinal)) && IsNotFound(line);
+
+    private static bool IsNotFound(string line) =>
+        line.Contains("does not exist", StringComparison.Ordinal) || line.EndsWith("no such file or directory", StringComparison.Ordinal);
 
     private static IEnumerable<string> Lines(string errors) => errors.Replace("\e[2K", "", StringComparison.Ordinal).Split('\n')
         .SelectMany(line => Unwrap(line).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))

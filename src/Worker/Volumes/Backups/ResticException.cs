@@ -9,6 +9,9 @@ internal enum ResticFailure
     NoRepository,
 
     Locked,
+
+    /// <summary>A file that was listed cannot be loaded. Beside a command without a lock, a prune may have deleted it.</summary>
+    MissingFile,
 }
 
 /// <summary>A backup or a restore has failed. The message is for the operator, says what to do, and holds no secret.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.DnsRecords;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.DnsRecords;
 
@@ -20,7 +21,7 @@ public sealed class LexiconTests : IDisposable
     public async Task Lexicon_gets_the_record_and_its_zone_as_arguments_and_the_login_as_variables(
         string? zone, string? image, string start)
     {
-        await InstallAsync($"echo \"$* $LEXICON_OVH_AUTH_TOKEN\" > {folder}/call");
+        Install($"echo \"$* $LEXICON_OVH_AUTH_TOKEN\" > {folder}/call");
         await AddAsync(Login, zone, image);
         Assert.Matches(
             $"^{start}ovh create wiki.shop.example TXT --name=_acme-challenge.wiki.shop.example. --content=-value --output=QUIET sword/fish\n",
@@ -32,7 +33,7 @@ public sealed class LexiconTests : IDisposable
     [InlineData("PYTHONPATH=/tmp", "line 1 of the secret with the DNS provider's login sets a variable that is not accepted")]
     public async Task A_failure_names_its_cause_and_no_credential(string login, string expected)
     {
-        await InstallAsync("echo '403 for /?key=sword%2Ffish' >&2; exit 1");
+        Install("echo '403 for /?key=sword%2Ffish' >&2; exit 1");
         Assert.StartsWith(expected, (await Assert.ThrowsAsync<DnsException>(() => AddAsync(login))).Message);
     }
 
@@ -51,18 +52,12 @@ public sealed class LexiconTests : IDisposable
     public async Task A_provider_that_is_unknown_or_too_old_is_refused(string? version, string provider, string? expected)
     {
         if (version is not null)
-            await InstallAsync($"[ $1 = --help ] && echo 'usage: {{hetzner,ovh,powerdns}}' || echo lexicon {version}");
+            Install($"[ $1 = --help ] && echo 'usage: {{hetzner,ovh,powerdns}}' || echo lexicon {version}");
         var problem = await ProviderCheck.FindProblemAsync(provider, Create(null), TestContext.Current.CancellationToken);
         Assert.Equal(expected, problem?[..(expected?.Length ?? problem.Length)]);
     }
 
-    /// <summary>Another program writes the script: a process that is being started here could hold it open for writing.</summary>
-    private async Task InstallAsync(string script)
-    {
-        await File.WriteAllTextAsync($"{folder}/source", $"#!/bin/sh\n{script}\n");
-        using var install = System.Diagnostics.Process.Start("install", [$"{folder}/source", $"{folder}/lexicon"]);
-        await install.WaitForExitAsync();
-    }
+    private void Install(string script) => ScriptFile.Write($"{folder}/lexicon", $"#!/bin/sh\n{script}\n");
 
     private Lexicon Create(string? image) => new(image, [$"{folder}/lexicon"], new FakeTimeProvider()) { SearchPath = folder };
 

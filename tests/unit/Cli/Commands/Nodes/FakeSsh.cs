@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes;
 
@@ -8,9 +8,8 @@ internal static class FakeSsh
     /// <summary>Writes the program <c>ssh</c>, which appends its arguments to the file <c>logins</c> beside it.</summary>
     /// <param name="login">Runs first, with the variable <c>host</c>. <c>$1</c> is <c>-G</c> or the remote command.</param>
     /// <param name="respond">Prints the output for the variable <c>command</c>, whose input is in the file <c>$input</c>.</param>
-    internal static void Write(string folder, string login, string respond)
-    {
-        File.WriteAllText($"{folder}/ssh.txt", $$"""
+    internal static void Write(string folder, string login, string respond) =>
+        ScriptFile.Write($"{folder}/ssh", $$"""
             #!/bin/sh
             PATH=/usr/bin:/bin
             cd "${0%/*}"
@@ -29,9 +28,4 @@ internal static class FakeSsh
                 echo "$marker$?"
             done
             """);
-
-        // install(1) writes the script. If this process wrote it, a forked child could inherit the open file, and exec would get ETXTBSY.
-        using var install = Process.Start("install", [$"{folder}/ssh.txt", $"{folder}/ssh"]);
-        install.WaitForExit();
-    }
 }

@@ -36,6 +36,18 @@ public sealed class ResticErrorsTests
         "/srv/backups does not respond: check that its server runs, and that this node can reach it",
         Describe("signal interrupt received, cleaning up\n", isStalled: true).Message);
 
+    [Theory]
+    [InlineData("snapshot", "The specified key does not exist.", "a file of /srv/backups is missing: ")]
+    [InlineData("index", "open /srv/backups/index/22706655f6: no such file or directory", "a file of /srv/backups is missing: ")]
+    [InlineData("data", "file does not exist", "a file of /srv/backups is missing: ")]
+    [InlineData("snapshot", "dial tcp: connect: connection refused", "/srv/backups does not respond: ")]
+    public void A_run_that_stalls_on_a_deleted_file_does_not_blame_the_server(string type, string reason, string sentence)
+    {
+        var failure = Describe($"Load(<{type}/22706655f6>, 0, 0) returned error, retrying after 5.6s: {reason}\n", isStalled: true);
+
+        Assert.StartsWith(sentence, failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_detail_has_the_last_three_lines_without_secrets_or_a_stack_trace() => Assert.EndsWith(
         "(restic: two; three; key ***)", Describe("one\ntwo\nthree\nkey hunter2\nmain.run\n\t/restic/main.go:12\n").Message,
