@@ -20,7 +20,8 @@ internal sealed class PathCopyPlan(ClusterState before, ClusterState after, stri
         let path = PathMounts.Label(mount, PathMounts.SourceLabel)
         where path is not null && !before.Volumes.ContainsKey(mount.Source ?? "")
         group service by (Path: path, Volume: mount.Source ?? "", Node: PathMounts.Label(mount, PathMounts.NodeLabel)) into users
-        let writers = ListWriters(users.Key.Path, ListOwnTasks().Concat(ListOtherTasks(users.Key.Volume, users.Key.Node)))
+        let tasks = ListOwnTasks().Concat(ListOtherTasks(users.Key.Volume, users.Key.Node))
+        let writers = ListWriters(users.Key.Path, tasks)
         where writers.Count > 0 && !users.All(user => IsOnlySuccessor(user, writers))
         select Refuse(users.First(), users.Key.Path, writers);
 

@@ -82,7 +82,7 @@ public sealed class BackupReader(ResticClient restic, string name)
     public async Task ReadAsync(string snapshot, string path, Func<ReadOnlyMemory<byte>, Task> write, CancellationToken stop)
     {
         var isWriting = false;
-        var call = new ResticCall(["dump", "--no-lock", snapshot, $"/{path.TrimStart('/')}"], "/")
+        var call = new ResticCall(["dump", snapshot, $"/{path.TrimStart('/')}"], "/")
         {
             IsHeldUp = () => Volatile.Read(ref isWriting),
             ReadOutput = async output =>
@@ -96,7 +96,7 @@ public sealed class BackupReader(ResticClient restic, string name)
                 }
             },
         };
-        var exit = await restic.RunAsync(call, stop);
+        var exit = await restic.RunAsync(call.WithoutLock(), stop);
         if (exit.Code != 0 && exit.Errors.Contains("not found in snapshot", StringComparison.Ordinal))
             throw new FileNotFoundException($"the snapshot has no file {path}: paths begin at the top of the volume");
         restic.Check(exit);

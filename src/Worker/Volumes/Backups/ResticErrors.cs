@@ -30,7 +30,7 @@ internal static class ResticErrors
         if (!exit.IsTimedOut && lines.Exists(IsMissingConfig))
             return new($"there is no repository at {repository}: check its name") { Failure = ResticFailure.NoRepository };
 
-        // Older releases ask for such a file again and again, which looks like a stall.
+        // Older releases of restic ask for a missing file again and again, which looks like a stall.
         if (lines.Exists(IsMissingFile) && !Has("repository contains errors"))
         {
             var advice = "try again if old snapshots were just being removed, and else see \"restic check\"";

@@ -55,6 +55,21 @@ public sealed class PathCopyTests
     }
 
     [Fact]
+    public async Task The_copy_is_admitted_once_the_service_outside_the_stack_has_stopped()
+    {
+        await scene.RunAsync(Stack(Database, "/srv/db"));
+        RunSync("node-1", readOnly: false);
+        Assert.Equal(409, (await scene.DeployAsync(null, Stack(Database, "data"))).Status);
+
+        await scene.ScaleAsync(null, "sync", 0);
+        scene.Users.Run();
+        scene.Users.Scene.Obey();
+        scene.Users.Run();
+
+        Assert.Equal("", FileScene.MessageOf(await scene.DeployAsync(null, Stack(Database, "data"))));
+    }
+
+    [Fact]
     public async Task A_service_outside_the_stack_may_write_the_path_after_the_copy()
     {
         const string Global = "db: {image: 'db:1', volumes: ['DATA:/data'], deploy: {mode: global}}";
