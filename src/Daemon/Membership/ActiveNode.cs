@@ -86,6 +86,9 @@ internal sealed class ActiveNode : IAsyncDisposable
     /// <summary>The scheduled backups of the swarm; null until this node has been a manager.</summary>
     internal SwarmBackupLoop? Backups { get; private set; }
 
+    /// <summary>Null until this node has been a manager.</summary>
+    internal UserPort? UserPort { get; private set; }
+
     /// <summary>See <see cref="Shared.Model.Engine.SwarmInfo.Encryption"/>.</summary>
     internal string? Encryption { get; private set; }
 
@@ -260,7 +263,8 @@ internal sealed class ActiveNode : IAsyncDisposable
         var backups = Backups = new(manager, repository, new(manager.Dispatcher, own.NodeId, parts.Time), parts.Worker.Conditions);
         WithManager("swarm backups",
             stop => manager.WhileLeadingAsync("swarm backups", term => backups.RunAsync(parts.Time, log, term), stop));
-        WithManager("users' port", new UserPort(manager, own, parts).RunAsync);
+        UserPort = new(manager, own, parts);
+        WithManager("users' port", UserPort.RunAsync);
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
         loops.Start("manager", async stop =>
         {

@@ -55,6 +55,9 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     private ApiException AlreadyMember => new(
         503, membership.Damage ?? "This node is already part of a swarm. Use \"orch swarm leave\" (or \"docker swarm leave\") to leave this swarm and join another one.");
 
+    public Task WaitForUserPortAsync(ulong index, CancellationToken stop) =>
+        membership.Node?.UserPort?.WaitAsync(index, stop) ?? Task.CompletedTask;
+
     /// <summary>Continues the membership that is on disk, and finishes or undoes a change that a crash interrupted.</summary>
     internal async Task ResumeAsync(CancellationToken stop)
     {

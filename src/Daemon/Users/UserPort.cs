@@ -7,6 +7,7 @@ using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
@@ -22,7 +23,10 @@ internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UpdateTimeout = TimeSpan.FromSeconds(5);
 
+    private readonly AsyncSignal updated = new();
+    private ulong updatedIndex;
     private volatile SslStreamCertificateContext? certificate;
     private string? issuedFor;
     private HttpHost? host;
@@ -38,33 +42,40 @@ internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts
             while (true)
             {
                 var state = manager.Cluster.Current;
-                if (UserIssuer.FindPin(state) is not { } pin)
-                {
-                    await CloseAsync();
-                }
-                else
-                {
-                    var hosts = UserIssuer.ListHosts(state, [own.Address, Environment.MachineName, "localhost", "127.0.0.1", "::1"]);
-                    if (string.Join(' ', hosts.Prepend(pin)) is var wanted && wanted != issuedFor)
-                    {
-                        var issued = UserIssuer.IssueServer(state, hosts, parts.Time.GetUtcNow());
-                        (certificate, issuedFor) = (SslStreamCertificateContext.Create(issued, null, offline: true), wanted);
-                    }
-
-                    if (host is null && !await TryOpenAsync(stop))
-                    {
-                        await Task.Delay(RetryInterval, parts.Time, stop);
-                        continue;
-                    }
-                }
-
-                await manager.MembersChangedAsync(state, stop);
+                var succeeded = await TryUpdateAsync(state, stop);
+                Volatile.Write(ref updatedIndex, state.Index);
+                updated.NotifyAll();
+                await (succeeded ? manager.MembersChangedAsync(state, stop) : Task.Delay(RetryInterval, parts.Time, stop));
             }
         }
         finally
         {
             await CloseAsync();
         }
+    }
+
+    /// <summary>See <see cref="ISwarmNode.WaitForUserPortAsync"/>.</summary>
+    internal Task WaitAsync(ulong index, CancellationToken stop) =>
+        updated.UntilAsync(() => Volatile.Read(ref updatedIndex) >= index, UpdateTimeout, parts.Time, stop);
+
+    private async Task<bool> TryUpdateAsync(ClusterState state, CancellationToken stop)
+    {
+        if (UserIssuer.FindPin(state) is not { } pin)
+        {
+            await CloseAsync();
+            return true;
+        }
+
+        var hosts = UserIssuer.ListHosts(state, [own.Address, Environment.MachineName, "localhost", "127.0.0.1", "::1"]);
+        var wanted = string.Join(' ', hosts.Prepend(pin));
+        if (wanted != issuedFor)
+        {
+            var issued = UserIssuer.IssueServer(state, hosts, parts.Time.GetUtcNow());
+            certificate = SslStreamCertificateContext.Create(issued, null, offline: true);
+            issuedFor = wanted;
+        }
+
+        return host is not null || await TryOpenAsync(stop);
     }
 
     private async Task<bool> TryOpenAsync(CancellationToken stop)

@@ -51,6 +51,6 @@ public static class ClusterApi
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);
         new RegistryApi(access).Map(routes);
-        new UserApi(access).Map(router);
+        new UserApi(node, access).Map(router);
     }
 }

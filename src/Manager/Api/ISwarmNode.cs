@@ -56,6 +56,12 @@ public interface ISwarmNode
     /// </summary>
     /// <exception cref="Shared.Http.ApiException">The node is in no cluster, or it is a manager and <c>force</c> is false.</exception>
     Task LeaveAsync(bool force, CancellationToken stop);
+
+    /// <summary>
+    /// Waits until this node's port for users, with its certificate, matches the change of users at this log index. Also returns if the
+    /// port cannot be opened, and after a few seconds: new credentials are shown only once, so their reply must not fail.
+    /// </summary>
+    Task WaitForUserPortAsync(ulong index, CancellationToken stop);
 }
 
 /// <summary>The parts of a running manager that the API uses.</summary>

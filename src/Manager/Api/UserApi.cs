@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Validation;
 namespace Orchestrator.Manager.Api;
 
 /// <summary><c>/orch/users</c>: the cluster's users and their credentials. <c>/orch/whoami</c>: the caller's own name and rights.</summary>
-internal sealed class UserApi(ClusterAccess access)
+internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
 {
     internal void Map(ApiRouter router)
     {
@@ -67,7 +67,7 @@ internal sealed class UserApi(ClusterAccess access)
         Require([.. UserValidation.Check(spec), .. CheckExpiry(spec), .. UserValidation.CheckHosts(wanted.Hosts)]);
         var authority = state.UserAuthority ?? UserIssuer.CreateAuthority(access.Now);
         var (credentials, login) = UserIssuer.Issue(authority, spec.Name, wanted.Hosts, Managers(state), access.Now);
-        await access.ProposeAsync(new CreateUser(ClusterAccess.NewId(), spec, login, authority) { At = access.Now }, request);
+        await StoreLoginAsync(new CreateUser(ClusterAccess.NewId(), spec, login, authority) { At = access.Now }, request);
         await request.ReplyAsync(credentials, 201);
     }
 
@@ -89,7 +89,7 @@ internal sealed class UserApi(ClusterAccess access)
         var authority = state.UserAuthority ?? throw new ApiException(404, $"user {stored.User.Spec.Name} not found");
         var hosts = wanted.Hosts.Count > 0 ? wanted.Hosts : stored.Login.Hosts;
         var (credentials, login) = UserIssuer.Issue(authority, stored.User.Spec.Name, hosts, Managers(state), access.Now);
-        await access.ProposeAsync(new RotateUser(stored.User.Id, login) { At = access.Now }, request);
+        await StoreLoginAsync(new RotateUser(stored.User.Id, login) { At = access.Now }, request);
         await request.ReplyAsync(credentials);
     }
 
@@ -97,6 +97,13 @@ internal sealed class UserApi(ClusterAccess access)
     {
         await access.ProposeAsync(new RemoveUser(Find(request).User.Id) { At = access.Now }, request);
         await request.ReplyAsync(204);
+    }
+
+    /// <summary>A script uses the credentials at once, so the port must be open, with their hosts in its certificate.</summary>
+    private async Task StoreLoginAsync(Command command, ApiRequest request)
+    {
+        var outcome = await access.ProposeAsync(command, request);
+        await node.WaitForUserPortAsync(outcome.Index, request.Stop);
     }
 
     /// <summary>This manager comes first: it is known to run.</summary>

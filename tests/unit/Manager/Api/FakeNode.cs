@@ -55,6 +55,10 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     internal List<SwarmJoinRequest> Joins { get; } = [];
 
+    internal Func<ulong, Task> WaitForUserPort { get; set; } = _ => Task.CompletedTask;
+
+    public Task WaitForUserPortAsync(ulong index, CancellationToken stop) => WaitForUserPort(index);
+
     public Task JoinAsync(SwarmJoinRequest request, CancellationToken stop)
     {
         Joins.Add(request);

@@ -29,6 +29,29 @@ public sealed class UserApiTests
         Assert.DoesNotContain("Hash", (await scene.AdminAsync("GET", "/orch/users")).Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("/orch/users/create", "{'Spec':{'Name':'ann','Role':'admin'}}")]
+    [InlineData("/orch/users/eve/rotate", "{'Hosts':['orch.example']}")]
+    public async Task Credentials_are_sent_only_when_the_port_for_users_accepts_them(string path, string body)
+    {
+        var scene = await UserScene.CreateAsync();
+        var awaitedIndex = new TaskCompletionSource<ulong>();
+        var port = new TaskCompletionSource();
+        scene.Node.WaitForUserPort = index =>
+        {
+            awaitedIndex.SetResult(index);
+            return port.Task;
+        };
+
+        var call = scene.AdminAsync("POST", path, body);
+        await Task.WhenAny(call, awaitedIndex.Task);
+        Assert.False(call.IsCompleted);
+        Assert.Equal(scene.State.Index, await awaitedIndex.Task);
+
+        port.SetResult();
+        Assert.NotEmpty(Read(await call).Token);
+    }
+
     [Fact]
     public async Task A_wrong_user_is_refused_with_all_of_its_problems()
     {
