@@ -3,7 +3,10 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;
 
-/// <summary>Deletes a slot's tasks that are gone: those that were removed or never placed, and the oldest of its history.</summary>
+/// <summary>
+/// Deletes a slot's tasks that are gone: those that were removed or never placed, and the oldest of its history. An unused replacement
+/// goes too, because the count of completed slots reads their last tasks.
+/// </summary>
 internal static class ReapPlan
 {
     internal static SlotDecision Plan(Slot slot)
@@ -11,7 +14,7 @@ internal static class ReapPlan
         if (slot.Former.IsEmpty && slot.Tasks.Length == slot.Live.Length)
             return SlotDecision.Nothing;
         var worthless = slot.Former.Concat(slot.Tasks)
-            .Where(t => t.IsGone && (t.DesiredState == TaskState.Remove || !t.Status.State.IsTerminal()));
+            .Where(t => t.IsGone && (t.DesiredState == TaskState.Remove || !t.Status.State.IsTerminal() || slot.IsUnusedReplacement(t)));
         return new() { Delete = [.. worthless.Select(t => t.Id).Union(Excess(slot))] };
     }
 
@@ -22,12 +25,11 @@ internal static class ReapPlan
     private static IEnumerable<TaskId> Excess(Slot slot)
     {
         var limit = slot.Context.State.Swarm?.Spec.Orchestration.TaskHistoryRetentionLimit ?? 5;
-        if (limit < 0 || slot.Tasks.Length <= limit)
+        if (limit < 0 || slot.Tasks.Length <= limit || slot.Newest is not { } newest)
             return [];
         var ended = slot.Tasks.Where(t => !t.IsLive && t.Status.State.IsTerminal()).ToList();
 
         // The newest stays even at a limit of 0: it says why the slot is finished.
-        var newest = slot.Tasks[^1];
         var kept = new HashSet<TaskId> { newest.Id };
         if (slot.Service.UpdateStatus is { IsCompleted: false } && ended.Count > 0)
             kept.Add(ended[^1].Id);

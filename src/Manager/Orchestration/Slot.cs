@@ -39,9 +39,12 @@ internal sealed class Slot
         ? Tasks.LastOrDefault(static t => t is { Status.State: TaskState.Complete, DesiredState: < TaskState.Remove })
         : null;
 
+    /// <summary>The task whose end says whether the slot needs another one.</summary>
+    internal ServiceTask? Newest => Tasks.LastOrDefault(task => !IsUnusedReplacement(task));
+
     /// <summary>The slot has a live task, or its work is over: its newest task ended and its policy wants no other.</summary>
     internal bool IsFilled => !Live.IsEmpty || Completed is not null
-        || (Tasks is [.., { DesiredState: TaskState.Shutdown } newest] && !RestartRule.WantsAnother(newest, Tasks));
+        || (Newest is { DesiredState: TaskState.Shutdown } newest && !RestartRule.WantsAnother(newest, Tasks));
 
     /// <summary>
     /// An update works on the slot. A job is run again instead. An update does not wait for the slots of a global service whose nodes are
@@ -111,6 +114,10 @@ internal sealed class Slot
     /// <summary>The task failed as often as its restart policy allows, or may fail only once: nothing comes after it.</summary>
     internal bool IsGivenUp(ServiceTask task) =>
         task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task) && !RestartRule.WantsAnother(task, Tasks);
+
+    /// <summary>The task never ran, and the one that it was to replace has done the work: its silent node came back in time.</summary>
+    internal bool IsUnusedReplacement(ServiceTask task) => task is { IsLive: false, RunningSince: null, Replaces: { } link }
+        && Tasks.Any(old => old.Id == link.TaskId && RestartRule.IsDone(old) && ReferenceEquals(old.Spec, task.Spec));
 
     /// <summary>The live task that was created to replace this one.</summary>
     internal ServiceTask? ReplacementOf(ServiceTask task) => Live.FirstOrDefault(t => t.Replaces?.TaskId == task.Id);
