@@ -37,11 +37,8 @@ run_suite() {
 run_once() {
     local log="$root/build/test-$name.log" results="$root/build/test-$name.xml" threads=default status
     local summary='Total: ([1-9][0-9]*), Errors: ([0-9]+), Failed: ([0-9]+), Skipped: ([0-9]+)'
-    # These tests often wait for sockets, disks or daemons, so more of them run at once than there are cores.
-    case $1 in
-    unit) threads=2x ;;
-    integration | acceptance) threads=${ORCH_TEST_THREADS:-3x} ;;
-    esac
+    # These tests often wait for daemons, so more of them run at once than there are cores.
+    [[ ! $1 =~ integration|acceptance ]] || threads=${ORCH_TEST_THREADS:-3x}
     begin_step "$name" "$(list_methods "$@" | wc -l)" methods
     xunit "$@" -reporter=verbose -longRunning=300 -maxThreads="$threads" -printMaxStringLength=2000 -result-xml="$results" >"$log" 2>&1
     status=$?
