@@ -1,0 +1,47 @@
+namespace Orchestrator.Tests.Acceptance.Histories.Driver;
+
+/// <summary>A registry with a database's image. Each host of the lab reaches it on its own loopback address, so it needs no TLS.</summary>
+internal sealed class LabRegistry(LabCluster lab)
+{
+    /// <summary>It has <c>VOLUME /app/db</c>.</summary>
+    internal const string Image = "localhost:5000/db:1";
+
+    private readonly Dictionary<string, string> processes = [];
+    private bool hasImage;
+
+    /// <summary>Starts it on the hosts where it does not run.</summary>
+    internal async Task StartAsync()
+    {
+        var settings = $"{lab.Root}/registry.yml";
+        await File.WriteAllTextAsync(settings, $$"""
+            version: 0.1
+            http: {addr: "127.0.0.1:5000"}
+            storage: {filesystem: {rootdirectory: {{lab.Root}}/registry} }
+            """);
+        foreach (var host in lab.Hosts.Where(host => !processes.ContainsKey(host)))
+        {
+            processes[host] = await lab.Inside(host).SpawnAsync($"docker-registry serve {settings}");
+            await lab.Inside(host).EventuallyAsync("curl -fsS --noproxy * http://127.0.0.1:5000/v2/");
+        }
+
+        if (hasImage)
+            return;
+        var orch = lab.Orch();
+        await orch.WithInput($"FROM {ComposeFile.Image}\nVOLUME /app/db").RunAsync($"build -q -t {Image} -");
+        await orch.RunAsync($"push {Image}");
+        await orch.RunAsync($"rmi {Image}");
+        hasImage = true;
+    }
+
+    internal async Task StopAsync()
+    {
+        foreach (var host in lab.Hosts)
+            await StopAsync(host);
+    }
+
+    internal async Task StopAsync(string host)
+    {
+        if (processes.Remove(host, out var pid))
+            await lab.Inside(host).RunAsync($"kill -KILL {pid}");
+    }
+}

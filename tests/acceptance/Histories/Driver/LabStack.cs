@@ -1,0 +1,110 @@
+using System.Globalization;
+using System.Text;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Acceptance.Histories.Model;
+
+namespace Orchestrator.Tests.Acceptance.Histories.Driver;
+
+/// <summary>The stack <c>app</c> in a lab of its own. All changes go through the command line.</summary>
+internal sealed class LabStack(LabCluster lab) : IAsyncDisposable
+{
+    private const string StartTime = "cut -d \" \" -f 22 /proc/1/stat";
+
+    private readonly Laptop laptop = new();
+    private readonly CommandRunner orch = new(
+        ["env", "ORCH_MONITOR=100ms", "BACKUP_KEY=test", "GIT_CONFIG_GLOBAL=/dev/null", OrchBinary.Client, "-H", $"unix://{lab.Socket("host1")}"]);
+
+    internal LabCluster Lab => lab;
+
+    internal LabRegistry Registry { get; } = new(lab);
+
+    /// <summary>The files and commands so far, with their outputs.</summary>
+    internal StringBuilder Transcript { get; } = new();
+
+    internal async Task PrepareAsync()
+    {
+        foreach (var host in lab.Hosts)
+            await lab.Orch(host).RunAsync($"tag busybox:latest {ComposeFile.Image}");
+        await orch.RunAsync("swarm update --dispatcher-heartbeat 3s --node-lost-after 15s");
+    }
+
+    /// <summary>The command may fail.</summary>
+    internal async Task<ShellResult> TryAsync(string line)
+    {
+        var result = await orch.TryAsync(line);
+        Transcript.Append($"$ orch {line}\n{result.Output}{result.Error}(exit code {result.ExitCode})\n");
+        return result;
+    }
+
+    internal async Task<string> RunAsync(string line) => (await TryAsync(line)).Succeeded().Output.Trim();
+
+    internal async Task<ShellResult> DeployAsync(Project project, string flags)
+    {
+        foreach (var mount in project.Mounts.Values.Where(mount => mount.Kind == SourceKind.NodePath))
+            await lab.ScriptAsync(lab.Hosts[^1], $"mkdir -p {mount.Source}");
+        var compose = ComposeFile.Format(project, $"{lab.Root}/backups");
+        Transcript.Append(compose);
+        return await TryAsync($"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app");
+    }
+
+    /// <summary>Null if the stack has no version.</summary>
+    internal async Task<int?> ReadNumberAsync() => (await orch.TryAsync("stack history --format {{.Version}} app")).Output
+        .Split('\n', StringSplitOptions.RemoveEmptyEntries).Max(line => (int?)int.Parse(line, CultureInfo.InvariantCulture));
+
+    /// <summary>Null if the service has no container now.</summary>
+    internal async Task<Observation?> ObserveAsync(string service)
+    {
+        var result = await orch.TryAsync(Exec(service, """
+            echo $RELEASE
+            echo $(sed -n "s|^[^ ]* /app/\([^ ]*\) [^ ]* ro[, ].*|\1|p" /proc/mounts)
+            for file in $(find /app -type f); do echo ${file#/app/}:$(cat $file); done
+            """));
+        if (result.ExitCode != 0)
+            return null;
+        var lines = result.Output.Split('\n');
+        var files = lines[2..^1].Select(line => line.Split(':', 2)).ToDictionary(file => file[0], file => file[1]);
+        return new(service, int.Parse(lines[0], CultureInfo.InvariantCulture), files, lines[1].Split(' '));
+    }
+
+    internal Task WriteAsync(string service, string path, string content) =>
+        orch.EventuallyAsync(Exec(service, $"echo {content} >/app/{path}"));
+
+    /// <summary>Returns when the process is gone.</summary>
+    internal async Task CrashAsync(string service)
+    {
+        var began = await orch.EventuallyAsync(Exec(service, StartTime));
+        await Shell.EventuallyAsync(
+            $"the crash of {service}", () => orch.TryAsync(Exec(service, $"[ $({StartTime}) = {began} ]; kill -USR1 1")),
+            result => result.ExitCode != 0);
+    }
+
+    internal async Task<string> FindHostAsync(string service)
+    {
+        var tasks = await orch.EventuallyAsync($"service ps --format '{{{{.Node}}}} {{{{.CurrentState}}}}' app_{service}", " Running");
+        return tasks.Split('\n').Select(task => task.Split(' ')).First(task => task[1] == "Running")[0];
+    }
+
+    /// <summary>The volume that the target's writer has there; null for any other kind of mount.</summary>
+    internal async Task<string?> FindVolumeAsync(string target)
+    {
+        var service = Targets.Writer(target);
+        var host = lab.Orch(await FindHostAsync(service));
+        var container = await host.EventuallyAsync($"ps -q --filter name=app_{service}", @"^\w+$");
+        var mounts = await host.LinesAsync("inspect -f '{{range .Mounts}}{{println .Type .Destination .Name}}{{end}}' " + container);
+        return mounts.FirstOrDefault(mount => mount.StartsWith($"volume /app/{target}", StringComparison.Ordinal))?.Split(' ')[2];
+    }
+
+    /// <summary>Waits until a standby has the present content of the volume.</summary>
+    internal Task AwaitCopyAsync(string volume, DateTimeOffset written) => Shell.EventuallyAsync(
+        $"a new copy of {volume}", () => lab.ListAsync<VolumeOverview>("host1", "/orch/volumes"),
+        all => all.Where(one => one.Volume.Name == volume).All(one => one.Volume.Status.Standbys.Any(copy => copy.SnapshotTime > written)),
+        Wait.Timeout);
+
+    public ValueTask DisposeAsync()
+    {
+        laptop.Dispose();
+        return lab.DisposeAsync();
+    }
+
+    private static string Exec(string service, string script) => $"exec app_{service} sh -ec '{script}'";
+}

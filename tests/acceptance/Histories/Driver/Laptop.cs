@@ -1,0 +1,68 @@
+using Orchestrator.Linux;
+using Orchestrator.Tests.Acceptance.Histories.Model;
+
+namespace Orchestrator.Tests.Acceptance.Histories.Driver;
+
+/// <summary>The checkouts of a project. They lie below <c>/run</c>, which no host of a lab sees.</summary>
+internal sealed class Laptop : IDisposable
+{
+    private readonly string top = Directory.CreateDirectory($"/run/orch-test-{Guid.NewGuid():N}").FullName;
+    private Dictionary<string, string> saved = [];
+
+    /// <summary>Changes only the files that differ, as an editor would, and commits. Returns the path of the Compose file.</summary>
+    internal async Task<string> SaveAsync(Project project, string compose)
+    {
+        var checkout = $"{top}/checkout{project.CheckoutNumber}";
+        var composePath = project.IsFileMoved ? "deploy/compose.yml" : "compose.yml";
+        var files = project.MountedFiles.ToDictionary(file => $"{checkout}/{Locate(project, file.Key)}", file => $"{file.Value}\n");
+        files[$"{checkout}/{composePath}"] = compose;
+        if (project.HasGit)
+            files[$"{checkout}/.gitignore"] = string.Join('\n', ListIgnored(project));
+
+        foreach (var path in saved.Keys.Except(files.Keys))
+            Delete(path);
+        foreach (var (path, content) in files.Except(saved))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            await File.WriteAllTextAsync(path, content);
+        }
+
+        saved = files;
+        if (project.HasGit)
+        {
+            var tracked = project.MountedFiles.Where(file => project.IsTracked(file.Key)).Select(file => Locate(project, file.Key));
+            await CommandRunner.Machine.RunAsync($"""
+                env -C {checkout} GIT_CONFIG_GLOBAL=/dev/null sh -ec 'git init -q; git read-tree --empty
+                git add .gitignore {composePath} {string.Join(' ', tracked)}
+                git -c user.name=test -c user.email=test@example.invalid commit -q --allow-empty -m change'
+                """);
+        }
+
+        return $"{checkout}/{composePath}";
+    }
+
+    public void Dispose() => FileTree.Delete(top);
+
+    private static IEnumerable<string> ListIgnored(Project project)
+    {
+        yield return "vendor\ndist";
+        var data = project.Mounts.Values.Where(mount => mount.Kind == SourceKind.Checkout && Targets.IsForData(mount.Target));
+        foreach (var mount in project.IgnoresData ? data : [])
+            yield return mount.Target == Targets.Uploads ? $"/{mount.Source}/*\n!.gitkeep" : $"/{mount.Source}";
+    }
+
+    private static string Locate(Project project, string path)
+    {
+        var mount = project.Mounts[Targets.FromPath(path)];
+        return mount.Source + path[mount.Path.Length..];
+    }
+
+    /// <summary>Like Git, it leaves no empty folder.</summary>
+    private void Delete(string path)
+    {
+        FileTree.Delete(path);
+        var parent = Path.GetDirectoryName(path)!;
+        if (parent != top && !Directory.EnumerateFileSystemEntries(parent).Any())
+            Delete(parent);
+    }
+}

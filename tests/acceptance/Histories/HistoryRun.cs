@@ -1,0 +1,209 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Orchestrator.Tests.Acceptance.Apps;
+using Orchestrator.Tests.Acceptance.Histories.Driver;
+using Orchestrator.Tests.Acceptance.Histories.Model;
+
+namespace Orchestrator.Tests.Acceptance.Histories;
+
+/// <summary>A history up to the step after which an invariant was broken.</summary>
+internal sealed record Failure(ImmutableArray<Step> History, Violation Violation, string Transcript = "")
+{
+    public override string ToString() => $"{Violation.Symptom} after '{string.Join(' ', History)}': {Violation.Detail}";
+}
+
+/// <summary>Carries each step out in a lab and in the model, and compares the two after it.</summary>
+/// <remarks>An operation that has no subject does nothing, so that every part of a history is a history too.</remarks>
+internal sealed class HistoryRun(LabStack stack)
+{
+    /// <summary>A violation has to last this long, because the cluster may still work when a command has failed.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
+
+    private readonly StackModel model = new();
+    private readonly HashSet<SourceKind> deployedKinds = [];
+    private Project project = new();
+    private int number;
+    private (string Target, string Volume, ImmutableDictionary<string, DataFile> Data)? backup;
+    private Violation? violation;
+
+    /// <summary>Null if every invariant has held.</summary>
+    internal static async Task<Failure?> RunAsync(ImmutableArray<Step> history)
+    {
+        var needsWorkers = history.Any(step => step.Topics.HasFlag(Topics.Nodes));
+        await using var stack = new LabStack(needsWorkers ? await AppTasks.UpAsync() : await LabCluster.UpAsync(1));
+        await stack.PrepareAsync();
+        var run = new HistoryRun(stack);
+        foreach (var step in history)
+        {
+            await run.TakeAsync(step);
+            if (run.violation is { } found)
+                return new(history[..run.number], found, stack.Transcript.ToString());
+        }
+
+        return null;
+    }
+
+    internal async Task DeployAsync(string? only = null, string? broken = null)
+    {
+        project = broken is null ? project : project.WithService(broken);
+        var sent = broken is null ? project : project with { Broken = broken, Release = number };
+        deployedKinds.UnionWith(sent.Mounts.Values.Select(mount => mount.Kind));
+        await SwitchRegistryAsync(model.IsRegistryAway);
+        violation = model.RecordDeploy(sent, only, await stack.DeployAsync(sent, only is null ? "" : $"--only {only}"));
+    }
+
+    internal async Task RollBackAsync()
+    {
+        var result = await stack.TryAsync("stack rollback app");
+        if (Regex.IsMatch(result.Error, "stack app (not found|does not have a previous version|has no earlier release)", RegexOptions.ExplicitCapture))
+            return;
+        var target = Regex.Match(result.Output, @"(?<=^Rolling app back to version )\d+");
+        violation = model.RecordRollback(target.Success ? int.Parse(target.Value, CultureInfo.InvariantCulture) : null, result);
+    }
+
+    internal async Task RemoveAsync()
+    {
+        await stack.RunAsync("stack rm --force --detach=false app");
+        model.RecordRemoval();
+    }
+
+    /// <param name="path">The step's number replaces a <c>#</c>.</param>
+    internal async Task WriteAsync(string path)
+    {
+        var (file, content) = (path.Replace("#", $"{number}", StringComparison.Ordinal), $"application {number}");
+        var service = Targets.Writer(Targets.FromPath(file));
+        if (!model.Holds(service, version => version.CanWrite(file)))
+            return;
+        await stack.WriteAsync(service, file, content);
+        model.RecordWrite(file, content);
+    }
+
+    internal Task CrashAsync(string service) => model.Running.Contains(service) ? stack.CrashAsync(service) : Task.CompletedTask;
+
+    /// <summary>The command fails for a service whose update has failed. The service has to run afterwards in either case.</summary>
+    internal Task RestartAsync(string service) =>
+        model.Running.Contains(service) ? stack.TryAsync($"service update --force app_{service}") : Task.CompletedTask;
+
+    internal Task CrashDaemonsAsync() => stack.Lab.CrashDaemonsAsync([.. stack.Lab.Hosts]);
+
+    /// <param name="tidies">Somebody removes the dangling volumes among those that were mounted.</param>
+    internal async Task StopAndStartAsync(bool tidies)
+    {
+        if (!model.Running.Any())
+            return;
+        var mounted = tidies ? await ListVolumesAsync() : [];
+        await stack.RunAsync("stack stop app");
+        foreach (var volume in mounted.Intersect((await stack.RunAsync("volume ls -q --filter dangling=true")).Split('\n')))
+            await stack.TryAsync($"volume rm {volume}");
+        await stack.RunAsync("stack start --detach app");
+    }
+
+    internal async Task SwitchRegistryAsync(bool isAway)
+    {
+        model.IsRegistryAway = isAway;
+        if (deployedKinds.Contains(SourceKind.ImageVolume))
+            await (isAway ? stack.Registry.StopAsync() : stack.Registry.StartAsync());
+    }
+
+    internal async Task BackUpAsync(string target)
+    {
+        var isCovered = model.Holds(Targets.Writer(target), version => version.HasBackups) && model.Files.IsWritten(target);
+        if (!isCovered || await stack.FindVolumeAsync(target) is not { } volume)
+            return;
+        await stack.RunAsync($"volume backup {volume}");
+        backup = (target, volume, model.Files.Data);
+    }
+
+    internal async Task RestoreAsync()
+    {
+        if (backup is not var (target, volume, data) || !(await ListVolumesAsync()).Contains(volume))
+            return;
+        await stack.RunAsync($"volume restore --only {volume}");
+        model.Files.RecordRestore(target, data);
+        backup = null;
+    }
+
+    /// <summary>The host stays off until the services run elsewhere, if they have to. No write is so new that it may be lost.</summary>
+    internal async Task CutPowerAsync()
+    {
+        // The paths of a lab's host are in its memory.
+        if (deployedKinds.Contains(SourceKind.NodePath) || model.Running.FirstOrDefault() is not { } service)
+            return;
+        var now = TimeProvider.System.GetUtcNow();
+        foreach (var volume in model.Holds(service, version => version.HasCopies) ? await ListVolumesAsync() : [])
+            await stack.AwaitCopyAsync(volume, now);
+        var host = await stack.FindHostAsync(service);
+        await stack.Registry.StopAsync(host);
+        await stack.Lab.PowerOffAsync(host);
+        if (model.MustFailOver())
+            violation = await JudgeAsync("E:failover");
+        await stack.Lab.PowerOnAsync(host);
+        await SwitchRegistryAsync(model.IsRegistryAway);
+    }
+
+    private async Task TakeAsync(Step step)
+    {
+        stack.Transcript.AppendLine($"# step {++number}: {step}");
+        project = step.Edit?.Invoke(project, new(number, model)) ?? project;
+        if (step.Operate is null)
+            return;
+        try
+        {
+            await step.Operate(this);
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or TimeoutException)
+        {
+            violation = new($"exit:{step}", failure.Message);
+        }
+
+        violation ??= await JudgeAsync("C:down");
+        if (await stack.ReadNumberAsync() is { } version)
+            model.RecordNumber(version);
+    }
+
+    /// <param name="symptom">Of a service that gets no container.</param>
+    private async Task<Violation?> JudgeAsync(string symptom)
+    {
+        // The start of one container can change the files of another one, so each service is also observed after all have started.
+        List<Observation> observations = [];
+        foreach (var service in model.Running.Concat(model.Running.SkipLast(1)))
+        {
+            var seen = await AwaitContainerAsync(service);
+            if (seen is not null && model.Judge(seen) is not null)
+            {
+                await Task.Delay(Grace, TimeProvider.System);
+                seen = await AwaitContainerAsync(service);
+            }
+
+            if (seen is null)
+                return new(symptom, $"{service} does not run: {(await stack.TryAsync("problems")).Output}");
+            if (model.Judge(seen) is { } found)
+                return found;
+            observations.Add(seen);
+        }
+
+        model.Accept(observations);
+        return null;
+    }
+
+    private Task<Observation?> AwaitContainerAsync(string service)
+    {
+        var began = TimeProvider.System.GetTimestamp();
+        return Shell.EventuallyAsync(
+            $"a container of {service}", () => stack.ObserveAsync(service),
+            seen => seen is not null || TimeProvider.System.GetElapsedTime(began) > TestTimeout.Default, Wait.Timeout);
+    }
+
+    private async Task<List<string>> ListVolumesAsync()
+    {
+        List<string> volumes = [];
+        foreach (var target in project.Mounts.Keys.Where(target => model.Running.Contains(Targets.Writer(target))))
+        {
+            if (await stack.FindVolumeAsync(target) is { } volume)
+                volumes.Add(volume);
+        }
+
+        return volumes;
+    }
+}
