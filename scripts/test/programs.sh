@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Installs and builds what the tests run: Debian's packages, the suites, the release binary, and the last released version.
 solution_parts="${root:?}/build/solution.parts"
-released_commit=b037f336b726b4e104ddd8286fd951d821adef40 # 0.12.0
+released_commit=e16761fdbefc0aef67675945dacc31f9c59980dc # 0.13.0
 
 prepare() { # SUITE…
     local packages=(libsqlite3-0)
