@@ -15,6 +15,9 @@ namespace Orchestrator.Manager.Volumes.State;
 /// </summary>
 internal static class FailoverRules
 {
+    /// <summary>A daemon's restart takes less, together with the first leases after it.</summary>
+    private static readonly TimeSpan MaxSuspension = TimeSpan.FromMinutes(1);
+
     internal static bool AreStored(ClusterState state) =>
         state.NodeIndex.Outdated.Count == 0 || ClusterCapabilities.BoundedFailover.IsAvailable(state.NodeIndex.Managers.Values);
 
@@ -36,7 +39,7 @@ internal static class FailoverRules
     {
         var unit = Unit(new(state, volume), volume);
         var blockers = Candidates(state, volume).Select(node => FindBlocker(state, unit, node, now)).ToList();
-        return FindUncopied(unit) ?? (blockers.Contains(null) ? null : blockers.FirstOrDefault());
+        return FindUncopied(unit) ?? (blockers.Contains(null) ? null : blockers.FirstOrDefault()) ?? FindSuspension(state, volume, now);
     }
 
     /// <summary>The reason why this standby does not take the volumes over by itself; null if it does.</summary>
@@ -63,6 +66,18 @@ internal static class FailoverRules
         { Name: var name } =>
             $"its tasks also use volume {name}, which has no standby copy: give that \"copies\" too, or \"data: local\" if it may be lost",
     };
+
+    /// <summary>A primary that is up and is not stopping should have ended its suspension. Lost data fails over in spite of one.</summary>
+    private static string? FindSuspension(ClusterState state, OwnedVolume volume, DateTimeOffset now)
+    {
+        if (volume.PrimaryIfUp(state)?.Status.Stop is not { Stage: StopStage.None, FailoverSuspendedAt: { } since })
+            return null;
+        if (volume.HasLostData || now - since < MaxSuspension)
+            return null;
+        var advice = state.NodeIndex.Outdated.ContainsKey(volume.Primary) ? "upgrade that node" : "check its connection to the managers";
+        return $"node {VolumeReasons.Hostname(state, volume.Primary)} is up, but has not resumed the failover that it suspended at "
+            + $"{ProblemType.Time(since)}: {advice}";
+    }
 
     /// <summary>The image of a writer of which the standby has failed to get every version. A reader may wait for its image.</summary>
     private static string? FindMissingImage(ClusterState state, OwnedVolume volume, NodeId standby) => (

@@ -1,4 +1,5 @@
 using Orchestrator.Runtime.Client;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Worker.Agent.Stopping;
@@ -6,9 +7,6 @@ namespace Orchestrator.Worker.Agent.Stopping;
 /// <summary>The node's owned volumes, as a planned stop uses them.</summary>
 internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspension, Func<TimeSpan> bootTime)
 {
-    /// <summary>A lease that is given back to the shim has to last until the next heartbeats renew it.</summary>
-    private static readonly TimeSpan MinLease = TimeSpan.FromSeconds(5);
-
     internal LeaseSuspension Suspension => suspension;
 
     /// <summary>The node needs a lease, or grants one.</summary>
@@ -27,6 +25,13 @@ internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspens
     ];
 
     private IEnumerable<VolumeRunner> Primaries => agent.Runners.Where(runner => runner.Context.Newest is { NeedsLease: true });
+
+    /// <summary>
+    /// A lease that is given back to the shim has to last until the next heartbeats renew it. The leader grants a node one lease, which is
+    /// as long as the shortest of its volumes, and the heartbeats keep pace with that length.
+    /// </summary>
+    private TimeSpan MinLease => agent.Runners.Select(runner => runner.Context.Newest).Where(role => role is { IsPrimary: true })
+        .Select(role => role!.Record.LeaseLength).Append(FailoverPolicy.MaxLease).Min() / 3;
 
     /// <summary>A volume whose data is lost gets no lease, and needs none. One of a past epoch has to lose its containers first.</summary>
     internal Task<bool> TryResumeAsync() => suspension.TryResumeAsync(

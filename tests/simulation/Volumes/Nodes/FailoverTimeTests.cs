@@ -20,6 +20,24 @@ public sealed class FailoverTimeTests : IDisposable
         Assert.InRange(SecondsOfFailover(), seconds - 1, seconds + 1);
     }
 
+    [Theory]
+    [InlineData("10s", 10)]
+    [InlineData("11s", 11)]
+    [InlineData(null, 30)]
+    public void The_failover_resumes_after_a_restart_of_the_daemon(string? after, int seconds)
+    {
+        Set(after);
+        db.Primary.StopDaemon();
+        Assert.NotNull(db.Lab.State.Nodes[db.Primary.Id].Status.Stop?.FailoverSuspendedAt);
+        db.Primary.Start();
+        db.Lab.Until(
+            _ => db.Primary.IsFrozen || db.Lab.State.Nodes[db.Primary.Id].Status.Stop is null, TimeSpan.FromSeconds(10),
+            "the suspension has ended");
+        Assert.False(db.Primary.IsFrozen);
+        db.Lab.RunFor(TimeSpan.FromSeconds(20));
+        Assert.InRange(SecondsOfFailover(), seconds - 1, seconds + 1);
+    }
+
     [Fact]
     public void A_rollback_of_the_setting_brings_back_the_long_lease_and_the_default_time()
     {

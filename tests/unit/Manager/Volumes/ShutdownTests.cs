@@ -82,6 +82,20 @@ public sealed class ShutdownTests : FailoverScene
     }
 
     [Fact]
+    public void A_suspension_that_lasts_on_a_ready_node_is_a_problem()
+    {
+        Deploy();
+        Announce(First, new PlannedStop { FailoverSuspendedAt = Scene.Now, IsUnfenced = true });
+        Assert.DoesNotContain("cannot fail over", Problems, StringComparison.Ordinal);
+
+        Announce(First, new PlannedStop { FailoverSuspendedAt = Scene.Now.AddMinutes(-1), IsUnfenced = true });
+        Assert.Contains("cannot fail over: node host-1 is up, but has not resumed", Problems, StringComparison.Ordinal);
+
+        Announce(First, stop: null);
+        Assert.DoesNotContain("cannot fail over", Problems, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_primary_learns_when_planned_stops_end_both_sources_of_its_lease()
     {
         Deploy();
