@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
@@ -52,7 +53,7 @@ internal static class NodePathPlan
             if (uses.Count == 0)
                 continue;
             var shared = group.Select(service => FindTie(service, context)).FirstOrDefault(tie => tie is not null)
-                ?? NewTie([.. uses.Select(one => one.Path).Distinct()], context);
+                ?? NewTie(group, [.. uses.Select(one => one.Path).Distinct()], context);
             foreach (var service in uses.Select(one => one.Use.Service))
                 placements[service.Name] = FindTie(service, context) ?? shared;
         }
@@ -98,13 +99,15 @@ internal static class NodePathPlan
     }
 
     private static Mount? FindTie(ServiceSpec service, MountContext context) =>
-        context.FindDeployed(service)?.Mounts.FirstOrDefault(PathMounts.IsPathPlacement) is { } known ? Repeat(known, context) : null;
+        context.FindDeployed(service)?.Mounts.FirstOrDefault(IsTie) is { } known ? Repeat(known, context) : null;
+
+    private static bool IsTie(Mount mount) => PathMounts.IsPlacement(mount) && PathMounts.Label(mount, PathMounts.PathLabel) is not null;
 
     private static Mount Repeat(Mount known, MountContext context) => context.Placement(
-        known.Source!, PathMounts.PathPlacement,
+        known.Source!, PathMounts.Label(known, PathMounts.PlacementLabel)!,
         PathMounts.Label(known, PathMounts.PathLabel), PathMounts.Label(known, PathMounts.NodeLabel));
 
-    private static Mount NewTie(List<BoundPath> paths, MountContext context)
+    private static Mount NewTie(List<ServiceSpec> group, List<BoundPath> paths, MountContext context)
     {
         var first = paths.Find(path => path.IsWritten) ?? paths[0];
         var name = $"{context.Stack}_path-{MountContext.Slug(first.NodeSource)}";
@@ -121,8 +124,23 @@ internal static class NodePathPlan
         var filled = choices.Where(one => node is not null && one.Path.IsWritten && Rank(one.Path).First().Status.HasContent);
         foreach (var (path, nodes) in filled)
             WarnOfSplit(path, [.. nodes.OrderBy(other => other != node)], context);
-        return context.Placement(name, PathMounts.PathPlacement, first.NodeSource, node?.NodeId);
+        return MayLeavePaths(group, paths)
+            ? context.Placement($"{name}-group", PathMounts.GroupPlacement, first.NodeSource, node?.NodeId)
+            : context.Placement(name, PathMounts.PathPlacement, first.NodeSource, node?.NodeId);
     }
+
+    /// <summary>
+    /// With <c>copies</c> on a volume, the user has said which data the services take to another node. That holds only if the paths are
+    /// prepared there too. The stack's defaults come later and do not count, because they ask to protect all data.
+    /// </summary>
+    private static bool MayLeavePaths(List<ServiceSpec> group, List<BoundPath> paths)
+    {
+        var asksForFailover = group.SelectMany(MountContext.MountsOf).Any(mount => VolumeMounts.Policy(mount).Copies > 0);
+        return asksForFailover && paths.TrueForAll(IsOnSeveralNodes);
+    }
+
+    private static bool IsOnSeveralNodes(BoundPath path) =>
+        path.Holders.Count > 1 || path.Uses.All(use => use.Mount.BindOptions is { CreateMountpoint: true });
 
     private static List<PathReport> Best(BoundPath path) =>
         [.. Rank(path).GroupBy(holder => Weight(holder.Status), holder => holder.Node).FirstOrDefault() ?? Enumerable.Empty<PathReport>()];
@@ -132,8 +150,15 @@ internal static class NodePathPlan
         var isTied = path.Uses.All(use => placements.ContainsKey(use.Service.Name));
         if (!path.IsDeployedAsBind)
         {
+            var mayBeLeft = path.Uses.Any(use => placements.TryGetValue(use.Service.Name, out var tie) && !PathMounts.IsPathPlacement(tie));
             var stay = path.IsWritten ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";
-            context.Lines.Add($"Path {path.Place} is {path.NodeSource} of {(isTied ? $"one node{stay}" : "each node that runs its users")}");
+            var owner = isTied && !mayBeLeft ? $"one node{stay}" : "each node that runs its users";
+            context.Lines.Add($"Path {path.Place} is {path.NodeSource} of {owner}");
+            if (mayBeLeft && path is { IsWritten: true, Written.IsLocal: false })
+            {
+                context.Warnings.Add($"the files in {path.NodeSource} stay behind when its users fail over or move with their volumes: give "
+                    + "the mount \"x-orch: {data: follow, copies: 1}\" to take them along, or \"data: local\" to accept that");
+            }
         }
         else if (path.IsWritten && !isTied && !path.Written.IsLocal && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service)))
         {

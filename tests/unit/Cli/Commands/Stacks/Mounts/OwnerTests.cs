@@ -25,6 +25,32 @@ public sealed class OwnerTests : MountScene
         Assert.All(["clock", "logs"], service => Assert.Single(MountsOf(service)));
     }
 
+    [Theory]
+    [InlineData("volumes: {data: {x-orch: {copies: 1}}}", "/srv/logs", PathMounts.GroupPlacement)]
+    [InlineData("volumes: {data: {x-orch: {copies: 1}}}", "/srv/other", PathMounts.PathPlacement)]
+    [InlineData("volumes: {data: }", "/srv/logs", PathMounts.PathPlacement)]
+    [InlineData("volumes: {data: }\nx-orch: {volumes: {copies: 1}}", "/srv/logs", PathMounts.PathPlacement)]
+    public async Task Only_a_volume_s_own_copies_let_its_users_leave_a_path_and_only_if_another_node_has_that(
+        string volumes, string otherNodesPath, string placement)
+    {
+        Nodes[0] = Nodes[0] with { Paths = [new(otherNodesPath)] };
+        Nodes[1] = Nodes[1] with { Paths = [new("/srv/logs") { HasContent = true }] };
+        var compose = $$"""
+            services:
+              db: {image: web, volumes: ['data:/data', '/srv/logs:/logs']}
+              shipper: {image: web, volumes: ['/srv/logs:/logs:ro']}
+            {{volumes}}
+            """;
+        var warns = (await DeployAsync(compose)).Contains("WARNING: the files in /srv/logs stay behind", StringComparison.Ordinal);
+        Assert.Equal(placement == PathMounts.GroupPlacement, warns);
+        var name = MountsOf("db")[^1].Source;
+
+        await DeployAsync(compose);
+        Assert.All([MountsOf("db")[^1], MountsOf("shipper")[^1]], tie => Assert.Equal(
+            (name, placement, "b"),
+            (tie.Source, PathMounts.Label(tie, PathMounts.PlacementLabel), PathMounts.Label(tie, PathMounts.NodeLabel))));
+    }
+
     [Fact]
     public async Task A_relative_path_that_a_node_has_stays_that_node_s_and_follow_fills_a_volume_from_it()
     {
