@@ -48,7 +48,7 @@ internal static class EnvFileFlag
         {
             foreach (var path in paths ?? [])
             {
-                foreach (var (name, value) in EnvFile.Parse(path, Text(call.Shell, "--env-file", path), Find, problems, budget))
+                foreach (var (name, value) in VariableFile.Parse(path, Text(call.Shell, "--env-file", path), Find, problems, budget))
                     found[name] = value;
             }
         }

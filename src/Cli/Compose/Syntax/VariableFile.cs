@@ -1,0 +1,43 @@
+namespace Orchestrator.Cli.Compose.Syntax;
+
+/// <summary>
+/// Parses a file of <c>stack env set</c>. Release 0.12.0 read plain lines, and 0.13.0 the syntax of <c>.env</c>, so scripts have both.
+/// </summary>
+internal static class VariableFile
+{
+    /// <summary>A long warning would be shortened.</summary>
+    private const int NamesPerWarning = 10;
+
+    /// <summary>Warns of each variable whose value is not the rest of its line. The warning has no value.</summary>
+    internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
+        string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget)
+    {
+        var (asPlain, asDotEnv) = (new ProblemList(), new ProblemList());
+        var plain = EnvFile.ParseRaw(file, text, asPlain, new());
+        EnvFile.Parse(file, text, variable, asDotEnv, new());
+        var isPlain = !asPlain.Any && plain.All(line => IsPlain(line.Value));
+        if (isPlain && asDotEnv.Any)
+        {
+            problems.Warn($"WARNING: {file} does not have the syntax of .env, so each value is the rest of its line, with its quotes");
+            return plain;
+        }
+
+        var parsed = EnvFile.Parse(file, text, variable, problems, budget);
+        var changed = plain.Except(parsed).Select(line => line.Key).Intersect(parsed.Select(line => line.Key), StringComparer.Ordinal);
+        foreach (var names in problems.Any ? [] : changed.Chunk(NamesPerWarning))
+        {
+            problems.Warn($"WARNING: {file}: quotes, \"$\", a comment or blanks are read as in .env, and not stored as written, in "
+                + $"{string.Join(", ", names)}. Single quotes keep all that is between them");
+        }
+
+        return parsed;
+    }
+
+    /// <summary>A whole quotation or reference shows a file that is meant as <c>.env</c>, whose mistakes must not be stored.</summary>
+    private static bool IsPlain(string? value)
+    {
+        var isQuoted = value is ['"', .., '"'] or ['\'', .., '\''];
+        var hasReference = value?.Split("${", 2) is [_, var rest] && rest.Contains('}', StringComparison.Ordinal);
+        return !isQuoted && !hasReference;
+    }
+}
