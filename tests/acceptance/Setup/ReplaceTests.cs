@@ -11,7 +11,7 @@ public sealed class ReplaceTests
         await using var lab = await LabCluster.UpAsync(4, "--apart", "--no-firewall");
         var shell = (await Laptop.PrepareAsync(lab, work)).Shell;
         await shell.RunAsync($"orch setup {Laptop.Unattended} {Login(1)} {Login(2)} {Login(3)}");
-        await shell.RefusedAsync($"orch setup {Laptop.Unattended} {Login(4)}", "give --name host1");
+        await shell.ShowsAsync($"orch setup {Laptop.Unattended} --dry-run {Login(4)}", "Add 1 server to the cluster of the context host1");
         await shell.RunAsync("orch node update --label-add disk=ssd host1");
         await shell.RunAsync("orch service create --name db --init --constraint node.labels.disk==ssd --mount source=data,target=/data "
             + "busybox:latest sleep 1d");

@@ -19,7 +19,7 @@ public sealed class SetupTests
         await laptop.ShowsAsync("kill-at-each-step orch setup --yes host1", "(?s)started the cluster at 100.64.1.11.*killed");
         await laptop.RunAsync("orch service create --name web --publish 8080:80 busybox:latest httpd -f -h /etc");
         var task = await laptop.RunAsync("orch service ps -q web");
-        var printed = await laptop.RunAsync("kill-at-each-step orch setup --yes --name host1 host2 host3");
+        var printed = await laptop.RunAsync("kill-at-each-step orch setup --yes host2 host3");
 
         Assert.Matches(
             "(?s)has the address 203.0.113.11 now.*killed.*host2: is ready.*killed.*host3: is ready.*killed.*Nothing to", printed);

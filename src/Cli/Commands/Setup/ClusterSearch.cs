@@ -8,14 +8,17 @@ using Orchestrator.Shared.Model.Formats;
 namespace Orchestrator.Cli.Commands.Setup;
 
 /// <summary>
-/// Finds the cluster that a command names: by <c>--name</c>, by a flag or a variable, or by one of its managers. The current context names
-/// none, so it only keeps a second cluster from being made by mistake.
+/// Finds the cluster that a command names: by <c>--name</c>, by a flag or a variable, or by one of its managers. A command that names none
+/// means the cluster of the current context.
 /// </summary>
 internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
 {
     private const string Separate = "For a separate cluster, give --name with a new name";
 
     private readonly ContextStore store = call.Contexts();
+
+    /// <summary>The flag that describes a new cluster, in a command whose plan nobody confirms.</summary>
+    internal string? NewClusterFlag { get; init; }
 
     private Server? Manager { get; } =
         logins.Servers.FirstOrDefault(server => server.Swarm is { ControlAvailable: true, LocalNodeState: LocalNodeState.Active });
@@ -80,21 +83,25 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         }
     }
 
-    /// <summary>Servers that are nodes already join nothing, so the current cluster may be completed for them.</summary>
+    /// <summary>The first command of another project must not add its servers to production.</summary>
     private async Task<ClusterTarget> FromCurrentAsync(CancellationToken stop)
     {
         var (context, chosenBy) = (store.Find(call.Context.Name), ClusterTarget.Describe(call));
         var joins = logins.Servers.Any(server => server.IsNew);
         var client = context is null ? call.Client : Connect(context);
-        if (joins && client?.Address is { Ssh: not null, Context.Cluster: not null })
-            throw Unnamed();
         if (client is null || !await LeadsToManagerAsync(client, chosenBy, stop))
             return FromServers;
-        return joins ? throw Unnamed() : new() { Client = client, Context = context?.Name, ChosenBy = chosenBy };
+        var target = new ClusterTarget { Client = client, Context = context?.Name, ChosenBy = chosenBy };
+        if (!joins)
+            return target;
+        if (context is null)
+            throw Uncertain("The command names no cluster", $"write 'orch -H unix://{EngineAddress.DefaultPath} setup'");
+        if (NewClusterFlag is { } flag)
+            throw Uncertain($"{flag} describes a new cluster", $"give --name {context.Name}");
+        return target with { Warning = $"the command names no cluster, so the servers join that of {chosenBy}. {Separate}" };
 
-        CommandException Unnamed() => new($"The command names no cluster, but {chosenBy} has one. To add the servers to that cluster, "
-            + (context is null ? $"write 'orch -H unix://{EngineAddress.DefaultPath} setup'" : $"give --name {context.Name}")
-            + $". {Separate}");
+        CommandException Uncertain(string reason, string remedy) =>
+            new($"{reason}, but {chosenBy} has one. To add the servers to that cluster, {remedy}. {Separate}");
     }
 
     /// <summary>Null for the pipe of Docker on Windows.</summary>

@@ -18,7 +18,8 @@ internal static class SetupCommand
     {
         using var run = new SetupRun(call, flags);
         await run.InspectServersAsync(stop);
-        var target = await run.RequireAsync(() => new ClusterSearch(call, run.Logins).FindAsync(call.Get(flags.Name), stop));
+        var search = new ClusterSearch(call, run.Logins) { NewClusterFlag = call.Get(flags.Yes) ? flags.FindNewClusterFlag(call) : null };
+        var target = await run.RequireAsync(() => search.FindAsync(call.Get(flags.Name), stop));
         if (!await run.RepairFirewallsAsync(target, stop))
             return 0;
         var plan = await run.PlanAsync(target, replaced: null, stop);

@@ -97,6 +97,13 @@ internal sealed class SetupFlags(Argument servers)
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec) => proxy.Apply(call, spec);
 
+    /// <summary>A flag that suits a cluster's first command: it sets the CA, or asks for several managers that are all named.</summary>
+    internal string? FindNewClusterFlag(Invocation call)
+    {
+        var namesAllManagers = call.Get(managers) is > 1 and var count && count <= ListServers(call).Length;
+        return namesAllManagers ? managers.Name : proxy.ForAuthority.FirstOrDefault(call.Has)?.Name;
+    }
+
     private static FirewallRule? ReadPort(string text, List<string> problems)
     {
         var parts = text.Split('/', 2);

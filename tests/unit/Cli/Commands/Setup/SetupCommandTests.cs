@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Client.Contexts;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Local;
 using Orchestrator.Tests.Unit.Cli.Commands.Nodes;
@@ -72,13 +71,28 @@ public sealed class SetupCommandTests : IDisposable
         Assert.Contains(expected, result.Out + result.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_current_context_names_no_cluster_to_join()
+    [Theory]
+    [InlineData("--yes web1", 0, "(?s)^Add 1 server to the cluster of the context shop.*WARNING: .* join that of the context shop")]
+    [InlineData("--yes --managers 3 web1 web2", 0, "^Add 2 servers to the cluster of the context shop")]
+    [InlineData("--acme-directory https://localhost:1/dir web1", 0, "^Add 1 server to the cluster of the context shop")]
+    [InlineData("--yes --acme-directory https://localhost:1/dir web1", 1, "--acme-directory describes a new cluster.*give --name shop")]
+    [InlineData("--yes --managers 3 web1 web2 web3", 1, "--managers describes a new cluster.*give --name shop")]
+    public async Task Servers_join_the_current_context_s_cluster_unless_unconfirmed_flags_describe_a_new_one(
+        string arguments, int code, string expected)
     {
-        new ContextStore(At(".docker")).Save(new([]) { Name = "shop", Host = "ssh://web9", Cluster = new("c", "n", []) });
+        await using var engine = (await FakeEngine.StartAsync())
+            .On("GET /info", """{"DefaultRuntime":"orch","Swarm":{"NodeID":"n","LocalNodeState":"active","ControlAvailable":true}}""")
+            .On("GET /swarm", """{"ID":"c","Spec":{}}""")
+            .On("GET /nodes", """
+                [{"ID":"n","Spec":{"Role":"manager","Labels":{"orch.ssh":"down"}},"Status":{"State":"ready","Addr":"198.51.100.9"},
+                  "Description":{"Hostname":"web9","Engine":{"EngineVersion":"0.12.0"}},
+                  "ManagerStatus":{"Leader":true,"Reachability":"reachable","Addr":"198.51.100.9:2377"}}]
+                """);
+        await RunAsync($"context create shop --docker host=unix://{engine.Socket}");
         await RunAsync("context use shop");
-        var result = await RunAsync("setup --yes web1");
-        Assert.Matches("(?s)give --name shop. For a separate cluster.*Nothing was changed", result.Error);
+        var result = await RunAsync($"setup --dry-run {arguments}");
+        Assert.True(result.Code == code, result.Error);
+        Assert.Matches(expected, result.Out + result.Error);
     }
 
     [Fact]
