@@ -12,13 +12,14 @@ namespace Orchestrator.Daemon.Volumes;
 
 /// <summary>
 /// Removes the volumes of other nodes. As for containers, a name means this host's own first. The node has a route and not a query
-/// parameter, which an older daemon would ignore while it removes its own volume.
+/// parameter, which an older daemon would ignore while it removes its own volume. Only that route removes the data of a service.
 /// </summary>
 internal sealed class VolumeRemovalApi(
     ISwarmNode node, Func<RemoteEngineClient?> engines, VolumeStore own, IClusterVolumes clusterVolumes, TimeProvider time)
 {
     private readonly VolumeRemovalAccess cluster = new(node, time);
     private readonly StorageApi storage = new(node, engines, time);
+    private readonly ServiceVolumes services = new(own, time);
 
     internal void Map(ApiRouter router)
     {
@@ -30,6 +31,12 @@ internal sealed class VolumeRemovalApi(
     private async Task RemoveByNameAsync(ApiRequest request, ApiHandler local)
     {
         var name = request.Argument("name");
+        if (await services.HasDataOfServiceAsync(name, request.Stop))
+        {
+            throw new ApiException(409, $"remove {name}: volume is in use by a service that has no container here at present: remove that "
+                + $"service, or delete its data with \"orch volume rm --node NODE {name}\" on a manager");
+        }
+
         if (node.Manager is not { Cluster.Current: var state } || await own.HasAsync(name, request.Stop)
             || await clusterVolumes.FindAsync(name, request.Stop) is not null)
         {
@@ -64,6 +71,8 @@ internal sealed class VolumeRemovalApi(
                 409, $"remove {name}: node {host} runs orch {ClusterCapability.GetRelease(holder)}: upgrade it, or run this there");
         }
 
+        if (!request.Flag("force") && cluster.FindProtectedStack(holder.Id, name) is { } stack)
+            throw new ApiException(409, $"remove {name}: volume is in use by the protected stack {stack}: add --force to delete its data");
         request.BeginChange();
         try
         {

@@ -25,6 +25,12 @@ public sealed record OnlyCopyQuery(DataAct Act)
 {
     /// <summary>For a deletion: the node's volumes that it would delete.</summary>
     public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
+
+    /// <summary>
+    /// For <see cref="DataAct.Prune"/>: an operator names each volume, so only those stay that services would mount now. Managers before
+    /// release 0.14.0 do not read it, and keep more.
+    /// </summary>
+    public bool IsByName { get; init; }
 }
 
 /// <summary>The data of which an act would drop the only copy.</summary>

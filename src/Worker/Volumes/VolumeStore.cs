@@ -241,7 +241,7 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
 
     private IVolumeDriver DriverOf(StoredVolume volume) => volume.IsLocal ? local : plugins;
 
-    private VolumeFolder FolderOf(string name) => new(options.Root, name);
+    internal VolumeFolder FolderOf(string name) => new(options.Root, name);
 
     /// <summary>
     /// Creates the volume if it does not exist, and returns whether it did so. Runs within one of the volume's operations.

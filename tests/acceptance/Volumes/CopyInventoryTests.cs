@@ -17,6 +17,7 @@ public sealed class CopyInventoryTests
 
         await lab.Orch("host2").RefusedAsync("swarm leave", "only up-to-date copy of the volume s_data");
         await lab.Orch("host1").RefusedAsync("volume rm junk", "no such volume here; it is on host2");
+        await lab.Orch("host2").RefusedAsync("volume rm files", "in use by a service");
         await RunAsync(lab, "volume prune --all --force", "host2");
         Assert.Equal("files,host2,\ns_data,host2,primary", await RunAsync(lab, Copies));
 

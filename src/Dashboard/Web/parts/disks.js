@@ -36,6 +36,11 @@ export function diskTable(rows, { here, others }) {
     const twice = duplicates(rows);
     const usersOf = ({ volume, node }) => node === here ? usersOfVolume(volume, here.containers) : [];
     const isUnused = row => usersOf(row).length === 0 && !(row.volume.UsageData?.RefCount > 0);
+    const users = row => {
+        if (isUnused(row) || usersOf(row).length > 0) return usedBy(usersOf(row), []);
+        if (isInternal(row.volume)) return `The volume ${originalOf(row.volume)}`;
+        return row.node === here ? 'A service' : usedBy([], [{ ...row.node, users: row.volume.UsageData.RefCount }]);
+    };
     const name = ({ volume }) => [
         h('a', { href: volumePath(volume.Name) }, isAnonymous(volume) ? volume.Name.slice(0, 12) : volume.Name),
         isAnonymous(volume) && [' ', h('span.tag', 'anonymous')],
@@ -48,10 +53,7 @@ export function diskTable(rows, { here, others }) {
             name: 'Size', class: 'end', by: ({ volume }) => volume.size,
             show: ({ volume }) => volume.size < 0 ? h('span.soft', 'unknown') : size(volume.size),
         },
-        {
-            name: 'Used by', show: row => isInternal(row.volume) && !isUnused(row) ? `The volume ${originalOf(row.volume)}`
-                : usedBy(usersOf(row), row.node === here ? [] : [{ ...row.node, users: row.volume.UsageData?.RefCount ?? 0 }]),
-        },
+        { name: 'Used by', show: users },
         { name: 'Stack', by: ({ volume }) => stackOf(volume.Labels), show: ({ volume }) => stackLink(stackOf(volume.Labels)) },
         { name: 'Driver', by: ({ volume }) => volume.Driver, show: ({ volume }) => volume.Driver },
         { name: 'Created', by: ({ volume }) => volume.CreatedAt, show: ({ volume }) => time(volume.CreatedAt) },

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -12,6 +13,15 @@ public sealed class VolumeRemovalAccess(ISwarmNode node, TimeProvider time)
 
     /// <exception cref="ApiException">This node is not a manager, or the reference does not name exactly one node.</exception>
     public Node FindNode(string reference) => ClusterLookup.Node(access.State, reference);
+
+    /// <summary>The protected stack that uses this volume of the node; null if none does.</summary>
+    public string? FindProtectedStack(NodeId holder, string volume)
+    {
+        var state = access.State;
+        return MountedVolumeNames.ListUses(state, holder, [volume])
+            .Select(use => use.Service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel))
+            .FirstOrDefault(stack => LossPlan.IsProtected(state, stack));
+    }
 
     /// <summary>Ends the record of a volume whose node was removed.</summary>
     public Task ForgetAsync(string volume, ApiRequest request) =>

@@ -16,15 +16,39 @@ internal static class MountedVolumeNames
     /// <summary>The previous specs count too, for a rollback. It passes over all services, once for each prune.</summary>
     internal static IEnumerable<string> Select(ClusterState state, NodeId node, IEnumerable<string> names)
     {
-        var patterns = (from service in state.Services.Values
-                        where !service.PendingDelete
-                        from spec in new[] { service.Spec, service.PreviousSpec }.OfType<ServiceSpec>()
-                        from mount in VolumeMounts.All(spec.TaskTemplate)
-                        let rendered = Render(mount.Source ?? "", service, state.Nodes.GetValueOrDefault(node) ?? new() { Id = node })
-                        where rendered is not null
-                        select rendered.Split($"{SampleSlot}")).ToList();
-        return names.Where(name => patterns.Exists(parts => Matches(name, parts)));
+        var patterns = ListPatterns(state, node, service => [service.Spec, service.PreviousSpec]);
+        return names.Where(name => patterns.Exists(pattern => Matches(name, pattern.Parts)));
     }
+
+    /// <summary>The volumes on this node that the present specs would mount. It passes over all services, once for each request.</summary>
+    internal static IEnumerable<(string Volume, Service Service)> ListUses(ClusterState state, NodeId node, IEnumerable<string> names)
+    {
+        var patterns = ListPatterns(state, node, service => [service.Spec]);
+        return from name in names
+               from pattern in patterns
+               where Matches(name, pattern.Parts) && !HasDataElsewhere(state, pattern.Service, name, node)
+               select (name, pattern.Service);
+    }
+
+    /// <summary>The node's volume is then a leftover that only has the same name.</summary>
+    private static bool HasDataElsewhere(ClusterState state, Service service, string name, NodeId node)
+    {
+        if (!state.Volumes.TryGetValue(name, out var record) || record.Primary == node)
+            return false;
+        return record.HasLivePrimary(state) && record.Users.Any(user => user.ServiceId == service.Id);
+    }
+
+    private static List<(Service Service, string[] Parts)> ListPatterns(
+        ClusterState state, NodeId node, Func<Service, ServiceSpec?[]> specsOf) =>
+    [
+        .. from service in state.Services.Values
+           where !service.PendingDelete
+           from spec in specsOf(service).OfType<ServiceSpec>()
+           from mount in VolumeMounts.All(spec.TaskTemplate)
+           let rendered = Render(mount.Source ?? "", service, state.Nodes.GetValueOrDefault(node) ?? new() { Id = node })
+           where rendered is not null
+           select (service, rendered.Split($"{SampleSlot}")),
+    ];
 
     /// <param name="parts">The text around the slot's number, which is the same at each of its positions.</param>
     private static bool Matches(string name, string[] parts)

@@ -23,6 +23,7 @@ public static class OnlyCopies
             // The host keeps its disk, so only the data that services would go on without counts.
             DataAct.Leave => following.Where(volume => IsNeededOn(state, volume, node)).Select(volume => volume.Name),
             DataAct.Demote => [],
+            DataAct.Prune when query.IsByName => MountedVolumeNames.ListUses(state, node, query.Volumes).Select(use => use.Volume),
             DataAct.Prune => MountedVolumeNames.Select(state, node, query.Volumes),
             DataAct.Cleanup => query.Volumes.Except(records.SelectMany(volume => Superseded(state, volume, node)), StringComparer.Ordinal),
             _ => throw new UnreachableException(),

@@ -20,7 +20,7 @@ public sealed record Volume
 
 /// <summary>A volume's <c>UsageData</c>, as <c>GET /system/df</c> reports it.</summary>
 /// <param name="Size">Bytes; -1: not counted.</param>
-/// <param name="RefCount">Containers that use it; -1: not counted.</param>
+/// <param name="RefCount">Containers that use it, or 1 for services without one; -1: not counted.</param>
 public sealed record VolumeUsage(long Size, long RefCount);
 
 /// <summary>Body of <c>POST /volumes/create</c>.</summary>

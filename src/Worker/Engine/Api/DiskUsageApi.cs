@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Images.Build.Caches;
+using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Api;
 
@@ -32,7 +33,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
                     Containers = containers.Count(c => c.ImageId == i.Id),
                 })],
                 Containers = Wants("container") ? await parts.Containers.Content.WithSizesAsync(containers, request.Stop) : [],
-                Volumes = Wants("volume") ? await Task.Run(() => Volumes(request), request.Stop) : [],
+                Volumes = Wants("volume") ? await Task.Run(() => ListVolumesAsync(request), request.Stop) : [],
                 BuildCache = Wants("build-cache") ? [.. parts.Builds.BuildCache().Select(Row)] : [],
                 TaskLogs = parts.LogArchive?.List() is [_, ..] logs ? new(logs.Count, logs.Sum(log => log.Bytes)) : null,
             });
@@ -53,12 +54,14 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
 
     /// <summary>
     /// Internal copies are listed as volumes, so that the sums of every client count them. Beyond Docker's API, <c>volume=NAME</c> selects
-    /// a volume with its copies, and <c>size=0</c> measures nothing.
+    /// a volume with its copies, and <c>size=0</c> measures nothing and asks no manager.
     /// </summary>
-    private List<Volume> Volumes(ApiRequest request)
+    private async Task<List<Volume>> ListVolumesAsync(ApiRequest request)
     {
         var (name, measures) = (request.Query("volume"), request.Flag("size", otherwise: true));
-        var own = parts.Volumes.List().Where(view => view.Volume.IsLocal).Select(view => (Volume: VolumeApi.Show(view), view.Users.Count));
+        var local = parts.Volumes.List().Where(view => view.Volume.IsLocal).ToList();
+        var ofServices = measures ? await new ServiceVolumes(parts.Volumes, parts.Time).ListUsedAsync(local, request.Stop) : [];
+        var own = local.Select(view => (Volume: VolumeApi.Show(view), Count: ofServices.Contains(view.Volume.Name) ? 1 : view.Users.Count));
         var copies = parts.Volumes.InternalCopies.List().Select(copy => (Volume: VolumeApi.Show(copy), Count: copy.IsInUse ? 1 : 0));
         return
         [

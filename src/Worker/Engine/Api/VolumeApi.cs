@@ -11,6 +11,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
 {
     private IClusterVolumes Cluster => parts.ClusterVolumes() ?? throw new ApiException(503, "cluster volumes need a manager of a swarm");
 
+    private ServiceVolumes Services => new(parts.Volumes, parts.Time);
+
     internal void Map(ApiRouter router)
     {
         router.MapFault(Translate);
@@ -55,6 +57,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
             Dangling = filters.Boolean("dangling"), Names = filters["name"], Drivers = filters["driver"], Labels = filters["label"],
         };
         var (volumes, warnings) = await parts.Volumes.ListAllAsync(request.Stop);
+        if (wanted.Dangling is not null)
+            wanted = wanted with { OfServices = await Services.ListNeededAsync(volumes, request.Stop) };
         var ofCluster = parts.ClusterVolumes() is { } cluster ? await cluster.ListAsync(filters, request.Stop) : [];
         var visible = volumes.Where(wanted.Fits).Select(Show).Concat(ofCluster).Where(volume => IsVisible(request, volume));
         await request.ReplyAsync(new VolumeListReply { Volumes = [.. visible], Warnings = warnings });

@@ -3,8 +3,11 @@ namespace Orchestrator.Worker.Volumes.Plan;
 /// <summary>The filters of a list of volumes.</summary>
 internal sealed record VolumeFilter
 {
-    /// <summary>True: used by no container; false: used by one.</summary>
+    /// <summary>True: used by no container and no service; false: used by one.</summary>
     public bool? Dangling { get; init; }
+
+    /// <summary>The volumes that services need, for <see cref="Dangling"/>.</summary>
+    public IReadOnlyCollection<string> OfServices { get; init; } = [];
 
     public IReadOnlyList<string> Names { get; init; } = [];
     public IReadOnlyList<string> Drivers { get; init; } = [];
@@ -16,11 +19,13 @@ internal sealed record VolumeFilter
     public IReadOnlyList<string> NotLabels { get; init; } = [];
 
     internal bool Fits(VolumeView volume) =>
-        (Dangling is not { } dangling || dangling == (volume.Users.Count == 0))
+        (Dangling is not { } dangling || dangling == IsDangling(volume))
         && (Names.Count == 0 || Names.Any(n => volume.Volume.Name.Contains(n, StringComparison.Ordinal)))
         && (Drivers.Count == 0 || Drivers.Contains(volume.Volume.Driver))
         && Labels.All(l => HasLabel(volume.Volume.Labels, l))
         && !NotLabels.Any(l => HasLabel(volume.Volume.Labels, l));
+
+    private bool IsDangling(VolumeView volume) => volume.Users.Count == 0 && !OfServices.Contains(volume.Volume.Name);
 
     private static bool HasLabel(IReadOnlyDictionary<string, string> labels, string wanted)
     {

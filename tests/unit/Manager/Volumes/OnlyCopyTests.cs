@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -39,6 +40,21 @@ public sealed class OnlyCopyTests : VolumeScene
     {
         Scene.Create(VolumeAffinityTests.WithMount(Scene.Spec("web", 0), new() { Type = "volume", Source = source, Target = "/d" }));
         Assert.Equal([kept], Dropped(DataAct.Prune, kept, pruned, "d-", "x"));
+    }
+
+    [Fact]
+    public void An_operator_may_remove_a_leftover_on_another_node_and_the_volume_of_the_previous_version()
+    {
+        var removal = new OnlyCopyQuery(DataAct.Prune) { Volumes = ["data"], IsByName = true };
+        Begin(VolumeDataMode.Follow);
+        Assert.Equal(["data"], OnlyCopies.DroppedBy(Scene.State, First, removal).Volumes);
+        Assert.Empty(OnlyCopies.DroppedBy(Scene.State, Second, removal).Volumes);
+
+        var service = Scene.State.Services[Running.ServiceId];
+        var updated = service with { Spec = Scene.Spec(service.Spec.Name), PreviousSpec = service.Spec };
+        var state = Scene.State with { Services = Scene.State.Services.SetOrRemove(service.Id, updated) };
+        Assert.Empty(OnlyCopies.DroppedBy(state, First, removal).Volumes);
+        Assert.Equal(["data"], OnlyCopies.DroppedBy(state, First, removal with { IsByName = false }).Volumes);
     }
 
     [Fact]

@@ -129,6 +129,31 @@ public sealed class OwnedStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_volume_that_a_service_names_is_guarded_once_it_has_files()
+    {
+        var services = new ServiceVolumes(store, TimeProvider.System);
+        await store.CreateAsync(new() { Name = "data" }, None);
+        ManagersNeed("data");
+        Assert.False(await services.HasDataOfServiceAsync("data", None));
+        await FillAsync("row");
+        Assert.True(await services.HasDataOfServiceAsync("data", None));
+        ManagersNeed("other");
+        Assert.False(await services.HasDataOfServiceAsync("data", None));
+    }
+
+    [Theory]
+    [InlineData(RpcStatus.Unavailable, true, true)]
+    [InlineData(RpcStatus.Unavailable, false, false)]
+    [InlineData(RpcStatus.PermissionDenied, true, false)]
+    public async Task Without_a_manager_the_records_of_a_member_guard_a_volume(RpcStatus status, bool isRecorded, bool isGuarded)
+    {
+        await FillAsync("row");
+        store.Guards["data"] = new Guard { IsInUse = isRecorded };
+        store.OnlyCopies = (_, _) => throw new RpcException(status, "no response");
+        Assert.Equal(isGuarded, await new ServiceVolumes(store, TimeProvider.System).HasDataOfServiceAsync("data", None));
+    }
+
+    [Fact]
     public async Task Only_sources_that_the_managers_release_give_way_and_no_more_than_needed()
     {
         foreach (var copy in new[] { Diverged, Source, Source with { Epoch = 2 }, Source with { Epoch = 3 } })
