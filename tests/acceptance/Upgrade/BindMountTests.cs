@@ -7,7 +7,7 @@ public sealed class BindMountTests
 {
     private const string Compose = $$"""
         services:
-          db: {{{AppFolder.Idle}}, volumes: ["./data:/data", "./db.conf:/db.conf:ro", "/anonymous"]}
+          db: {{{AppFolder.Idle}}, volumes: ["./data:/data", "./db.conf:/db.conf:ro", "/anonymous", "./html:/html", "./motd:/motd:ro"]}
           web: {{{AppFolder.Idle}}, volumes: ["uploads:/uploads", "/var/run/docker.sock:/var/run/docker.sock"], deploy: {replicas: 2} }
         volumes: {uploads: }
         """;
@@ -17,19 +17,27 @@ public sealed class BindMountTests
     {
         await using var lab = await LabCluster.PlanAsync();
         await lab.Control(ReleasedBinary.Path, "up").RunAsync("2 --managers 1");
-        using var first = new AppFolder(lab, Compose);
+        using var first = CheckOut(lab);
         foreach (var host in lab.Hosts)
             await lab.ScriptAsync(host, $"mkdir -p {first.At("data")}; echo {host} >{first.At("db.conf")}");
         await first.Local.RunAsync($"'{ReleasedBinary.Path}' -H unix://{lab.Socket("host1")} stack deploy -c compose.yml app");
-        await first.ExecAsync("db", "echo rows >/data/db");
+        await first.ExecAsync("db", "echo rows | tee /data/db /anonymous/db /html/upload");
         var tasks = await lab.TaskIdsAsync();
 
         await lab.RestartDaemonsAsync("host2", "host1");
         await lab.Orch().EventuallyAsync("node ls --format {{.EngineVersion}}", $"^{Release.Version}\n{Release.Version}$");
-        using var second = new AppFolder(lab, Compose);
+        using var second = CheckOut(lab);
         second.Write("data/db", "the laptop's\n");
-        await second.DeployAsync("Path ./data stays .* of each node");
+        await second.DeployAsync();
         Assert.Equal(tasks, await lab.TaskIdsAsync());
-        Assert.Equal("rows", await second.ExecAsync("db", "cat /data/db"));
+        Assert.Equal("rows\nrows\nrows\npage\nhello", await second.ExecAsync("db", "cat /data/db /anonymous/db /html/upload /html/index /motd"));
+    }
+
+    private static AppFolder CheckOut(LabCluster lab)
+    {
+        var folder = new AppFolder(lab, Compose);
+        folder.Write("html/index", "page\n");
+        folder.Write("motd", "hello\n");
+        return folder;
     }
 }

@@ -12,9 +12,6 @@ internal sealed record ShopVersion(int Web, int Key, int Store)
 /// <summary>Deploys and backs up <c>stack.yml</c>, and records both.</summary>
 internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copies)
 {
-    /// <summary>A stack that the last release has deployed keeps its bind mounts as they are.</summary>
-    private readonly bool isOfThisRelease = cluster.Binaries[cluster.Manager] == OrchBinary.Path;
-
     internal ShopVersion Version { get; private set; } = new(1, 1, 1);
 
     internal ImmutableList<Deploy> Deploys { get; private set; } = [];
@@ -23,7 +20,7 @@ internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copi
 
     private string CommonLine => $"stack deploy --quiet --compose-file {folder.At("stack.yml")} shop";
 
-    private string DeployLine => isOfThisRelease ? $"{CommonLine} --compose-file {folder.At("shared-folder.yml")}" : CommonLine;
+    private string DeployLine => $"{CommonLine} --compose-file {folder.At("shared-folder.yml")}";
 
     internal async Task CreateAsync()
     {
