@@ -20,6 +20,12 @@ public sealed class ReleasedClusterTests
         Assert.Contains("Encryption: on", await cluster.OrchAsync("info"), StringComparison.Ordinal);
         await AssertUsersAsync(cluster);
         await AssertScheduleAsync(cluster);
+        if (cluster.Fixture.HasMounts)
+        {
+            await ReleasedRecords.AssertAsync(cluster);
+            await ReleasedMounts.AssertAsync(cluster);
+        }
+
         if (cluster.Fixture.HasDeploys)
         {
             await ReleasedDeploys.AssertAsync(cluster);
@@ -60,6 +66,8 @@ public sealed class ReleasedClusterTests
 
         await AssertVolumeAsync(cluster, "host1", "backed up\ncopied\n");
         Assert.Equal("backed up\ncopied\n", await File.ReadAllTextAsync(cluster.At("host1", "volumes/shop_log/_data/rows")));
+        if (cluster.Fixture.HasMounts)
+            await ReleasedMounts.AssertStandbyAsync(cluster);
     }
 
     [Theory]
@@ -89,6 +97,9 @@ public sealed class ReleasedClusterTests
             await ReleasedBooks.AssertStateAsync(cluster);
             await ReleasedBooks.AssertBackupsAsync(cluster);
         }
+
+        if (cluster.Fixture.HasMounts)
+            await ReleasedMounts.AssertFilesAsync(cluster);
     }
 
     private static async Task AssertVolumeAsync(ReleasedCluster cluster, string primary, string rows)

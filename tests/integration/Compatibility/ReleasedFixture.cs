@@ -12,7 +12,7 @@ internal sealed class ReleasedFixture(string version)
     internal const string Image = "image.tar.gz";
 
     private static readonly string Released = Checkout.At("tests/integration/Compatibility/Released");
-    private static readonly Version Release12 = new(0, 12, 0);
+    private static readonly Version Release12 = new(0, 12, 0), Release13 = new(0, 13, 0);
 
     /// <summary>The versions whose fixtures have the file.</summary>
     internal static TheoryData<string> Versions(string file) =>
@@ -23,6 +23,9 @@ internal sealed class ReleasedFixture(string version)
 
     /// <summary>The cluster has the content of <c>deploys.sh</c> and <c>books.sh</c>.</summary>
     internal bool HasDeploys => Version.Parse(version) >= Release12;
+
+    /// <summary>The cluster has the content of <c>mounts.sh</c> and <c>records.sh</c>.</summary>
+    internal bool HasMounts => Version.Parse(version) >= Release13;
 
     internal bool HasImagesInBackup => Version.Parse(version) >= Release12;
 

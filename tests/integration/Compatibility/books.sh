@@ -36,6 +36,7 @@ leave_past_problem() {
 
 write_books() {
     cp "$here/books.yml" .
+    leave_past_problem # while the history keeps its failed tasks
     on host1 swarm update --task-history-limit 1
     on host1 node update --label-add books=here host2
     on host1 registry enable
@@ -50,5 +51,4 @@ write_books() {
     on host1 stack maintenance on books
     back_up_books
     leave_owned_volume
-    leave_past_problem
 }

@@ -48,17 +48,20 @@ fill_volumes() {
 
 write_cluster() {
     local host viewer deployer
+    mkdir -p "$out/cluster"
     start_cluster
     deploy_stack
     fill_volumes
-    if is_at_least 0.12.0; then
-        write_books
-        write_deploys
+    if is_at_least 0.12.0; then write_books; fi
+    if is_at_least 0.13.0; then
+        write_mounts
+        write_address_records
+        wait_until note_usage
     fi
+    if is_at_least 0.12.0; then write_deploys; fi
     printf %s "$passphrase" | on host1 secret create swarm_password -
     on host1 swarm update --backup-to /run/backups/swarm --backup-password swarm_password
     on host1 swarm backup
-    mkdir -p "$out/cluster"
     { on host1 route ca; cat site.pem; } >"$out/cluster/trusted.pem"
     {
         echo "viewer $viewer"

@@ -42,6 +42,7 @@ hold_deploys() {
 write_deploys() {
     local stack stacks=(succeeded migration-failed update-failed rolled-back paused preparing migrating updating rolling-back)
     cp "$here/deploys.yml" .
+    lab exec host2 -- mkdir /run/gate # a path that only one node has would tie the stacks to its disk
     lab exec host1 -- install -D /dev/null /run/gate/open
     for stack in "${stacks[@]}"; do deploy first "$stack"; done
     end_deploys
