@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Text;
+using Microsoft.AspNetCore.Connections;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Worker.Engine.Api.Streams;
@@ -26,10 +27,11 @@ public sealed class StdioStreamTests : IDisposable
             Error = error.Reader.AsStream(),
             Framing = LogFraming.Multiplexed,
         });
-        using var stream = new StdioStream(
-            new HijackedConnection(toDaemon.Reader, toClient.Writer, stopping.Token), program, TimeProvider.System);
+        await using var socket = new DefaultConnectionContext { Transport = new Transport(toDaemon.Reader, toClient.Writer) };
+        await using var connection = new HijackableConnection(socket);
+        using var stream = new StdioStream(connection.Take() with { Stopping = stopping.Token }, program, TimeProvider.System);
         var end = await stream.RunAsync().WaitAsync(TestTimeout.Default, TimeProvider.System, CancellationToken.None);
-        await toClient.Writer.CompleteAsync();
+        await connection.FinishAsync(); // as the server does; only this releases a client whose bytes nobody has read
         return end;
     }
 
@@ -134,7 +136,9 @@ public sealed class StdioStreamTests : IDisposable
     public async Task A_client_that_goes_on_sending_does_not_keep_an_ended_program()
     {
         var running = RunAsync(p => p);
+        await WriteAsync(toDaemon, new string('x', 300_000)); // fills the program's input, so the session reads no more
         var sending = WriteAsync(toDaemon, new string('x', 300_000));
+        Assert.False(sending.IsCompleted);
         await output.Writer.CompleteAsync();
         await error.Writer.CompleteAsync();
         Assert.Equal(StdioEndReason.Ended, await running);
@@ -157,6 +161,8 @@ public sealed class StdioStreamTests : IDisposable
         await stopping.CancelAsync();
         Assert.Equal(StdioEndReason.Aborted, await running);
     }
+
+    private sealed record Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     /// <summary>As a pipe whose reader has gone.</summary>
     private sealed class ClosedStream : MemoryStream
