@@ -20,8 +20,8 @@ public sealed partial class AccessTests
             Jitter = () => turn++ * 0.1, // in the order of the list
             HedgeDelay = TimeSpan.FromHours(1),
         });
-        await foreach (var message in dispatcher.SessionAsync(new() { NodeId = new("w1"), Description = new() }, Stop))
-            Assert.Equal("with the leader", message.SessionId);
+        var messages = await dispatcher.SessionAsync(new() { NodeId = new("w1"), Description = new() }, Stop).ToListAsync(Stop);
+        Assert.Equal("with the leader", Assert.Single(messages).SessionId);
     }
 
     private sealed class Leader : IDispatcher

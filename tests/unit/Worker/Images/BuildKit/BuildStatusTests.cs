@@ -71,8 +71,9 @@ public sealed class BuildStatusTests
             status.Report(new StepOutput($"0:{i}", BuildStream.Stdout, new string('x', 1 << 20)));
         status.End();
 
-        await foreach (var part in status.ReadAsync(TestContext.Current.CancellationToken))
-            Assert.True(part.CalculateSize() < 16 << 20);
+        var parts = await status.ReadAsync(TestContext.Current.CancellationToken).ToListAsync();
+        Assert.Equal(20 << 20, parts.SelectMany(part => part.Logs).Sum(log => log.Text.Length));
+        Assert.All(parts, part => Assert.True(part.CalculateSize() < 16 << 20));
     }
 
     [Fact]
