@@ -4,16 +4,19 @@ set -eu
 cd "$(dirname "$0")"
 # shellcheck source=packaging/lifecycle.sh
 . ./lifecycle.sh
+# shellcheck source=packaging/dependencies.sh
+. ./dependencies.sh
+fail() { note "$*"; exit 1; }
 
 case $(package_format) in
 deb)
     echo 'orch orch/purge-data boolean true' | debconf-set-selections
-    DEBIAN_FRONTEND=noninteractive apt-get purge -y orch
+    when_unlocked apt-get purge -y orch 2>&1
     ;;
 rpm)
     stop_daemon systemctl /usr/bin/orch
     /usr/bin/orch system teardown --yes
-    rpm --erase orch
+    when_unlocked rpm --erase orch
     delete_settings
     echo "orch is removed, with its data."
     ;;

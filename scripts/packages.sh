@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by scripts that have set say(). need_packages NAME… takes Debian's names. On Debian and its relatives it installs the packages
-# that are missing, or says which ones to install. Elsewhere it looks for their contents, and stops if one is missing.
+# Sourced by scripts that have set $root and say(). need_packages NAME… takes Debian's names. On Debian and its relatives it installs the
+# packages that are missing, or says which ones to install. Elsewhere it looks for their contents, and stops if one is missing.
 need_packages() {
     if command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; then install_with_apt "$@"; else require_contents "$@"; fi
 }
@@ -11,7 +11,7 @@ try_packages() {
     command -v dpkg-query >/dev/null && command -v apt-get >/dev/null || return 0
     mapfile -t missing < <(missing_packages "$@")
     if [ ${#missing[@]} -gt 0 ] && [ "$(id -u)" = 0 ]; then
-        flock --close /var/lib/apt apt-get update >/dev/null || return
+        run_apt update || return
         mapfile -t known < <(LC_ALL=C apt-cache policy "${missing[@]}" | awk '/^[^ ]/ { name = $1 } /Candidate: [0-9]/ { print name }')
         (install_with_apt "${known[@]%:}") || return
     fi
@@ -26,7 +26,7 @@ missing_packages() {
 }
 
 install_with_apt() {
-    local missing log
+    local missing
     mapfile -t missing < <(missing_packages "$@")
     [ ${#missing[@]} -gt 0 ] || return 0
     if [ "$(id -u)" != 0 ]; then
@@ -34,16 +34,25 @@ install_with_apt() {
         exit 1
     fi
     say "installing ${missing[*]}"
+    run_apt update && run_apt install -y --no-install-recommends "${missing[@]}" || exit 1
+}
+
+# Shows only that it waits, and why it failed. Our own scripts take turns also where apt's locks differ: in container images, an update
+# deletes the packages that an installation has just downloaded.
+run_apt() { # ARGUMENT…
+    local log status=0
     log=$(mktemp)
-    # Scripts that run at the same time take turns: apt fails if its own locks are held.
-    if ! DEBIAN_FRONTEND=noninteractive flock --close /var/lib/apt \
-        sh -c 'apt-get update && apt-get install -y --no-install-recommends "$@"' - "${missing[@]}" >"$log" 2>&1; then
+    (
+        set -o pipefail
+        flock --verbose --close --timeout 1800 /var/lib/apt "${root:?}/scripts/apt-get" "$@" 2>&1 | tee "$log" |
+            sed -un '/^apt-get: waiting/p' >&2
+    ) || status=$?
+    if [ "$status" != 0 ]; then
         tail -n 20 "$log" >&2
-        rm -f "$log"
-        say "installing ${missing[*]} failed; the end of apt-get's output is above"
-        exit 1
+        say "apt-get $* failed; the end of its output is above"
     fi
     rm -f "$log"
+    return "$status"
 }
 
 # Knows everything that building and packaging need. The tests' other packages are only named.

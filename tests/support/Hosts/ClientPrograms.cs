@@ -6,6 +6,9 @@ namespace Orchestrator.Tests.Support;
 /// </summary>
 internal static class ClientPrograms
 {
+    /// <summary>Longer than the wait for apt's locks.</summary>
+    private static readonly TimeSpan InstallTimeout = TimeSpan.FromMinutes(20);
+
     private static readonly string installed = Checkout.At("build/clients");
     private static readonly SemaphoreSlim turn = new(1);
 
@@ -31,7 +34,9 @@ internal static class ClientPrograms
     /// </summary>
     internal static async Task<string> DebianAsync(string package, string program) =>
         await OnceAsync(
-            package, "apt-get", "set -e; cd \"$2\"; apt-get download \"$1\" || { apt-get update; apt-get download \"$1\"; }; dpkg -x ./*.deb .; rm ./*.deb", package)
+            package, "apt-get",
+            $"set -e; cd \"$2\"; apt-get download {package} || (\"$1\" update && apt-get download {package}); dpkg -x ./*.deb .; rm ./*.deb",
+            Checkout.At("scripts/apt-get"))
             + $"/usr/bin/{program}";
 
     /// <summary>Runs a script that fills a new folder, its second argument, unless an earlier run did.</summary>
@@ -45,7 +50,7 @@ internal static class ClientPrograms
                 return folder;
             Assert.SkipUnless(Has(installer), $"{installer} is not on this machine, which would install {name}");
             var part = Directory.CreateDirectory($"{folder}.part{Environment.ProcessId}").FullName;
-            var ran = await Shell.RunAsync("sh", ["-c", script, "install", argument, part]);
+            var ran = await Shell.RunAsync("sh", ["-c", script, "install", argument, part], limit: InstallTimeout);
             if (ran.ExitCode == 0)
                 Directory.Move(part, folder);
             else
