@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Unit.Architecture;
 /// <summary>The choice of <c>scripts/test/choose</c>, and its tables.</summary>
 public sealed partial class AcceptanceChoiceTests
 {
-    private const string Day = "2030-01-01";
+    private const string Turn = "19";
 
     private static readonly string[] Tests =
     [
@@ -19,11 +19,11 @@ public sealed partial class AcceptanceChoiceTests
     [Fact]
     public async Task The_budget_cuts_only_the_dearest_tests_of_the_changed_subjects()
     {
-        var free = await ChooseAsync("gate", Day, "0", "src/Proxy/ProxyHost.cs");
+        var free = await ChooseAsync("gate", Turn, "0", "src/Proxy/ProxyHost.cs");
         var enough = free.Values.Where(test => test.Group == "core").Sum(test => test.Seconds) + free[Tests[2]].Seconds;
 
-        var tight = await ChooseAsync("gate", Day, $"{enough}", "src/Proxy/ProxyHost.cs");
-        var ample = await ChooseAsync("gate", Day, "9999", "src/Proxy/ProxyHost.cs", "tests/acceptance/Trace/TraceTests.cs");
+        var tight = await ChooseAsync("gate", Turn, $"{enough}", "src/Proxy/ProxyHost.cs");
+        var ample = await ChooseAsync("gate", Turn, "9999", "src/Proxy/ProxyHost.cs", "tests/acceptance/Trace/TraceTests.cs");
 
         Assert.Equal("core core left left left left", Groups(free));
         Assert.Equal("core core changed left left left", Groups(tight));
@@ -31,12 +31,12 @@ public sealed partial class AcceptanceChoiceTests
     }
 
     [Fact]
-    public async Task The_rotation_reaches_every_test_once_in_28_days_without_any_budget()
+    public async Task The_rotation_reaches_every_test_once_in_28_turns_without_any_budget()
     {
         var reached = new List<string>();
-        for (var day = 1; day <= 28; day++)
+        for (var turn = 1; turn <= 28; turn++)
         {
-            var chosen = await ChooseAsync("gate", $"2030-01-{day:00}", "0");
+            var chosen = await ChooseAsync("gate", $"{turn}", "0");
             reached.AddRange(Tests.Where(test => chosen[test].Group == "rotation"));
         }
 
