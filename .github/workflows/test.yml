@@ -1,15 +1,17 @@
-# Decides whether a pull request can land.
+# Decides whether a pull request can land, and checks what has landed.
 name: test
 
 on:
   pull_request:
+  push:
+    branches: [main]
 
 permissions:
   contents: read
 
 concurrency:
   group: test-${{ github.ref }}
-  cancel-in-progress: true
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   gate:

@@ -7,11 +7,19 @@ runs:
     - shell: bash
       run: |
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
-        apt-get install -y --no-install-recommends bzip2 curl kmod libicu72 nodejs npm openssh-client python3
+        scripts/apt-get install -y --no-install-recommends bzip2 curl kmod libicu72 openssh-client python3
     - uses: actions/setup-dotnet@v5
       with:
         global-json-file: global.json
+    # Debian 12 has Node.js 18, in which the tests' Playwright and Testcontainers do not load.
+    - uses: actions/setup-node@v4
+      with:
+        node-version: 20
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
         micromamba-binary-path: /usr/local/bin/micromamba
+    - shell: bash
+      run: |
+        micromamba create -y -p /opt/actionlint -c conda-forge actionlint
+        ln -s /opt/actionlint/bin/actionlint /usr/local/bin/

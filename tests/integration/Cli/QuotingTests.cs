@@ -26,7 +26,7 @@ public sealed class QuotingTests
     [Fact]
     public async Task The_dashboard_quotes_as_the_command_line_does()
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/node"), "needs the package nodejs");
+        Assert.SkipUnless(ClientPrograms.Has("node"), "needs the package nodejs");
         var module = await File.ReadAllTextAsync(Checkout.At("src/Dashboard/Web/lib/shell.js"), TestContext.Current.CancellationToken);
         var texts = string.Join(',', Texts.Select(text => $"\"{JsonEncodedText.Encode(text)}\""));
 
