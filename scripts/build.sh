@@ -13,7 +13,8 @@
 compile() {
     DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000 \
         DOTNET_TC_CallCountThreshold=400 DOTNET_ThreadPool_ForceMinWorkerThreads=10 \
-        dotnet "$@" -c Release -p:UseArtifactsOutput=true -v quiet -nologo -p:NuGetAudit=false
+        ${step_limit:+timeout --verbose --foreground "$step_limit"} dotnet "$@" -c Release -p:UseArtifactsOutput=true -v quiet -nologo \
+        -p:NuGetAudit=false
 }
 
 # digest PATH… [FIND-EXPRESSION] hashes the names and contents of the files below the paths, and the settings of every build.

@@ -48,9 +48,8 @@ run_integration() { # KIND…
         mapfile -t classes < <(release_classes "$@")
         run_suite integration "${classes[@]/#/-class-=}"
     else
-        mapfile -t classes < <(unprivileged_classes)
         leave_privileged
-        run_suite integration "${classes[@]/#/-class=}"
+        run_suite integration -trait=Unprivileged=true
     fi
 }
 

@@ -48,8 +48,13 @@ build_suites() {
     parts="$root/build/quick.parts"
     for suite in "$@"; do
         begin_step build
-        build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false || abort "the build failed"
+        build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false || abort "the build failed"
     done
+}
+
+# build_chosen SUITE OPTION… builds what the chosen tests need. The project in tests/unit references those in its folders.
+build_chosen() {
+    if [[ $(projects_of "$@") =~ ^Unit\.([A-Za-z]+)$ ]]; then build_suites "unit/${BASH_REMATCH[1]}"; else build_suites "$1"; fi
 }
 
 build_project() { # PROJECT OPTION…

@@ -8,7 +8,7 @@ plan_steps() {
     for step in "$@"; do : >"$steps/$step"; done
 }
 
-# begin_step NAME [TOTAL projects|methods]: the finished ones are counted in build/test-NAME.log.
+# begin_step NAME [TOTAL projects|programs|methods]: the finished ones are counted in build/test-NAME.log.
 begin_step() {
     : >"$root/build/test-$1.log"
     echo "$SECONDS ${*:2}" >"$steps/$1"
@@ -42,5 +42,7 @@ print_progress() {
 }
 
 count_projects() { grep -c ' -> ' "$1"; }
+
+count_programs() { grep -ac 'TEST EXECUTION SUMMARY' "$1"; }
 
 count_methods() { grep -aF '[FINISHED]' "$1" | cut -d '(' -f 1 | awk '!seen[$1]++' | wc -l; }

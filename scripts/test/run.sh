@@ -16,6 +16,8 @@
 . "$root/scripts/test/phases.sh"
 # shellcheck source=scripts/test/suites.sh
 . "$root/scripts/test/suites.sh"
+# shellcheck source=scripts/test/coverage.sh
+. "$root/scripts/test/coverage.sh"
 
 # Files, because suites also run in other processes. The counts are one line "PASSED FAILED SKIPPED" for each finished suite.
 counts="$root/build/test-counts"
@@ -25,6 +27,9 @@ flaky="$root/build/test-flaky"
 # A strict run needs root and all packages, and fails for a skip that it does not expect.
 is_strict=''
 fails_flaky=''
+
+# The seconds after which a build, the linters or a program with tests are ended.
+step_limit=$((3600 + ${ORCH_TEST_LIMIT:-0}))
 
 is_root() { [ "$(id -u)" = 0 ]; }
 

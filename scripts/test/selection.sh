@@ -69,10 +69,31 @@ release_classes() {
     done
 }
 
-# The classes of the integration tests that need neither root nor a package.
-unprivileged_classes() {
-    printf 'Orchestrator.Tests.Integration.%s\n' {Control,Gossip,Rpc}.'*' Raft.Sqlite'*' \
-        Raft.{LargeEntry,MemberChange,RaftNode,SealedJournal,ThreeVoters}Tests
+# projects_of SUITE [OPTION…] prints the projects that have the tests which xunit's options choose.
+projects_of() {
+    [ "$1" = unit ] || { echo "${1^}"; return; }
+    local class folder
+    shopt -s nocasematch # as in xunit
+    for class in $(unit_classes); do
+        is_chosen "Orchestrator.Tests.Unit.$class" "${@:2}" || continue
+        folder=${class%%.*}
+        if [ -e "tests/unit/$folder/Unit.$folder.csproj" ]; then echo "Unit.$folder"; else echo Unit; fi
+    done | sort -u
+    shopt -u nocasematch
+}
+
+# Prints FOLDER.CLASS. It reads the sources, because the answer decides what is built.
+unit_classes() {
+    grep -roE --include='*.cs' --exclude-dir={bin,obj} '^public [a-z ]*class \w+' tests/unit | sed -E 's|^tests/unit/||; s|[^/]*:.* ||; s|/|.|g'
+}
+
+is_chosen() { # CLASS OPTION…
+    local option
+    for option in "${@:2}"; do
+        # shellcheck disable=SC2053 # it is a glob
+        [[ "-class=$1" != $option && $option != "-method=$1."* ]] || return 0
+    done
+    [ $# = 1 ]
 }
 
 leave_privileged() { leave integration "the classes with containers, networks, daemons or PostgreSQL, which need root"; }

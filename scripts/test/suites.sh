@@ -5,18 +5,26 @@
 # If more tests fail, chance is not the cause, and none runs again.
 max_retried=10
 
-xunit() { # SUITE [-OPTION[=VALUE]…]
-    local option options=() programs=("${parts:?}/bin/${1^}"/release_linux-*/"Orchestrator.Tests.${1^}")
+# limited COMMAND… ends a program that hangs outside of all tests, which have limits of their own.
+limited() { timeout --verbose --foreground --kill-after 10 "${step_limit:?}" "$@"; }
+
+program_of() { # PROJECT
+    local programs=("${parts:?}/bin/$1"/release_linux-*/"Orchestrator.Tests.$1")
+    echo "${programs[0]}"
+}
+
+xunit() { # PROJECT [-OPTION[=VALUE]…]
+    local option options=()
     for option in "${@:2}"; do
         [[ $option = *=* ]] && options+=("${option%%=*}" "${option#*=}") || options+=("$option")
     done
     # Most of the CPU time of a short .NET program is compilation. It is faster if pages can be both writable and executable, and if a
     # method is optimised after 1,024 (0x400) calls instead of 30. Idle threads sleep at once, because other tests need the CPU.
     DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 \
-        nice -n "${niceness:-0}" "${programs[0]}" -noLogo -noColor "${options[@]}"
+        XUNIT_PRINT_MAX_STRING_LENGTH=2000 limited nice -n "${niceness:-0}" "$(program_of "$1")" -noLogo -noColor "${options[@]}"
 }
 
-list_methods() { xunit "$@" -list=methods | grep '^Orchestrator\.'; }
+list_methods() { xunit "${1^}" "${@:2}" -list=methods | grep '^Orchestrator\.'; }
 
 # run_suite SUITE [-OPTION[=VALUE]…] runs a suite with xunit's options. $label names its log if the suite runs twice.
 # Failed tests run once more if they are acceptance tests, or if $retries is set.
@@ -24,9 +32,14 @@ run_suite() {
     local name=${label:-$1} retries=${retries-} passed failed skipped errors
     if [ "$1" = acceptance ]; then
         local -x ORCH_TEST_TIMEOUT=${ORCH_TEST_TIMEOUT:-120}
+        # The chaos test is one test, however long it is told to run.
+        [ -z "${ORCH_CHAOS_MINUTES-}" ] || local -x ORCH_TEST_LIMIT=${ORCH_TEST_LIMIT:-$((ORCH_CHAOS_MINUTES * 60 + 2400))}
+        local step_limit=$((4 * step_limit + ${ORCH_TEST_LIMIT:-0}))
         retries=yes
     fi
     run_once "$@"
+    # A second run of a test that hung would hide that the rest of its collection has not run.
+    ! grep -aqF '(ORCH_TEST_LIMIT)' "$root/build/test-$name.log" || retries=''
     [[ -z $retries || $errors -gt 0 || $failed -eq 0 || $failed -gt $max_retried ]] || retry_failed "$1"
     first_lines_of_failures >>"${failures:?}"
     echo "$passed $((failed + errors)) $skipped" >>"${counts:?}"
@@ -35,27 +48,50 @@ run_suite() {
 
 # Sets the counts of run_suite. An error is a failure outside of all tests: of a fixture, or of the whole process.
 run_once() {
-    local log="$root/build/test-$name.log" results="$root/build/test-$name.xml" threads=default status
-    local summary='Total: ([1-9][0-9]*), Errors: ([0-9]+), Failed: ([0-9]+), Skipped: ([0-9]+)'
+    local log="$root/build/test-$name.log" results="$root/build/test-$name.xml" threads=default project projects
+    mapfile -t projects < <(projects_of "$@")
     # These tests often wait for daemons, so more of them run at once than there are cores.
     [[ ! $1 =~ integration|acceptance ]] || threads=${ORCH_TEST_THREADS:-3x}
-    begin_step "$name" "$(list_methods "$@" | wc -l)" methods
-    xunit "$@" -reporter=verbose -longRunning=300 -maxThreads="$threads" -printMaxStringLength=2000 -result-xml="$results" >"$log" 2>&1
-    status=$?
-
-    if [[ $(grep -aE "$summary" "$log" | tail -n 1) =~ $summary ]]; then
-        errors=${BASH_REMATCH[2]} failed=${BASH_REMATCH[3]} skipped=${BASH_REMATCH[4]}
-        passed=$((BASH_REMATCH[1] - failed - skipped))
-        [ $((failed + errors)) -gt 0 ] || [ $status -eq 0 ] || errors=1
-        record_failed "$1" "$results"
-        record_skips "$results"
+    if [ "$1" = unit ]; then
+        begin_step "$name" ${#projects[@]} programs
     else
-        passed=0 failed=0 skipped=0 errors=1
+        begin_step "$name" "$(list_methods "$@" | wc -l)" methods
     fi
-    [ "$errors" -eq 0 ] || echo "    $name ran no test, or failed outside of its tests (exit code $status): see $log" >>"$failures"
+    passed=0 failed=0 skipped=0 errors=0
+    echo '<assemblies>' >"$results"
+    for project in "${projects[@]}"; do
+        run_program "$project" "${@:2}"
+    done
+    echo '</assemblies>' >>"$results"
+    [ $((passed + failed + skipped + errors)) -gt 0 ] || count_error "$name ran no test"
+    record_failed "$1" "$results"
+    record_skips "$results"
     [ $((failed + errors)) -eq 0 ] || messages
     [ "$errors" -gt 0 ] || grep -aoE '[a-z-]+: measured [0-9,]+ budget [0-9,]+' "$results" | sort -u
     end_step "$name" "$passed passed, $((failed + errors)) failed, $skipped skipped"
+}
+
+# run_program PROJECT OPTION… adds to the log, the results and the counts of run_once.
+run_program() {
+    local status total=0 outside=1 bad=0 left=0
+    rm -f "$results.part"
+    xunit "$@" -reporter=verbose -longRunning=300 -maxThreads="$threads" -result-xml="$results.part" >>"$log" 2>&1
+    status=$?
+    if [ -s "$results.part" ]; then
+        total=$(total_of total) outside=$(total_of errors) bad=$(total_of failed) left=$(total_of skipped)
+        sed -E '1s/^[^<]*(<\?xml[^>]*>)?//; s|</?assemblies[^>]*>||g' "$results.part" >>"$results"
+        rm "$results.part"
+    fi
+    passed=$((passed + total - bad - left)) failed=$((failed + bad)) skipped=$((skipped + left))
+    [[ $bad -gt 0 || $status -eq 0 ]] || outside=1
+    [[ $outside -eq 0 ]] || count_error "$1 failed outside of its tests (exit code $status)"
+}
+
+total_of() { grep -aoE '<assembly [^>]*' "$results.part" | sed -nE "1s/.* $1=\"([0-9]+)\".*/\1/p"; } # ATTRIBUTE
+
+count_error() { # MESSAGE
+    errors=$((errors + 1))
+    echo "    $1: see $log" >>"$failures"
 }
 
 # Runs the failed methods again. All cases of a theory run again, but each counts once.
@@ -77,12 +113,13 @@ retry_failed() {
 
 messages() { grep -avE '\[(STARTING|FINISHED|PASS)\]' "$root/build/test-$name.log"; }
 
-first_lines_of_failures() { messages | grep -a -A 6 '\[FAIL\]$' | cut -c 1-1000; }
+first_lines_of_failures() { messages | grep -aE -A 6 '\[FAIL\]$|\[FATAL ERROR\]' | cut -c 1-1000; }
 
 run_lint() {
     local output passed=0 failed=1
     begin_step lint
-    output=$("$root/scripts/test/lint/run")
+    limited "$root/scripts/test/lint/run" >"$root/build/test-lint.log"
+    output=$(<"$root/build/test-lint.log")
     [[ ! $output =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]] || passed=${BASH_REMATCH[1]} failed=${BASH_REMATCH[2]}
     sed -n 's/^left out: /lint /p' <<<"$output" >>"${skips:?}"
     rm -f "$root/build/failed/lint"

@@ -8,7 +8,14 @@ namespace Orchestrator.Tests.Simulation;
 /// </summary>
 internal static class Seeds
 {
-    private static readonly double Times = double.Parse(Variable("SIM_TIMES") ?? "1", CultureInfo.InvariantCulture);
+#if DEBUG
+    /// <summary>A plain <c>dotnet test</c> runs code that is not optimised.</summary>
+    private const string DefaultTimes = "0.1";
+#else
+    private const string DefaultTimes = "1";
+#endif
+
+    private static readonly double Times = double.Parse(Variable("SIM_TIMES") ?? DefaultTimes, CultureInfo.InvariantCulture);
     private static readonly ulong First = ulong.Parse(Variable("SIM_SEED") ?? Variable("SIM_FROM") ?? "1", CultureInfo.InvariantCulture);
     private static readonly bool IsReplay = Variable("SIM_SEED") is not null;
 

@@ -1,5 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Chaos;
 
+[Trait("Unprivileged", "true")]
 public sealed class ChaosSettingsTests
 {
     [Fact]

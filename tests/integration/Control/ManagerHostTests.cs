@@ -9,6 +9,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Tests.Integration.Control;
 
 /// <summary>The manager on its real journal, with an agent that obeys at once.</summary>
+[Trait("Unprivileged", "true")]
 public sealed class ManagerHostTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly NodeId Node = new("node-1");

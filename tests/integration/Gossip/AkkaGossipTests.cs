@@ -8,6 +8,7 @@ using Orchestrator.Tests.Integration.Rpc;
 namespace Orchestrator.Tests.Integration.Gossip;
 
 /// <summary>Actor systems that find each other over cluster ports on loopback.</summary>
+[Trait("Unprivileged", "true")]
 public sealed class AkkaGossipTests
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();

@@ -11,6 +11,7 @@ using Orchestrator.Tests.Integration.Rpc;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
+[Trait("Unprivileged", "true")]
 public sealed class LargeEntryTests : IDisposable
 {
     private readonly TemporaryDirectory root = new();

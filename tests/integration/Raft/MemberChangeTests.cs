@@ -3,6 +3,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
+[Trait("Unprivileged", "true")]
 public sealed class MemberChangeTests : IDisposable
 {
     private readonly CancellationTokenSource giveUp = new(TestTimeout.Default);

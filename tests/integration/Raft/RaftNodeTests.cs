@@ -7,6 +7,7 @@ using Orchestrator.Manager.Raft.Transport;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
+[Trait("Unprivileged", "true")]
 public sealed class RaftNodeTests : IDisposable
 {
     private readonly TemporaryDirectory root = new();

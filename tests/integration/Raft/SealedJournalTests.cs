@@ -7,6 +7,7 @@ using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
+[Trait("Unprivileged", "true")]
 public sealed class SealedJournalTests : IDisposable
 {
     private const string Needle = "the-needle-in-the-hay";

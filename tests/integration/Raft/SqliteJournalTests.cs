@@ -5,6 +5,7 @@ using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
+[Trait("Unprivileged", "true")]
 public sealed class SqliteJournalTests : RowJournalContract
 {
     [Fact]

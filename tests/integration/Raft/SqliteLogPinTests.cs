@@ -3,6 +3,7 @@ using Orchestrator.Manager.Raft.Storage.Sqlite;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
+[Trait("Unprivileged", "true")]
 public sealed class SqliteLogPinTests : IDisposable
 {
     private readonly TemporaryDirectory root = new();

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Raft.Core;
 
 namespace Orchestrator.Tests.Integration.Raft;
 
+[Trait("Unprivileged", "true")]
 public sealed class ThreeVotersTests : IDisposable
 {
     private readonly TemporaryDirectory root = new();

@@ -9,6 +9,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Tests.Integration.Rpc;
 
 /// <summary>Access control over mutual TLS, and the errors that refused callers get.</summary>
+[Trait("Unprivileged", "true")]
 public sealed partial class AccessTests
 {
     private static readonly RpcMethod<EchoMessage, EchoMessage> Public = Method("Public");

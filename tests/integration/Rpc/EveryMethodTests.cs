@@ -13,6 +13,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Tests.Integration.Rpc;
 
 /// <summary>Every method of the cluster port, called by nobody, by a worker and by a manager.</summary>
+[Trait("Unprivileged", "true")]
 public sealed class EveryMethodTests
 {
     private const int PermissionDenied = 7;

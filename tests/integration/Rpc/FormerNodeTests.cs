@@ -11,6 +11,7 @@ namespace Orchestrator.Tests.Integration.Rpc;
 /// Nodes of release 0.1.0 in the same cluster. They frame their messages themselves, say <c>application/grpc+json</c>, and send a status
 /// always after the response's headers; what they write and read stands here as it left them.
 /// </summary>
+[Trait("Unprivileged", "true")]
 public sealed class FormerNodeTests
 {
     private const string Message = """{"text":"hello","count":41}""";

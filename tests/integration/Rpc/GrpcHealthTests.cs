@@ -11,6 +11,7 @@ using Serving = Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus;
 namespace Orchestrator.Tests.Integration.Rpc;
 
 /// <summary>gRPC's health service, asked by its own generated client.</summary>
+[Trait("Unprivileged", "true")]
 public sealed class GrpcHealthTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

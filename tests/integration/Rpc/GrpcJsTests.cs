@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 namespace Orchestrator.Tests.Integration.Rpc;
 
 /// <summary>The npm client @grpc/grpc-js, which shares no code with ours, as the judge of the protocol.</summary>
+[Trait("Unprivileged", "true")]
 public sealed class GrpcJsTests
 {
     [Fact]

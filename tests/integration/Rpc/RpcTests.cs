@@ -3,6 +3,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Integration.Rpc;
 
+[Trait("Unprivileged", "true")]
 public sealed class RpcTests
 {
     [Fact]

@@ -26,7 +26,6 @@ public sealed class QuickTableTests
         AssertFilters([.. Read(table).SelectMany(row => row[1..]).Where(pattern => pattern != "simulation")]);
 
     [Theory]
-    [InlineData("unprivileged_classes")]
     [InlineData("client_classes")]
     public async Task Every_pattern_of_a_function_matches_a_class(string function)
     {

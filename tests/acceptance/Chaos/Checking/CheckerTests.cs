@@ -1,5 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Chaos.Checking;
 
+[Trait("Unprivileged", "true")]
 public sealed class CheckerTests
 {
     /// <summary>A deploy, a failover that loses the write 2, and a reboot.</summary>

@@ -7,7 +7,6 @@ using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Tests.Unit.Cli.Commands;
 using Orchestrator.Tests.Unit.Manager.Api;
 using Orchestrator.Tests.Unit.Shared.Http;
 
@@ -116,14 +115,6 @@ internal sealed class ProblemScene
 
     internal Task<ApiCall> SendAsync(string method, string path, string? body = null) =>
         ApiCall.SendAsync(Node.Router(), new DefaultHttpContext(), method, path, body?.Replace('\'', '"'));
-
-    /// <summary>Serves the manager's API to the command line.</summary>
-    internal async Task<FakeEngine> ServeAsync()
-    {
-        var engine = await FakeEngine.StartAsync();
-        engine.Otherwise = Node.Router().DispatchAsync;
-        return engine;
-    }
 
     private void Report(ServiceTask task, ServiceTaskStatus status)
     {

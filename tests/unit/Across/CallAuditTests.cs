@@ -1,0 +1,139 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
+using Orchestrator.Tests.Unit.Compatibility;
+using Orchestrator.Tests.Unit.Manager;
+using Orchestrator.Tests.Unit.Manager.Users;
+using Orchestrator.Tests.Unit.Shared.Http;
+
+namespace Orchestrator.Tests.Unit.Across;
+
+public sealed class CallAuditTests : IAsyncLifetime
+{
+    private readonly FakeTimeProvider time = new(Scene.Start);
+    private readonly StringWriter log = new();
+    private UserScene scene = null!;
+    private CallRecorder recorder = null!;
+    private ApiRouter router = null!;
+    private Task response = Task.CompletedTask;
+
+    public async ValueTask InitializeAsync()
+    {
+        scene = await UserScene.CreateAsync();
+        recorder = new(() => scene.Node, time);
+        using var lines = new ConsoleLog(log, time);
+        var subjects = new AuditSubjects(() => scene.Node, reference => reference == "0123abcd" ? "portainer" : null);
+        var audit = new CallAudit(lines.Factory(new(LogLevel.Error)).CreateLogger(LogFilter.AuditCategory), time)
+        {
+            Recorded = recorder.Add, Used = recorder.Add, NameContainer = subjects.NameContainer, IsHidden = subjects.IsHidden,
+        };
+        router = new("", time, NullLogger<ApiRouter>.Instance) { Audit = audit };
+        foreach (var route in RouteList.All())
+            router.Map(route.Method, $"/{string.Join('/', route.Template)}", route.Permission, _ => response);
+    }
+
+    public ValueTask DisposeAsync() => log.DisposeAsync();
+
+    [Theory]
+    [InlineData("POST", "/containers/shop_web.1/exec", "container exec shop_web.1")]
+    [InlineData("GET", "/containers/shop_web.1/archive", "container copy-from shop_web.1")]
+    [InlineData("PUT", "/containers/shop_web.1/archive", "container copy-to shop_web.1")]
+    [InlineData("POST", "/orch/services/shop_web/forward", "service forward shop_web")]
+    [InlineData("POST", "/images/node1:5000/shop/web/push", "image push node1:5000/shop/web")]
+    [InlineData("POST", "/build?t=shop_web&buildargs=hunter2", "image build shop_web")]
+    [InlineData("GET", "/orch/users", "api refuse GET /orch/users")]
+    public async Task A_call_is_one_record_and_one_line_with_user_and_address_at_every_log_level(string method, string path, string record)
+    {
+        await CallAsync(method, path);
+        Assert.Equal([$"user:ci 192.0.2.7 {record}"], await TrailAsync());
+        var line = Assert.Single(log.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        Assert.Contains($"user:ci at 192.0.2.7: {method} {path.Split('?')[0]}: ", line, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_call_that_goes_on_is_recorded_before_it_ends_and_not_again()
+    {
+        var end = new TaskCompletionSource();
+        response = end.Task;
+        var call = CallAsync("POST", "/orch/services/shop_web/forward");
+        time.Advance(TimeSpan.FromSeconds(2));
+        while (!log.ToString().Contains("in progress", StringComparison.Ordinal))
+            await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, TestContext.Current.CancellationToken);
+        end.SetResult();
+        await call;
+        Assert.Single(await TrailAsync());
+        Assert.DoesNotContain("status", log.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Reads_only_set_the_last_use_once_a_minute_and_end_no_connection_of_the_user()
+    {
+        var version = scene.User("ci").Version;
+        foreach (var seconds in (int[])[0, 30, 31])
+        {
+            time.Advance(TimeSpan.FromSeconds(seconds));
+            await CallAsync("GET", "/services");
+            Assert.Empty(await TrailAsync());
+        }
+
+        Assert.Equal((2, ""), (scene.Node.Proposed.OfType<Orchestrator.Manager.State.Commands.RecordCalls>().Count(), log.ToString()));
+        Assert.Equal((version, time.GetUtcNow()), (scene.User("ci").Version, scene.State.UserUses["ci"].At));
+        Assert.Contains("192.0.2.7", (await scene.AdminAsync("GET", "/orch/users/ci")).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_flood_of_refusals_costs_one_entry_and_the_log_has_them_all()
+    {
+        for (var number = 0; number < 200; number++)
+            await CallAsync("DELETE", FormattableString.Invariant($"/nodes/{number}"));
+        Assert.Equal((50, 200), ((await TrailAsync()).Count, log.ToString().Count(c => c == '\n')));
+    }
+
+    [Theory]
+    [InlineData("/containers/0123abcd/json", "api refuse GET /containers/0123abcd/json (portainer)")]
+    [InlineData("/services/theirs_db", "api refuse GET /services/theirs_db")]
+    [InlineData("/containers/theirs_db/json", "api refuse GET /containers/theirs_db/json")]
+    [InlineData("/services/mistyped", null)]
+    public async Task Not_found_is_a_refusal_if_the_object_exists_and_is_not_the_deployers(string path, string? record)
+    {
+        await scene.AdminAsync("POST", "/services/create", """{"Name":"theirs_db","TaskTemplate":{"ContainerSpec":{"Image":"x"}}}""");
+        response = Task.FromException(new ApiException(404, "not found"));
+        await CallAsync("GET", path);
+        Assert.Equal(record, (await TrailAsync()).Find(one => one.StartsWith("user:ci", StringComparison.Ordinal))?["user:ci 192.0.2.7 ".Length..]);
+    }
+
+    [Fact]
+    public async Task A_record_has_the_name_of_a_container_that_the_call_names_by_its_id()
+    {
+        await CallAsync("POST", "/containers/0123abcd/exec");
+        Assert.Equal(["user:ci 192.0.2.7 container exec portainer"], await TrailAsync());
+    }
+
+    [Fact]
+    public void A_clients_refusals_do_not_push_out_what_it_has_done()
+    {
+        var exec = new AuditRecord(1, Scene.Start, "user:ci", "container", "exec", "", "");
+        var trail = Enumerable.Range(0, AuditTrail.Capacity + 1)
+            .Aggregate(AuditTrail.Empty.Add(exec), (all, _) => all.Add(exec with { Action = AuditRecord.Refuse }));
+        Assert.Equal(exec, trail.Records.First());
+    }
+
+    private Task<ApiCall> CallAsync(string method, string path)
+    {
+        var http = new DefaultHttpContext { Connection = { RemoteIpAddress = IPAddress.Parse("::ffff:192.0.2.7") } };
+        http.Features.Set(UserAccess.Describe(scene.User("ci"), () => scene.State));
+        return ApiCall.SendAsync(router, http, method, path, null);
+    }
+
+    private async Task<List<string>> TrailAsync()
+    {
+        await recorder.FlushAsync(TestContext.Current.CancellationToken);
+        return [.. scene.State.Audit.Records.Select(one => $"{one.By} {one.ClientAddress} {one.Type} {one.Action} {one.Name}")];
+    }
+}
