@@ -44,11 +44,17 @@ build_solution() {
 
 # build_suites SUITE… builds without the analyzers, as ./orch does, so that each finds the other's work.
 build_suites() {
-    local suite
+    local suite stamp settings options
     parts="$root/build/quick.parts"
+    settings=$(digest src tests -type f ! -name '*.csproj' ! -name '*.props' -o)
     for suite in "$@"; do
         begin_step build
-        build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false || abort "the build failed"
+        # After a small edit, a restore and a second process of MSBuild would take longer than all of its other work.
+        stamp=$parts/${suite//\//-}.restored options=()
+        [ "$(cat "$stamp" 2>/dev/null)" != "$settings" ] || options=(--no-restore -maxCpuCount:1)
+        rm -f "$stamp"
+        build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false "${options[@]}" || abort "the build failed"
+        echo "$settings" >"$stamp"
     done
 }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Reflection.Emit;
@@ -14,7 +15,9 @@ internal sealed class CompiledReferences
 {
     private static readonly OperandType?[] OneByte = new OperandType?[256];
     private static readonly OperandType?[] TwoByte = new OperandType?[256];
+    private static readonly ConcurrentDictionary<string, ImmutableArray<Mention>> Loaded = new(StringComparer.Ordinal);
 
+    private readonly Dictionary<EntityHandle, string[]> knownNames = [];
     private readonly MetadataReader metadata;
     private readonly PEReader image;
 
@@ -36,7 +39,9 @@ internal sealed class CompiledReferences
     /// <summary>
     /// An edge for every (type, mentioned type or method): names with namespaces, nested types under their outermost one.
     /// </summary>
-    internal static ImmutableArray<Mention> Load(string assembly)
+    internal static ImmutableArray<Mention> Load(string assembly) => Loaded.GetOrAdd(assembly, ReadFile);
+
+    private static ImmutableArray<Mention> ReadFile(string assembly)
     {
         using var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, assembly + ".dll"));
         using var reader = new PEReader(file);
@@ -117,7 +122,10 @@ internal sealed class CompiledReferences
 
     private static IEnumerable<string> Signature(string names) => names.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    private IEnumerable<string> Named(EntityHandle handle)
+    private string[] Named(EntityHandle handle) =>
+        knownNames.TryGetValue(handle, out var names) ? names : knownNames[handle] = [.. Decode(handle)];
+
+    private IEnumerable<string> Decode(EntityHandle handle)
     {
         if (handle.IsNil)
             return [];
@@ -197,7 +205,10 @@ internal sealed class CompiledReferences
 /// </summary>
 internal readonly record struct Mention(string From, string To)
 {
-    internal bool In(string module) => From.StartsWith(module + ".", StringComparison.Ordinal);
+    internal bool In(string module) => IsBelow(From, module);
 
-    internal bool RefersTo(string module) => To.StartsWith(module + ".", StringComparison.Ordinal);
+    internal bool RefersTo(string module) => IsBelow(To, module);
+
+    private static bool IsBelow(string name, string module) =>
+        name.Length > module.Length && name[module.Length] == '.' && name.StartsWith(module, StringComparison.Ordinal);
 }

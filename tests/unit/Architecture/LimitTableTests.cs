@@ -9,6 +9,8 @@ namespace Orchestrator.Tests.Unit.Architecture;
 /// <summary>The numbers in the table of limits are those of the code.</summary>
 public sealed partial class LimitTableTests
 {
+    private static readonly ILookup<string, Type> TypesByName = OwnTypes.All.ToLookup(type => type.Name, StringComparer.Ordinal);
+
     private const string JsonDepth = "the framework's depth of JSON", HeadersTimeout = "Kestrel's time for headers";
 
     /// <summary>The constants for the numbers of each row, in the order of the table.</summary>
@@ -161,7 +163,7 @@ public sealed partial class LimitTableTests
         {
             JsonDepth => new Utf8JsonReader(ReadOnlySpan<byte>.Empty).CurrentState.Options.MaxDepth,
             HeadersTimeout => new KestrelServerLimits().RequestHeadersTimeout,
-            _ => OwnTypes.All.Where(type => type.Name == name.Split('.')[0])
+            _ => TypesByName[name.Split('.')[0]]
                 .Select(type => type.GetField(name.Split('.')[1], BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
                 .OfType<FieldInfo>().Single().GetValue(null),
         };

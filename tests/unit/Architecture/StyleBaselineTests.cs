@@ -40,7 +40,7 @@ public sealed class StyleBaselineTests
 
     private static IEnumerable<(string Key, string Place)> Violations(string text, string path)
     {
-        var root = CSharpSyntaxTree.ParseText(text).GetRoot();
+        var root = CSharpSyntaxTree.ParseText(text, new CSharpParseOptions(documentationMode: DocumentationMode.None)).GetRoot();
         foreach (var nested in NestedConditionalAnalyzer.Find(root))
             yield return (StyleBaseline.Key(StyleBaseline.NestedConditional, nested), Place(nested));
         foreach (var body in root.DescendantNodes().Where(node => IsBody(node) && IsLong(node)))

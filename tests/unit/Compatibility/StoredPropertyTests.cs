@@ -82,6 +82,8 @@ public sealed class StoredPropertyTests
     /// <summary>Whether the path ends with the name, or lies below such a path.</summary>
     private static bool Covers(string name, string path)
     {
+        if (!path.Contains(name, StringComparison.Ordinal))
+            return false;
         var steps = name.StartsWith('(') ? name : $".{name}";
         return ".[{(=".Any(next => $".{path}.".Contains($"{steps}{next}", StringComparison.Ordinal));
     }

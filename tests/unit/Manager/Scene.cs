@@ -15,6 +15,7 @@ internal sealed class Scene
 {
     private readonly WorkQueue queue = new();
     private ulong counter;
+    private (ClusterState? State, DateTimeOffset Now, DateTimeOffset? WakeAt) compared;
 
     internal Scene(int nodes = 1, Swarm? swarm = null)
     {
@@ -61,8 +62,7 @@ internal sealed class Scene
             var decision = Plan();
             if (decision.Commands.Count == 0)
             {
-                ReferenceChecks.IndexesAreRight(State);
-                ReferenceChecks.NoWorkIsMissed(State, Now, decision.WakeAt);
+                CompareWithReference(decision.WakeAt);
                 return rounds;
             }
 
@@ -160,6 +160,17 @@ internal sealed class Scene
 
     internal static ServiceSpec Publishing(ServiceSpec spec, params PortConfig[] ports) =>
         spec with { EndpointSpec = new() { Ports = ports } };
+
+    /// <summary>Both checks are functions of their arguments, so neither is repeated with the same ones.</summary>
+    private void CompareWithReference(DateTimeOffset? wakeAt)
+    {
+        var isNewState = !ReferenceEquals(compared.State, State);
+        if (isNewState)
+            ReferenceChecks.IndexesAreRight(State);
+        if (isNewState || (compared.Now, compared.WakeAt) != (Now, wakeAt))
+            ReferenceChecks.NoWorkIsMissed(State, Now, wakeAt);
+        compared = (State, Now, wakeAt);
+    }
 
     private void Fill(Span<byte> bytes)
     {

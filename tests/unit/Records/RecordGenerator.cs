@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Globalization;
@@ -32,28 +33,33 @@ internal sealed class RecordGenerator(SeededRandom random, Fill fill)
 {
     private const int MaxDepth = 12;
     private static readonly string[] Texts = ["a", "b", "c", "web", "net", "ü – “x”", "10.0.1.0/24", "10.0.1.7", ""];
-    private static readonly NullabilityInfoContext Nullability = new();
-    private static readonly Lock Guard = new();
+
+    // Reflection would take most of the tests' time.
+    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> KnownMembers = new();
+    private static readonly ConcurrentDictionary<Type, ConstructorInfo?> KnownConstructors = new();
+    private static readonly ConcurrentDictionary<Type, Type?> KnownItems = new();
+    private static readonly ConcurrentDictionary<Type, Type[]> KnownKinds = new();
+    private static readonly ConcurrentDictionary<PropertyInfo, bool> KnownNullability = new();
 
     internal object Make(Type type) => Value(type, 0) ?? throw new InvalidOperationException($"no {type}");
 
     /// <summary>The members that JSON carries.</summary>
-    internal static IEnumerable<PropertyInfo> Members(Type type) => type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+    internal static IEnumerable<PropertyInfo> Members(Type type) => KnownMembers.GetOrAdd(type, key => [.. FindMembers(key)]);
+
+    private static IEnumerable<PropertyInfo> FindMembers(Type type) => type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
         .Where(p => p.GetIndexParameters().Length == 0
             && p.GetCustomAttribute<JsonIgnoreAttribute>() is not { Condition: JsonIgnoreCondition.Always }
             && p.Name != "EqualityContract"
                 && (p.SetMethod is not null || Primary(type)?.GetParameters().Any(a => a.Name == p.Name) == true));
 
-    internal static bool MayBeNull(PropertyInfo member)
-    {
-        lock (Guard)
-            return Nullable.GetUnderlyingType(member.PropertyType) is not null
-                || (!member.PropertyType.IsValueType && Nullability.Create(member).ReadState == NullabilityState.Nullable);
-    }
+    internal static bool MayBeNull(PropertyInfo member) => KnownNullability.GetOrAdd(member, key =>
+        Nullable.GetUnderlyingType(key.PropertyType) is not null
+        || (!key.PropertyType.IsValueType && new NullabilityInfoContext().Create(key).ReadState == NullabilityState.Nullable));
 
-    internal static Type? ItemOf(Type type) =>
-        type.IsArray ? type.GetElementType()
-        : type == typeof(string) ? null
+    internal static Type? ItemOf(Type type) => type == typeof(string) ? null : KnownItems.GetOrAdd(type, FindItem);
+
+    private static Type? FindItem(Type type) => type.IsArray
+        ? type.GetElementType()
         : new[] { type }.Concat(type.GetInterfaces())
             .FirstOrDefault(i => i.IsGenericType && i.GetGenericTypeDefinition() == typeof(IEnumerable<>))?.GetGenericArguments()[0];
 
@@ -126,8 +132,8 @@ internal sealed class RecordGenerator(SeededRandom random, Fill fill)
     {
         if (type.IsAbstract)
         {
-            var kinds = type.GetCustomAttributes<JsonDerivedTypeAttribute>().Select(a => a.DerivedType).ToList();
-            return Record(kinds[random.Below(kinds.Count)], depth);
+            var kinds = KnownKinds.GetOrAdd(type, key => [.. key.GetCustomAttributes<JsonDerivedTypeAttribute>().Select(a => a.DerivedType)]);
+            return Record(kinds[random.Below(kinds.Length)], depth);
         }
 
         var constructor = Primary(type);
@@ -148,7 +154,9 @@ internal sealed class RecordGenerator(SeededRandom random, Fill fill)
     }
 
     /// <summary>The constructor that the serialiser calls; null: the one without parameters.</summary>
-    internal static ConstructorInfo? Primary(Type type) =>
+    internal static ConstructorInfo? Primary(Type type) => KnownConstructors.GetOrAdd(type, FindPrimary);
+
+    private static ConstructorInfo? FindPrimary(Type type) =>
         type.GetConstructors(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
         .Where(c => c.GetParameters() is { Length: > 0 } given && !(given.Length == 1 && given[0].ParameterType == type))
         .OrderByDescending(c => c.GetParameters().Length).FirstOrDefault();

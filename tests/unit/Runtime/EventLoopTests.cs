@@ -57,7 +57,7 @@ public sealed class EventLoopTests : IDisposable
             EventFd.Take(odd);
             done.TrySetResult();
         }));
-        await done.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        await done.Task.WaitAsync(TestTimeout.Default);
         Assert.All(failures, failure => Assert.Equal("no", failure));
     }
 
@@ -75,7 +75,7 @@ public sealed class EventLoopTests : IDisposable
                 throw new InvalidTimeZoneException("not yet");
             done.SetResult();
         }, () => true));
-        await done.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        await done.Task.WaitAsync(TestTimeout.Default);
         await FakeHost.UntilAsync(() => Volatile.Read(ref unwanted) == 3, "it is given up");
         Assert.Equal(
             (1, 2, 3), (failures.Count(f => f == "posted"), failures.Count(f => f == "unwanted"), failures.Count(f => f == "not yet")));

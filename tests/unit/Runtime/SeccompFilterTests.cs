@@ -175,6 +175,7 @@ public sealed class SeccompFilterTests
         var arguments = new ulong[6];
         foreach (var number in Enumerable.Range(0, last + 1).Concat(mentioned.Where(n => n > last)))
         {
+            var ofCall = rules with { Syscalls = [.. rules.Syscalls.Where(r => r.Names.Any(names[number].Contains))] };
             for (var index = 0; index < 3; index++)
             {
                 foreach (var value in Values)
@@ -182,7 +183,7 @@ public sealed class SeccompFilterTests
                     Array.Clear(arguments);
                     arguments[2] = 7;
                     arguments[index] = value & mask;
-                    var expected = Meaning(rules, [.. names[number]], arguments);
+                    var expected = Meaning(ofCall, arguments);
                     var actual = BpfMachine.Run(filter.Instructions, table.AuditArchitecture, (uint)number, arguments);
                     if (expected != actual)
                         Assert.Fail(
@@ -193,9 +194,9 @@ public sealed class SeccompFilterTests
     }
 
     /// <summary>The first rule whose conditions hold, else the default.</summary>
-    private static uint Meaning(OciSeccomp rules, string[] names, ulong[] arguments)
+    private static uint Meaning(OciSeccomp rules, ulong[] arguments)
     {
-        var rule = rules.Syscalls.FirstOrDefault(r => r.Names.Any(names.Contains) && r.Args.All(a => Holds(a, arguments[a.Index])));
+        var rule = rules.Syscalls.FirstOrDefault(r => r.Args.All(a => Holds(a, arguments[a.Index])));
         return rule switch
         {
             null => rules.DefaultAction == "SCMP_ACT_ALLOW" ? Allow : NotPermitted,

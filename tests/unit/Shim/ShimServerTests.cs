@@ -54,7 +54,7 @@ public sealed class ShimServerTests
         }
 
         await stop.CancelAsync();
-        await serving.WaitAsync(TimeSpan.FromSeconds(20));
+        await serving.WaitAsync(TestTimeout.Default);
         Assert.False(File.Exists(path));
     }
 
@@ -63,7 +63,7 @@ public sealed class ShimServerTests
     {
         try
         {
-            while (await connection.ReceiveAsync(new byte[4096]).WaitAsync(TimeSpan.FromSeconds(20)) > 0)
+            while (await connection.ReceiveAsync(new byte[4096]).WaitAsync(TestTimeout.Default) > 0)
             {
                 // a reply
             }

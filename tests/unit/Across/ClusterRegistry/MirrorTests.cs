@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Images.ClusterRegistry.Mirrors;
 
@@ -81,8 +81,8 @@ public sealed class MirrorTests
         var app = RegistryWorld.Digest([7]);
         var list = $$"""{"schemaVersion":2,"manifests":[{{Entry("signature")}},{{Entry("sbom")}}]}""";
         var asked = 0;
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore();
         await using var hub = builder.Build();
         hub.Urls.Add("http://127.0.0.1:0");
         hub.Run(async http =>

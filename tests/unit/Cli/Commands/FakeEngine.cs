@@ -2,7 +2,6 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Server;
 
@@ -30,9 +29,8 @@ public sealed class FakeEngine : IAsyncDisposable
     internal static async Task<FakeEngine> StartAsync()
     {
         var socket = Path.Combine(Path.GetTempPath(), $"orch-fake-{Guid.NewGuid():N}.sock");
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(k => k.ListenUnixSocket(socket));
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.ListenUnixSocket(socket));
         var built = builder.Build();
         var fake = new FakeEngine(built, socket);
         built.Run(fake.RespondAsync);

@@ -40,7 +40,7 @@ public sealed class SpliceTests
         var both = new Splice(Client, manager, ClientEofMode.EndsInput);
         var splice = both.RunAsync(TestContext.Current.CancellationToken);
         var sent = SendAsync();
-        using var got = new MemoryStream();
+        using var got = new MemoryStream(bytes.Length);
         var copying = output.Reader.CopyToAsync(got, TestContext.Current.CancellationToken);
         Assert.True(await splice);
         await output.Writer.CompleteAsync();
@@ -49,7 +49,7 @@ public sealed class SpliceTests
         Assert.Null(both.Error);
         await echo;
         Assert.Equal(bytes.Length, got.Length);
-        Assert.Equal(SHA256.HashData(bytes), SHA256.HashData(got.ToArray()));
+        Assert.Equal(bytes.Length, bytes.AsSpan().CommonPrefixLength(got.GetBuffer()));
 
         async Task SendAsync()
         {

@@ -5,7 +5,6 @@ using Orchestrator.Daemon.Joining;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Daemon.Membership;
 
@@ -64,7 +63,7 @@ public sealed class JoinCallTests
                 asked.Add(((DnsEndPoint)address).Host);
                 return responses[asked.Count - 1] is { } failure ? Task.FromException<JoinedNode>(failure) : Task.FromResult(Joined);
             },
-            TimeSpan.FromSeconds(20), new HastyClock());
+            TimeSpan.FromSeconds(20), new SkippingClock());
         return call.RunAsync(
             [("one", new DnsEndPoint("one", 2377)), ("two", new DnsEndPoint("two", 2377))], TestContext.Current.CancellationToken);
     }
@@ -74,4 +73,20 @@ public sealed class JoinCallTests
     private static RpcException Nobody() =>
         new(RpcStatus.Unavailable, "Connection refused",
             new HttpRequestException("", new SocketException((int)SocketError.ConnectionRefused)));
+
+    /// <summary>Time passes only in waits, and these end at once.</summary>
+    private sealed class SkippingClock : TimeProvider
+    {
+        private long ticks;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => ticks;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            ticks += dueTime.Ticks;
+            return System.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
+    }
 }

@@ -22,7 +22,7 @@ public sealed class LeaderLoopsTests
             TimeProvider.System, log);
         var running = loops.RunAsync(stop.Token);
         raft.SetLeadership(new(1, new(1), IsLeader: true));
-        await again.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await again.Task.WaitAsync(TestTimeout.Default);
         Assert.False(running.IsCompleted);
         Assert.Equal([.. Enumerable.Range(0, 3).Select(i => i == failing ? 4 : 1)], begun);
         Assert.Contains(log.Lines, l => l.Contains($"loop {failing} failed", StringComparison.Ordinal));

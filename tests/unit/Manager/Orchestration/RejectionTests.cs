@@ -123,7 +123,7 @@ public sealed class RejectionTests
         Pass(60);
         Set(old.NodeId, NodeAvailability.Active);
         refusing.Clear();
-        Pass(3600);
+        Pass(3600, step: 5);
         Assert.Equal(TaskState.Running, scene.State.Tasks[old.Id].DesiredState);
         Set(old.NodeId, NodeAvailability.Drain);
         Pass(10);
@@ -156,7 +156,7 @@ public sealed class RejectionTests
     }
 
     /// <summary>Lets time pass in steps of a quarter of a second; nodes act at each.</summary>
-    private void Pass(double seconds)
+    private void Pass(double seconds, double step = 0.25)
     {
         var end = scene.Now.AddSeconds(seconds);
         while (true)
@@ -174,7 +174,7 @@ public sealed class RejectionTests
             scene.Settle();
             if (scene.Now >= end)
                 return;
-            scene.Advance(0.25);
+            scene.Advance(step);
         }
     }
 

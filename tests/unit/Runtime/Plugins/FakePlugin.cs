@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 
 namespace Orchestrator.Tests.Unit.Runtime.Plugins;
 
@@ -29,9 +28,8 @@ internal abstract class FakePlugin : IAsyncDisposable
     internal async Task ListenAsync(string socket)
     {
         File.Delete(socket);
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(k => k.ListenUnixSocket(socket));
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.ListenUnixSocket(socket));
         app = builder.Build();
         app.Run(RespondAsync);
         await app.StartAsync();

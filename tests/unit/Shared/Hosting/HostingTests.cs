@@ -64,7 +64,7 @@ public sealed class HostingTests
     {
         await using var supervisor = new LoopSupervisor(TimeProvider.System, NullLogger.Instance, () => 0);
         supervisor.Start("carrier", _ => throw new OutOfMemoryException(), LoopFailurePolicy.Restart);
-        await Assert.ThrowsAsync<OutOfMemoryException>(() => supervisor.Failed.WaitAsync(TimeSpan.FromSeconds(30)));
+        await Assert.ThrowsAsync<OutOfMemoryException>(() => supervisor.Failed.WaitAsync(TestTimeout.Default));
     }
 
     private static Mailbox<int> Filled(OverflowPolicy policy, int messages)

@@ -214,7 +214,7 @@ public sealed class HijackTests : IAsyncLifetime
     {
         using var limit = new CancellationTokenSource(TestTimeout.Default, TimeProvider.System);
         var heard = "";
-        var buffer = new byte[4096];
+        var buffer = new byte[1 << 18];
         while (!heard.Contains(until, StringComparison.Ordinal))
         {
             var count = await socket.ReceiveAsync(buffer, limit.Token);

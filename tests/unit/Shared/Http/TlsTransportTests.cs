@@ -74,7 +74,7 @@ public sealed class TlsTransportTests : IAsyncLifetime
         using (var client = Client())
             (await client.GetAsync(
                 new Uri("https://server/0"), HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken)).Dispose();
-        Assert.True(await ended.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
+        Assert.True(await ended.WaitAsync(TestTimeout.Default, TestContext.Current.CancellationToken));
     }
 
     private HttpClient Client() => new(new SocketsHttpHandler

@@ -108,7 +108,7 @@ public sealed class ContainerFailureTests
     /// <summary>The one injected failure may be the caller's; the same call works afterwards.</summary>
     private static async Task SucceedsAsync(Func<Task> call)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var timeout = new CancellationTokenSource(TestTimeout.Default);
         try
         {
             await call().WaitAsync(timeout.Token);

@@ -29,7 +29,8 @@ internal sealed class FakeServers : IAsyncDisposable
     private const string Login = """
         [ -e "$host.sock" ] || exit 255
         dial() {
-            perl -MSocket -e 'socket $s, AF_UNIX, SOCK_STREAM, 0; connect $s, pack_sockaddr_un shift or die $!; $keep = shift; if (fork) {
+            # AF_UNIX and SOCK_STREAM are both 1. Loading the module that names them takes longer than the whole call.
+            perl -e 'socket $s, 1, 1, 0; connect $s, pack("S Z108", 1, shift) or die $!; $keep = shift; if (fork) {
                 syswrite STDOUT, $b while sysread $s, $b, 65536 } else {
                 close STDOUT; syswrite $s, $b while sysread STDIN, $b, 65536; shutdown $s, 1 unless $keep }' "$host.sock" "$1"
         }
