@@ -51,7 +51,8 @@ build_suites() {
         begin_step build
         # After a small edit, a restore and a second process of MSBuild would take longer than all of its other work.
         stamp=$parts/${suite//\//-}.restored options=()
-        [ "$(cat "$stamp" 2>/dev/null)" != "$settings" ] || options=(--no-restore -maxCpuCount:1)
+        [ "$(cat "$stamp" 2>/dev/null)" != "$settings" ] || options=(--no-restore)
+        [[ $suite != unit/* ]] || options+=(-maxCpuCount:1)
         rm -f "$stamp"
         build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false "${options[@]}" || abort "the build failed"
         echo "$settings" >"$stamp"

@@ -18,6 +18,8 @@ xunit() { # PROJECT [-OPTION[=VALUE]…]
     for option in "${@:2}"; do
         [[ $option = *=* ]] && options+=("${option%%=*}" "${option#*=}") || options+=("$option")
     done
+    # .NET counts calls only after a pause in which no new code runs, and a suite of small tests makes few such pauses.
+    [[ $1 != Unit* ]] || local -x DOTNET_TC_CallCountingDelayMs=0 DOTNET_GCgen0size=8000000
     # Most of the CPU time of a short .NET program is compilation. It is faster if pages can be both writable and executable, and if a
     # method is optimised after 1,024 (0x400) calls instead of 30. Idle threads sleep at once, because other tests need the CPU.
     DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=400 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 \
