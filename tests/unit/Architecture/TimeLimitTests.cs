@@ -61,7 +61,7 @@ public sealed class TimeLimitTests
 
     private sealed class SampleRun : IMessageSink
     {
-        internal FakeTimeProvider Time { get; } = new();
+        internal SampleClock Time { get; } = new();
 
         internal TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -70,10 +70,16 @@ public sealed class TimeLimitTests
         public bool OnMessage(IMessageSinkMessage message)
         {
             Messages.Enqueue(message);
-            if (message is IErrorMetadata)
-                Time.Advance(Limit); // ends the wait for the sample's cleanup
             return true;
         }
+    }
+
+    /// <summary>Only the samples move it. The shorter wait for a sample's cleanup ends at once.</summary>
+    private sealed class SampleClock : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => dueTime < Limit
+            ? System.CreateTimer(callback, state, TimeSpan.Zero, period)
+            : base.CreateTimer(callback, state, dueTime, period);
     }
 
     private sealed class Awaiting
