@@ -44,12 +44,24 @@ build_solution() {
 
 # build_suites SUITE… builds without the analyzers, as ./orch does, so that each finds the other's work.
 build_suites() {
-    local suite
+    local suite stamp settings options
     parts="$root/build/quick.parts"
+    settings=$(digest src tests -type f ! -name '*.csproj' ! -name '*.props' -o)
     for suite in "$@"; do
         begin_step build
-        build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false || abort "the build failed"
+        # After a small edit, a restore and a second process of MSBuild would take longer than all of its other work.
+        stamp=$parts/${suite//\//-}.restored options=()
+        [ "$(cat "$stamp" 2>/dev/null)" != "$settings" ] || options=(--no-restore)
+        [[ $suite != unit/* ]] || options+=(-maxCpuCount:1)
+        rm -f "$stamp"
+        build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false "${options[@]}" || abort "the build failed"
+        echo "$settings" >"$stamp"
     done
+}
+
+# build_chosen SUITE OPTION… builds what the chosen tests need. The project in tests/unit references those in its folders.
+build_chosen() {
+    if [[ $(projects_of "$@") =~ ^Unit\.([A-Za-z]+)$ ]]; then build_suites "unit/${BASH_REMATCH[1]}"; else build_suites "$1"; fi
 }
 
 build_project() { # PROJECT OPTION…
