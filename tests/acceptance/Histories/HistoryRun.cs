@@ -56,7 +56,8 @@ internal sealed class HistoryRun(LabStack stack)
     internal async Task RollBackAsync()
     {
         var result = await stack.TryAsync("stack rollback app");
-        if (Regex.IsMatch(result.Error, "stack app (not found|does not have a previous version|has no earlier release)", RegexOptions.ExplicitCapture))
+        var hasNoTarget = Regex.IsMatch(result.Error, "stack app (?:not found|does not have a previous version|has no earlier release)");
+        if (hasNoTarget)
             return;
         var target = Regex.Match(result.Output, @"(?<=^Rolling app back to version )\d+");
         violation = model.RecordRollback(target.Success ? int.Parse(target.Value, CultureInfo.InvariantCulture) : null, result);

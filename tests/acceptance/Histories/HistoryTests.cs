@@ -10,10 +10,10 @@ public sealed class HistoryTests
     [Fact]
     public Task Random_histories_break_no_invariant_apart_from_the_known_faults()
     {
-        var first = ReadNumber("ORCH_HISTORY_SEED", 1);
+        var seeds = Enumerable.Range(ReadNumber("ORCH_HISTORY_SEED", 1), ReadNumber("ORCH_HISTORY_COUNT", 6));
         IEnumerable<(string Name, ImmutableArray<Step> Steps)> histories = Environment.GetEnvironmentVariable("ORCH_HISTORY") is { } texts
             ? texts.Split(';').Select(text => (text, Steps.Parse(text)))
-            : Enumerable.Range(first, ReadNumber("ORCH_HISTORY_COUNT", 6)).Select(seed => ($"seed {seed}", HistoryGenerator.Generate((ulong)seed)));
+            : seeds.Select(seed => ($"seed {seed}", HistoryGenerator.Generate((ulong)seed)));
         return CheckAllAsync(histories, history => CheckAsync(history.Name, history.Steps));
     }
 

@@ -7,7 +7,8 @@ public sealed class SearchTests
 {
     private static readonly KnownFault Planted = new("", "A:.*", "!copies mount-uploads deploy.* write-upload rollback", "");
 
-    private static readonly ImmutableArray<Step>[] Drawn = [.. Enumerable.Range(1, 200).Select(seed => HistoryGenerator.Generate((ulong)seed))];
+    private static readonly ImmutableArray<Step>[] Drawn =
+        [.. Enumerable.Range(1, 200).Select(seed => HistoryGenerator.Generate((ulong)seed))];
 
     [Fact]
     public void Two_hundred_histories_have_every_step() => Assert.Empty(Steps.All.Except(Drawn.SelectMany(history => history)));

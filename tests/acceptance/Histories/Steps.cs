@@ -4,13 +4,14 @@ using static Orchestrator.Tests.Acceptance.Histories.Topics;
 
 namespace Orchestrator.Tests.Acceptance.Histories;
 
-/// <summary>All steps, by the part of a history in which they are drawn. A history begins with a service <c>web</c> without mounts.</summary>
+/// <summary>All steps, by the part of a history in which they are drawn. At first there is only <c>web</c>, without mounts.</summary>
 internal static class Steps
 {
     /// <summary>Each topic's mounts and settings.</summary>
     internal static ImmutableArray<Step> Foundations { get; } =
     [
-        Edit("mount-code", Code, (p, at) => p.WithMount(Local(Targets.Code, "src")).WithFiles(at.Content, "src/index", "src/vendor/library")),
+        Edit("mount-code", Code, (p, at) =>
+            p.WithMount(Local(Targets.Code, "src")).WithFiles(at.Content, "src/index", "src/vendor/library")),
         Edit("mount-settings", Settings, (p, at) => p.WithMount(Local(Targets.Settings, "site.conf")).WithFiles(at.Content, "site.conf")),
         Edit("mount-assets", Settings, (p, at) => BuildAssets(p.WithMount(Local(Targets.Assets, "dist") with { IsReadOnly = true }), at)),
         Edit("mount-uploads", Uploads, (p, _) => p.WithMount(Local(Targets.Uploads, "data"))),
@@ -45,7 +46,7 @@ internal static class Steps
     [
         Edit("edit-variable", None, (p, at) => p with { Release = at.Number }, weight: 2),
         Edit("edit-code", Code, (p, at) => p.WithFiles(at.Content, "src/index"), weight: 4),
-        Edit("rename-page", Code, (p, at) => p.WithoutFiles(path => path.StartsWith("src/page")).WithFiles(at.Content, $"src/page{at.Number}"), 2),
+        Edit("rename-page", Code, RenamePage, weight: 2),
         Edit("edit-library", Code, (p, at) => p.WithFiles(at.Content, "src/vendor/library")),
         Edit("edit-settings", Settings, (p, at) => p.WithFiles(at.Content, "site.conf"), weight: 2),
         Edit("build-assets", Settings, BuildAssets),
@@ -103,7 +104,8 @@ internal static class Steps
         Operate("power-cut", Nodes, run => run.CutPowerAsync(), weight: 4),
     ];
 
-    internal static ImmutableArray<Step> All { get; } = [.. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events];
+    internal static ImmutableArray<Step> All { get; } =
+        [.. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events];
 
     internal static ImmutableArray<Step> Parse(string history) =>
     [
@@ -123,6 +125,9 @@ internal static class Steps
 
     private static Project Rename(Project project, string target, EditContext at) =>
         project.ChangeMount(target, mount => mount.Source == "" ? mount : mount with { Source = $"{mount.Source}{at.Number}" });
+
+    private static Project RenamePage(Project project, EditContext at) =>
+        project.WithoutFiles(path => path.StartsWith("src/page", StringComparison.Ordinal)).WithFiles(at.Content, $"src/page{at.Number}");
 
     private static Project BuildAssets(Project project, EditContext at) => project
         .WithoutFiles(path => Targets.FromPath(path) == Targets.Assets).WithFiles(at.Content, "dist/index", $"dist/bundle{at.Number}");

@@ -12,7 +12,8 @@ internal static class ComposeFile
     private const string Server = """restart: always, command: [sh, -c, 'trap "exit 0" TERM; trap "exit 1" USR1; sleep 1d & wait']""";
 
     /// <summary>With a health check it never counts as running, however slow the machine is.</summary>
-    private const string BrokenServer = """command: ["false"], healthcheck: {test: [CMD, "false"]}, deploy: {restart_policy: {delay: 1s}}""";
+    private const string BrokenServer =
+        """command: ["false"], healthcheck: {test: [CMD, "false"]}, deploy: {restart_policy: {delay: 1s}}""";
 
     internal static string Format(Project project, string repository)
     {
@@ -20,7 +21,9 @@ internal static class ComposeFile
             (project.HasCopies, "copies: 1, every: 2s, failover: {max_age: 10m}"),
             (project.HasBackups, $"backup: {{to: {repository}, password: key}}"));
         var settings = Mapping(
-            (project.IsProtected, "protected: true"), (project.RollsBack, "on_failure: rollback"), (volumes != "{}", $"volumes: {volumes}"));
+            (project.IsProtected, "protected: true"),
+            (project.RollsBack, "on_failure: rollback"),
+            (volumes != "{}", $"volumes: {volumes}"));
         var named = project.Mounts.Values.Select(mount => (mount.Kind == SourceKind.NamedVolume, $"{mount.Source}: {{}}"));
         return $"""
             x-orch: {settings}

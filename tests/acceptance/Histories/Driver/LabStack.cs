@@ -11,8 +11,8 @@ internal sealed class LabStack(LabCluster lab) : IAsyncDisposable
     private const string StartTime = "cut -d \" \" -f 22 /proc/1/stat";
 
     private readonly Laptop laptop = new();
-    private readonly CommandRunner orch = new(
-        ["env", "ORCH_MONITOR=100ms", "BACKUP_KEY=test", "GIT_CONFIG_GLOBAL=/dev/null", OrchBinary.Client, "-H", $"unix://{lab.Socket("host1")}"]);
+    private readonly CommandRunner orch =
+        new(["env", "ORCH_MONITOR=100ms", "BACKUP_KEY=test", "GIT_CONFIG_GLOBAL=/dev/null", .. lab.Orch().Prefix]);
 
     internal LabCluster Lab => lab;
 

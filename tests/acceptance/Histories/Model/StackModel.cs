@@ -42,7 +42,8 @@ internal sealed class StackModel
         return !IsRegistryAway && (hasCopies || !Files.Written.Any());
     }
 
-    internal void RecordWrite(string path, string content) => Files.RecordWrite(path, content, allowed[Targets.Writer(Targets.FromPath(path))]);
+    internal void RecordWrite(string path, string content) =>
+        Files.RecordWrite(path, content, allowed[Targets.Writer(Targets.FromPath(path))]);
 
     /// <summary>Takes the number that the stack gives its present version.</summary>
     internal void RecordNumber(int number) => numbered[number] = allowed;
