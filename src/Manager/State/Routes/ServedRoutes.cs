@@ -61,11 +61,8 @@ internal static class ServedRoutes
         var prefix = $"{service.Stack}_";
         var key = auth.Service.StartsWith(prefix, StringComparison.Ordinal) ? auth.Service[prefix.Length..] : auth.Service;
         var name = key.Replace('_', '-');
-        return auth with
-        {
-            Service = service.FindAuthServer(auth)?.Value ?? "",
-            Host = auth.Port is null or 80 ? name : FormattableString.Invariant($"{name}:{auth.Port}"),
-        };
+        var host = auth.Port is null or 80 ? name : FormattableString.Invariant($"{name}:{auth.Port}");
+        return auth with { Service = service.FindAuthServer(auth)?.Value ?? "", Host = auth.PreserveHost ? null : host };
     }
 
     private static bool IsProtected(HttpRoute route) =>

@@ -39,7 +39,7 @@ internal static class SpecPropertyPolicy
             + "Satisfy ErrorPage? ErrorService! HasTemporaryRedirect HasTemporaryHttpsRedirect",
         [typeof(RouteCondition)] = "Subject Name Values Pattern IsNegated",
         [typeof(RewriteRule)] = "Pattern To IsPermanent",
-        [typeof(ForwardAuthConfig)] = "Service? Port Path Protocol Headers Cookies Login Host!",
+        [typeof(ForwardAuthConfig)] = "Service? Port Path Protocol Headers Cookies Login PreserveHost Host!",
         [typeof(CorsConfig)] = "Origins OriginPatterns Methods Headers Expose Credentials MaxAge",
         [typeof(BasicAuthConfig)] = "Secret? Users Realm",
         [typeof(RateLimitConfig)] = "Requests Period Burst",

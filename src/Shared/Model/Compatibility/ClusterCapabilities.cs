@@ -16,6 +16,7 @@ public static partial class ClusterCapabilities
 
     private static readonly Version Release12 = new(0, 12, 0);
     private static readonly Version Release13 = new(0, 13, 0);
+    private static readonly Version Release14 = new(0, 14, 0);
 
     // It has no initialiser, because those of the three files run in no defined order. Only the entries' initialisers change it.
     private static List<ClusterCapability>? entries;
@@ -336,6 +337,13 @@ public static partial class ClusterCapabilities
 
     /// <summary>A node sends and receives the files of its volumes.</summary>
     public static ClusterCapability VolumeArchives { get; } = Add(new("a copy of a volume's files", Release13, OneNode));
+
+    /// <summary>The leader leaves the host out of the proxies' table, so proxies of every release send that of the request.</summary>
+    public static ClusterCapability PreservedAuthHost { get; } = Add(new("a route with forward_auth.preserve_host", Release14, Managers)
+    {
+        IsUsedBy = spec => RouteLabels.Effective(spec, null).Routes.Any(route => route.ForwardAuth is { PreserveHost: true }),
+        StoredProperties = ["ForwardAuth.PreserveHost"],
+    });
 
     private static ClusterCapability Add(ClusterCapability capability)
     {

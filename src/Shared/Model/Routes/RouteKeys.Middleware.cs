@@ -94,6 +94,8 @@ public static partial class RouteKeys
             "the cookies that it may set for a client that it admits"),
         Key.Create("forward_auth.login", Text, r => r.ForwardAuth?.Login, (r, v) => With(r, Auth(r) with { Login = v }),
             "the URL to which a browser is sent if the service responds with 401"),
+        Key.Create("forward_auth.preserve_host", Flag, r => r.ForwardAuth?.PreserveHost,
+            (r, v) => With(r, Auth(r) with { PreserveHost = v == true }), "it gets the request's `Host` in place of its own name"),
     ];
 
     private static Key[] CorsKeys() =>

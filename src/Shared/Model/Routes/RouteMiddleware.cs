@@ -30,7 +30,10 @@ public sealed record ForwardAuthConfig
     /// <summary>The URL to which a browser is sent in place of a 401. <c>{url}</c>, or else <c>rd</c>, gets the request's URL.</summary>
     public string? Login { get; init; }
 
-    /// <summary>In a proxy's table: the header <c>Host</c> of the requests to the service.</summary>
+    /// <summary>The service gets the request's <c>Host</c> in place of its own name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool PreserveHost { get; init; }
+
+    /// <summary>In a proxy's table: the header <c>Host</c> of the requests to the service; null: that of the client.</summary>
     public string? Host { get; init; }
 }
 

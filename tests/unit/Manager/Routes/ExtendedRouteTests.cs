@@ -37,6 +37,17 @@ public sealed class ExtendedRouteTests
         Assert.False(scene.State.RouteIndex.Forwards(server));
     }
 
+    [Theory]
+    [InlineData("false", "auth:9091")]
+    [InlineData("true", null)]
+    public async Task The_proxies_send_the_server_its_own_name_unless_the_route_preserves_the_host(string preserves, string? host)
+    {
+        var scene = await CreateAsync();
+        var asking = Asking("shop_auth").Replace("'shop_auth'", $"'shop_auth','PreserveHost':{preserves}", StringComparison.Ordinal);
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack($"{asking},{Auth}"));
+        Assert.Equal(host, Assert.Single(Served(scene.State).Extended).ForwardAuth!.Host);
+    }
+
     [Fact]
     public async Task A_server_at_zero_replicas_is_a_problem_of_the_routes_that_ask_it()
     {
