@@ -18,6 +18,9 @@ internal sealed record ComposeFile
 
     public bool IsProtected { get; init; }
 
+    /// <summary>Null if the file is not read for a deploy.</summary>
+    public DialectChoice? Dialect { get; init; }
+
     /// <summary>The effects of the variables that other deployers have stored; null if the files use none.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
     public IReadOnlyList<ComposeService> Services { get; init; } = [];
@@ -71,6 +74,9 @@ internal sealed record ComposeService
 
     /// <summary><c>host</c> or <c>none</c>, or null if the service is attached to networks.</summary>
     public string? NetworkMode { get; init; }
+
+    /// <summary>The service that <c>network_mode</c> names.</summary>
+    public ComposeDependency? NetworkOwner { get; init; }
     public IReadOnlyList<ComposeReference> Secrets { get; init; } = [];
     public IReadOnlyList<ComposeReference> Configs { get; init; } = [];
     public ServiceMode Mode { get; init; } = new();
@@ -90,6 +96,28 @@ internal sealed record ComposeService
     public JobSchedule? Schedule { get; init; }
     public AutoscaleConfig? Autoscale { get; init; }
     public IReadOnlyList<ComposeRoute> Routes { get; init; } = [];
+
+    /// <summary>The part of the service's spec that says where its tasks can run.</summary>
+    internal ServiceSpec ToPlacementSpec(IReadOnlyList<ComposeVolume> volumes) => new()
+    {
+        Mode = Mode,
+        Labels = ServiceLabels,
+        Orch = new() { Autoscale = Autoscale },
+        EndpointSpec = new() { Ports = Ports },
+        TaskTemplate = new()
+        {
+            Placement = Placement,
+            Networks = NetworkMode is { } mode ? [new() { Target = mode }] : [],
+            ContainerSpec = Container with
+            {
+                Mounts =
+                [
+                    .. from mount in Container.Mounts
+                       select mount with { Source = volumes.FirstOrDefault(volume => volume.Key == mount.Source)?.Name },
+                ],
+            },
+        },
+    };
 }
 
 /// <summary>One entry of <c>depends_on</c>: the other service by its key in the file.</summary>

@@ -90,6 +90,7 @@ internal static class StackDeploy
         await images.SkipAsync(selection.Skipped, stack, stop);
         await images.BuildAsync(selection.Chosen, stack, output, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
+        await DialectLine.WriteAsync(output, file, stack);
         var mounts = new StackMountResolver(call, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };
         spec = selection.Apply(await mounts.ResolveAsync(spec, file, stack, stop));
         var path = EngineClient.Query(

@@ -17,6 +17,7 @@ internal static class StackDryRun
         await images.SkipAsync(selection.Skipped, stack, stop);
         await images.SkipBuildsAsync(selection.Chosen, stack, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
+        await DialectLine.WriteAsync(call.Shell.Out, file, stack);
         var mounts = new StackMountResolver(call, options.Project)
         {
             Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, IsDryRun = true,

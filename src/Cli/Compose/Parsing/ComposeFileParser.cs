@@ -20,7 +20,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var top = new MapReader(source, "", problems, context.Types);
         top.TextOrNumber("version");
         var name = top.Text("name");
-        var (onFailure, isProtected, volumeDefaults) = ExtensionParser.ReadStack(top);
+        var own = ExtensionParser.ReadStack(top);
         top.Refuse("models", "does not work: orch runs containers only");
 
         var networks = top.Map("networks") is { } section ? ReadNetworks(section) : [];
@@ -29,9 +29,11 @@ internal sealed class ComposeFileParser(ParserContext context)
         var payloads = new PayloadParser(context);
         var (secrets, configs) = (payloads.Read(top, "secrets"), payloads.Read(top, "configs"));
         IReadOnlyList<ComposeService> services = [];
+        DialectChoice? dialect = null;
         if (top.Map("services") is { } all)
         {
-            services = ReadServices(all, declared, onFailure);
+            dialect = ChooseDialect(all, own.Dialect);
+            services = new JoinedNetworks(ReadServices(all, declared, dialect, own.OnFailure), volumes, problems).Apply();
             CheckNetworks(services, networks);
             CountUses(services, volumes, networks, [.. secrets, .. configs]);
             services = MigrationDependencies.Add(new DependencyChecks(leftOut, problems).Check(services));
@@ -54,16 +56,30 @@ internal sealed class ComposeFileParser(ParserContext context)
         return new ComposeFile
         {
             Name = name, Services = services, Networks = networks, Volumes = volumes, Secrets = secrets, Configs = configs, Source = source,
-            OnFailure = onFailure, IsProtected = isProtected, VolumeDefaults = volumeDefaults, Paths = context.Paths.All,
+            OnFailure = own.OnFailure, IsProtected = own.IsProtected, VolumeDefaults = own.Volumes, Paths = context.Paths.All,
+            Dialect = dialect,
         };
     }
 
-    private List<ComposeService> ReadServices(MapReader section, HashSet<string> volumes, DeployFailureAction? onFailure)
+    private DialectChoice? ChooseDialect(MapReader section, Dialect? stated)
+    {
+        if (context.Inputs.Deployed is not { } stack)
+            return null;
+        var enabled = section.WithoutExtensions().Where(entry => entry.Value is MappingNode)
+            .Select(entry => (entry.Key, Body: section.Nested((MappingNode)entry.Value, entry.Key)))
+            .Where(service => IsEnabled(service.Body.TextsOrEmpty("profiles")));
+        return DialectRule.Choose(stated, stack, [.. enabled]);
+    }
+
+    private List<ComposeService> ReadServices(
+        MapReader section, HashSet<string> volumes, DialectChoice? dialect, DeployFailureAction? onFailure)
     {
         var services = new List<ComposeService>();
         var parser = new ServiceParser(context, volumes);
         var names = section.Entries.Select(entry => entry.Key).ToHashSet(StringComparer.Ordinal);
-        var deploying = context.Inputs.Deployed is { } stack ? new ComposeKeyParser(parser, stack, names) { OnFailure = onFailure } : null;
+        var deploying = dialect is null
+            ? null
+            : new ComposeKeyParser(parser, context.Inputs.Deployed!, dialect, names) { OnFailure = onFailure };
         foreach (var entry in section.WithoutExtensions())
         {
             if (!ComposeNames.IsValid(entry.Key))
@@ -185,8 +201,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     /// <summary>Warns in Docker's own words, once for the whole file (docker/cli, cli/command/stack/loader).</summary>
     private void WarnOfIgnored(MappingNode source)
     {
-        // A deploy refuses some of these keys, and must not say that it ignores them.
-        if (source.Find("services")?.Value is not MappingNode services || (problems.Any && context.Inputs.Deployed is not null))
+        if (source.Find("services")?.Value is not MappingNode services)
             return;
         var used = services.Entries.Select(e => e.Value).OfType<MappingNode>()
             .SelectMany(s => s.Entries.Select(e => e.Key)).ToHashSet(StringComparer.Ordinal);

@@ -8,7 +8,10 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Cli.Compose.Parsing;
 
 /// <summary>The top-level <c>x-orch</c>.</summary>
-internal sealed record StackExtension(DeployFailureAction? OnFailure, bool IsProtected, Dictionary<string, ComposeSetting> Volumes);
+internal sealed record StackExtension(DeployFailureAction? OnFailure, bool IsProtected, Dictionary<string, ComposeSetting> Volumes)
+{
+    internal Dialect? Dialect { get; init; }
+}
 
 /// <summary>
 /// Parses <c>x-orch</c>, the key under which a file has the settings that Compose lacks. Other tools ignore it, like every key that begins
@@ -24,12 +27,13 @@ internal static class ExtensionParser
         if (top.Map(ComposeNames.Extension) is not { } map)
             return new(null, IsProtected: false, []);
         var action = map.OneOf("on_failure", "rollback", "pause");
+        var dialect = Dialect.Find(map.OneOf("dialect", Dialect.Compose.Name, Dialect.Swarm.Name));
         var isProtected = map.Flag("protected") == true;
         var volumes = VolumeExtensionParser.Read(map, "volumes");
         foreach (var setting in volumes.Where(pair => VolumeLabels.NamesCommand(pair.Key)).Select(pair => pair.Value))
             map.Problems.Add(setting.At, $"{setting.Subject} suits one volume only: give it in that volume's own {ComposeNames.Extension}");
         map.Close();
-        return new(action == "rollback" ? DeployFailureAction.Rollback : null, isProtected, volumes);
+        return new(action == "rollback" ? DeployFailureAction.Rollback : null, isProtected, volumes) { Dialect = dialect };
     }
 
     /// <returns>The service with everything that the key sets.</returns>

@@ -7,7 +7,6 @@ namespace Orchestrator.Cli.Compose.Parsing;
 /// </summary>
 internal static class IgnoredKeys
 {
-    /// <summary>A deploy refuses those that change what runs, unless the service exists and has always ignored them.</summary>
     internal static readonly string[] Unsupported = ["annotations", "attach", "cgroup_parent", "develop", "mac_address"];
 
     /// <summary>

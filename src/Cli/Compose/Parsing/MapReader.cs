@@ -81,6 +81,13 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
             problems.Add(entry.At, $"{PathOf(key)} {sentence}");
     }
 
+    /// <summary>Says why the key has no effect, if it is set.</summary>
+    internal void WarnOfIgnored(string key, string reason)
+    {
+        if (Take(key) is not null)
+            problems.WarnOfIgnored(map.Find(key)!.At, PathOf(key), reason);
+    }
+
     internal void Wrong(ComposeNode node, string key, string expected) =>
         problems.Add(node.At, $"{PathOf(key)} must be {expected}, not {node.Kind}");
 

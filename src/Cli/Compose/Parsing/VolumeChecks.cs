@@ -1,6 +1,5 @@
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -34,9 +33,9 @@ internal static class VolumeChecks
                 var volume = volumes[mount.Source!];
                 unused.Remove(volume.Key);
                 var converted = VolumeConversion.Convert(mount, volume, "stack", secret => secret);
+                var placed = service.ToPlacementSpec(file.Volumes);
                 // The owner of an external volume may be in another stack, which only the manager knows.
-                if (VolumeMounts.RefuseSettings(converted, Placed(file, service), () => volume.External || HasOwner(file, volume))
-                    is { } blocker)
+                if (VolumeMounts.RefuseSettings(converted, placed, () => volume.External || HasOwner(file, volume)) is { } blocker)
                 {
                     problems.Add(volume.At,
                         $"volumes.{volume.Key} cannot follow the task of services.{service.Name}, or have copies or backups: {blocker}");
@@ -50,27 +49,8 @@ internal static class VolumeChecks
 
     private static bool HasOwner(ComposeFile file, ComposeVolume volume) => file.Services.Any(service => service.Container.Mounts.Any(
         mount => mount.Type == "volume" && mount.Source == volume.Key
-            && VolumeMounts.CanOwn(VolumeConversion.Convert(mount, volume, "stack", secret => secret), Placed(file, service))));
-
-    /// <summary>The part of the service's spec that says where its tasks can run.</summary>
-    private static ServiceSpec Placed(ComposeFile file, ComposeService service) => new()
-    {
-        Mode = service.Mode,
-        EndpointSpec = new() { Ports = service.Ports },
-        TaskTemplate = new()
-        {
-            Placement = service.Placement,
-            Networks = service.NetworkMode is { } mode ? [new() { Target = mode }] : [],
-            ContainerSpec = service.Container with
-            {
-                Mounts =
-                [
-                    .. from mount in service.Container.Mounts
-                       select mount with { Source = file.Volumes.FirstOrDefault(volume => volume.Key == mount.Source)?.Name },
-                ],
-            },
-        },
-    };
+            && VolumeMounts.CanOwn(
+                VolumeConversion.Convert(mount, volume, "stack", secret => secret), service.ToPlacementSpec(file.Volumes))));
 
     private static void CheckClusterVolumes(ComposeFile file, IReadOnlyList<ComposeVolume> mounted, ProblemList problems)
     {

@@ -78,6 +78,8 @@ internal sealed class ProblemList
             warnings.Add(warnings.Count < MaxProblems ? message : $"more than {MaxProblems} warnings: the others are not shown");
     }
 
+    internal void WarnOfIgnored(SourceLocation at, string subject, string reason) => Warn($"WARNING: {at}: {subject} is ignored: {reason}");
+
     /// <summary>Records a key of a service that is ignored because of its value. Keys that are always ignored are not recorded.</summary>
     internal void Ignore(string key) => Ignored.Add(key);
 

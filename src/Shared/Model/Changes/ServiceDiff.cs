@@ -61,10 +61,12 @@ public sealed class ServiceDiff(Func<string, string?> networkName)
         var plain = container with { Labels = labels.ToDictionary(StringComparer.Ordinal) };
         var written = spec with
         {
-            Labels = spec.Labels.Where(label => label.Key != ComposeRules.Label).ToDictionary(StringComparer.Ordinal),
+            Labels = spec.Labels.Where(label => label.Key is not (ComposeRules.Label or Dialect.Label))
+                .ToDictionary(StringComparer.Ordinal),
             TaskTemplate = spec.TaskTemplate with { ContainerSpec = plain },
         };
         var service = new RecoveredService(written, file).Write()
+            .Add("dialect", spec.Labels.GetValueOrDefault(Dialect.Label))
             .Add("Compose rules", spec.Labels.GetValueOrDefault(ComposeRules.Label))
             .Add("links", ComposeRules.ListLinks(container)).Add("domainname", container.Labels.GetValueOrDefault(ComposeRules.DomainLabel))
             .Add("forced updates", YamlMap.Number(spec.TaskTemplate.ForceUpdate)).Node

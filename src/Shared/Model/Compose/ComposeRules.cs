@@ -9,7 +9,7 @@ public static class ComposeRules
     /// <summary>The service's label with the words, separated by commas.</summary>
     public const string Label = "orch.compose";
 
-    /// <summary>The keys that Docker's <c>stack deploy</c> ignores take effect, or are refused.</summary>
+    /// <summary>The keys that Docker's <c>stack deploy</c> ignores take effect where they can.</summary>
     public const string Keys = "keys";
 
     /// <summary>The file has no restart policy, and an exit with 0 ends the service.</summary>

@@ -5,6 +5,9 @@ namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class StackDeployTests
 {
+    private const string DialectLine = "Stack hello has the dialect compose, because no service is written for a cluster. "
+        + "An exit with 0 ends web; \"x-orch: {dialect: swarm}\" changes that";
+
     private const string Nodes = """[{"ID":"node1","Spec":{},"Status":{"State":"ready","Addr":"10.0.0.1"}}]""";
 
     [Fact]
@@ -16,7 +19,8 @@ public sealed class StackDeployTests
             .On("GET /nodes", Nodes)
             .OnWatch($$"""{"Services":[{{ListedService.Json}}],"Tasks":[{{ListedService.Task("preparing")}}]}""", $$"""{"Tasks":[{{ListedService.Task("running")}}]}""");
         var ran = await DeployAsync(engine);
-        Assert.Equal("""
+        Assert.Equal($"""
+            {DialectLine}
             Creating network hello_default
             Creating service hello_web
             hello_web  0/1 running, preparing
@@ -38,7 +42,7 @@ public sealed class StackDeployTests
                 """{"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"created"}]}""");
         var ran = await DeployAsync(engine);
         Assert.Equal(0, ran.Code);
-        Assert.StartsWith(
+        Assert.Contains(
             "Creating service hello_web\nhello_web  0/1 running, preparing\nhello_web  1/1 running\n", ran.Out, StringComparison.Ordinal);
         Assert.Contains(engine.Calls,
             c => c.Call.StartsWith("GET /services?status=true&filters={\"id\":[\"svc1svc1svc1svc1svc1svc1s\"]}", StringComparison.Ordinal));
@@ -117,7 +121,8 @@ public sealed class StackDeployTests
             """);
         var ran = await DeployAsync(engine, "--dry-run");
         Assert.Equal(
-            """
+            $"""
+            {DialectLine}
             Would create network hello_back
             Would update service hello_web
               image: web:1 (aaaaaaaaaaaa) -> web:1 (bbbbbbbbbbbb)

@@ -15,6 +15,7 @@ namespace Orchestrator.Tests.Unit.Manager.Deploys;
 public sealed partial class KeyPlanTests
 {
     private const string Base = """
+        x-orch: {dialect: compose}
         services: {web: {image: "web:1"}, db: {image: "db:1", healthcheck: {test: [CMD, ok]}}}
         networks: {one: {}, two: {}}
         volumes: {one: {}, two: {}}

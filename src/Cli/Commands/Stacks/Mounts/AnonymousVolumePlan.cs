@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Settings;
 
@@ -36,7 +37,7 @@ internal static class AnonymousVolumePlan
             var known = named.Find(old => old.Target == mount.Target);
             if (written.IsLocal)
                 return null;
-            var reason = known is not null || written.AsksForVolume ? null : FindReason(service, mount.Target, deployed, declared);
+            var reason = known is not null || written.AsksForVolume ? null : FindReason(service, mount.Target, declared, context);
             if (reason is not null)
             {
                 if (!service.Mode.IsJob && !HasSameImage(service, deployed))
@@ -63,13 +64,16 @@ internal static class AnonymousVolumePlan
 
     /// <summary>The reason why the volume stays anonymous; null if it does not.</summary>
     private static string? FindReason(
-        ServiceSpec service, string target, ServiceMounts? deployed, IReadOnlyDictionary<string, IReadOnlyList<string>> declared)
+        ServiceSpec service, string target, IReadOnlyDictionary<string, IReadOnlyList<string>> declared, MountContext context)
     {
+        // A dialect that the deploy has chosen may be wrong, and must not cost data.
+        if (context.File.Dialect is { IsStated: true } stated && stated.Value == Dialect.Swarm)
+            return "as in Swarm";
         if (service.Mode.IsJob || MountContext.IsAutoscaled(service))
             return "because its tasks come and go";
         if (service.UpdateConfig?.Order == "start-first" || CanaryOptions.Effective(service) is not null)
             return "because an update runs two tasks of a replica at once";
-        if (deployed is null)
+        if (context.FindDeployed(service) is not { } deployed)
             return null;
         var hadIt = deployed.Mounts.FirstOrDefault(old => Clean(old.Target) == Clean(target)) is { } mounted
             ? IsAnonymous(mounted)

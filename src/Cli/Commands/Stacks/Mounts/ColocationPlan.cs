@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Paths;
@@ -28,19 +27,14 @@ internal static class ColocationPlan
                 continue;
             foreach (var member in group)
                 volumes[member.Name] = $"{context.Stack}_network-{context.KeyOf(owner)}";
-            foreach (var key in group.Where(member => !MountContext.CanStayOnOneNode(member)).Select(context.KeyOf))
-            {
-                context.Problems.Add($"{context.File.Services.First(service => service.Name == key).At}: services.{key} shares the network "
-                    + $"of {context.KeyOf(owner)}, so its tasks have to run on one node: give it one replica");
-            }
         }
 
         return services.ConvertAll(service => volumes.TryGetValue(service.Name, out var volume) ? With(service, volume, context) : service);
     }
 
     /// <summary>
-    /// A container that has the engine's socket looks for the others there, and by Compose's labels. A file that places its services
-    /// itself was written for a cluster, and a stack that exists works as it is.
+    /// A container that has the engine's socket looks for the others there, and by Compose's labels. In a file for Swarm it
+    /// knows of other nodes, and a stack that exists works as it is.
     /// </summary>
     private static List<ServiceSpec> ForEngine(List<ServiceSpec> services, MountContext context)
     {
@@ -50,7 +44,7 @@ internal static class ColocationPlan
         var written = context.File.Paths.GetValueOrDefault(MountContext.MountsOf(user).First(IsSocket).Source!);
         var volume = $"{context.Stack}_engine-group";
         var isKept = context.Deployed.Services.Any(service => service.Mounts.Any(mount => mount.Source == volume));
-        var isForOneHost = !context.File.Services.Any(IsForCluster);
+        var isForOneHost = context.File.Dialect?.Value == Dialect.Compose;
         if (written is { IsLocal: true })
             return services;
         if (!isKept && written is not { AsksForVolume: true } && !(isForOneHost && context.Deployed.Services.Count == 0))
@@ -73,10 +67,6 @@ internal static class ColocationPlan
         return services.ConvertAll(service =>
             WithComposeLabels(MountContext.CanStayOnOneNode(service) ? With(service, volume, context) : service, context));
     }
-
-    /// <summary>Programs that know Swarm, such as Traefik, read the labels of services.</summary>
-    private static bool IsForCluster(ComposeService service) => service is { Mode.IsGlobal: true } or { Placement.Constraints.Count: > 0 }
-        || service.ServiceLabels.Keys.Any(label => label is not (ComposeRules.Label or NodePaths.LocalLabel));
 
     private static bool IsSocket(Mount mount) => mount.Type == "bind" && NodePaths.IsEngineSocket(mount.Source);
 

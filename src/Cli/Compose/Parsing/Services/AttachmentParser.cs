@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Networking;
 
@@ -27,18 +26,22 @@ internal static class AttachmentParser
     /// <c>host</c> or <c>none</c>. They count only if the service joins no networks, publishes no ports and sets no <c>net.*</c> sysctls.
     /// Other modes are ignored, as Docker does.
     /// </summary>
-    internal static string? Mode(MapReader body, ContainerSpec container)
+    internal static string? Mode(MapReader body)
     {
         if (body.Take("network_mode") is not { } node || JoinedNetworkParser.IsJoining(node))
             return null;
-        if (node is ScalarNode { Text: "host" or "none" } mode && body.Take("networks") is null && body.Take("ports") is null
-            && !container.Sysctls.Keys.Any(name => name.StartsWith("net.", StringComparison.Ordinal)))
-        {
-            return mode.Text;
-        }
-
+        if (body.Take("ports") is null && ModeWithoutPorts(body) is { } mode)
+            return mode;
         body.Problems.Ignore("network_mode");
         return null;
+    }
+
+    /// <summary>The <see cref="Mode"/> that the service would have if it published no ports.</summary>
+    internal static string? ModeWithoutPorts(MapReader body)
+    {
+        if (body.Take("network_mode") is not ScalarNode { Text: "host" or "none" } mode || body.Take("networks") is not null)
+            return null;
+        return body.Labels("sysctls").Keys.Any(name => name.StartsWith("net.", StringComparison.Ordinal)) ? null : mode.Text;
     }
 
     private static ComposeAttachment Attachment(MappingEntry network, MapReader body)

@@ -16,7 +16,9 @@ internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IR
     internal ComposeService Read(ComposeService service)
     {
         var labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal);
-        if (body.Take("domainname") is ScalarNode { Text.Length: > 0 } domain && Applies("domainname"))
+        if (service.Container.Orch?.UtsMode == "host")
+            body.WarnOfIgnored("domainname", "with uts: host, the container has the node's names");
+        else if (body.Take("domainname") is ScalarNode { Text.Length: > 0 } domain && Applies("domainname"))
             labels[ComposeRules.DomainLabel] = domain.Text;
         string[] links = [.. Links("links"), .. Links("external_links")];
         if (links.Length > 0)
@@ -51,21 +53,22 @@ internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IR
             if (!Applies(key))
                 yield break;
             if (item.Text.Split(':') is not [var name, var alias] || !ComposeNames.IsValid(name) || !ComposeNames.IsValid(alias))
-                body.Problems.Add(item.At, $"{body.Subject}.{key}: '{item.Text}' is neither NAME nor NAME:ALIAS");
+                Ignore(item, "it is neither NAME nor NAME:ALIAS");
             else if (key == "external_links")
                 yield return item.Text;
             else if (services.Contains(name))
                 yield return $"{rules.Stack}_{name}:{alias}"; // on a shared network, the short name may be another stack's too
             else
-                body.Problems.Add(
-                    item.At, $"{body.Subject}.links: the file has no service '{name}'{body.Problems.Suggest(name, services)}");
+                Ignore(item, $"the file has no service '{name}'{body.Problems.Suggest(name, services)}");
         }
+
+        void Ignore(ScalarNode link, string reason) => body.Problems.WarnOfIgnored(link.At, $"{body.Subject}.{key}: '{link.Text}'", reason);
     }
 
     private bool Applies(string key)
     {
-        if (!rules.HasKeys)
+        if (rules.IgnoresKeys)
             skipped.Add(key);
-        return rules.HasKeys;
+        return !rules.IgnoresKeys;
     }
 }

@@ -34,7 +34,8 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
             Build = build,
             Pull = pull,
             Container = HostOptionParser.Read(body, container, service.Resources, service.DeviceRequests),
-            NetworkMode = AttachmentParser.Mode(body, container),
+            NetworkMode = AttachmentParser.Mode(body),
+            NetworkOwner = JoinedNetworkParser.Read(body),
             Environment = environment.Variables(),
             Labels = environment.Labels(),
             Ports = PortParser.Read(body, context.Budget),
@@ -44,7 +45,7 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
             Logging = Logging(body),
             DependsOn = DependencyParser.Read(body),
         };
-        service = ExtensionParser.ReadService(body, JoinedNetworkParser.Read(body, service));
+        service = ExtensionParser.ReadService(body, service);
         body.Close();
         return service;
     }

@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model.Compose;
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 
 /// <summary>
-/// Decides which <see cref="ComposeRules"/> one service of a deploy follows. A new service gets all that fit it. A service that exists gets
-/// no rule that would replace its tasks, unless the file states the label itself.
+/// Turns the stack's dialect into the <see cref="ComposeRules"/> of one service. A deployed service keeps the rules that it has, so that
+/// its tasks stay, until the file states another dialect or the label itself.
 /// </summary>
 internal sealed class ServiceRules
 {
@@ -15,14 +15,30 @@ internal sealed class ServiceRules
     /// <summary>The words of the label in the file; null if the file leaves them to the deploy.</summary>
     private readonly string[]? stated;
 
-    internal ServiceRules(DeployedStack stack, MapReader body, string key)
+    /// <summary>The spec whose rules stay; null if the service is new, or changes its dialect.</summary>
+    private readonly ServiceSpec? kept;
+
+    /// <summary>Null for a deployed service that has stored none.</summary>
+    private readonly Dialect? dialect;
+
+    private readonly bool hasComposeDefaults;
+
+    internal ServiceRules(DeployedStack stack, DialectChoice choice, MapReader body, string key)
     {
         this.stack = stack;
         this.body = body;
         Deployed = stack.Find(key);
-        var labels = body.Map("deploy")?.Labels("labels") ?? [];
+        var stored = Deployed is null ? null : Dialect.FromLabels(Deployed.Labels);
+        kept = choice.IsStated && choice.Value != stored ? null : Deployed;
+        dialect = kept is null ? choice.Value : stored;
+        var deploy = body.Map("deploy");
+        var labels = deploy?.Labels("labels") ?? [];
         stated = labels.ContainsKey(ComposeRules.Label) ? ComposeRules.ListWords(labels) : null;
-        HasKeys = stated?.Contains(ComposeRules.Keys, StringComparer.Ordinal) ?? (Deployed is null || Had(ComposeRules.Keys));
+
+        // Compose's defaults are those of a single container on one host. No release has given them to a service with these keys.
+        var isSingle = Array.TrueForAll(["replicas", "update_config", "placement"], setting => deploy?.Take(setting) is null);
+        var isOfCompose = dialect is null ? Had(ComposeRules.SlowStart) : dialect == Dialect.Compose;
+        hasComposeDefaults = isOfCompose && isSingle;
     }
 
     /// <summary>Null for a new service.</summary>
@@ -30,14 +46,23 @@ internal sealed class ServiceRules
 
     internal string Stack => stack.Name;
 
-    /// <summary>See <see cref="ComposeRules.Keys"/>.</summary>
-    internal bool HasKeys { get; }
+    /// <summary>The service runs without <see cref="ComposeRules.Keys"/>, which new services of both dialects get.</summary>
+    internal bool IgnoresKeys
+    {
+        get
+        {
+            if (stated is not null)
+                return !stated.Contains(ComposeRules.Keys, StringComparer.Ordinal);
+            if (Deployed is null || Had(ComposeRules.Keys))
+                return false;
+            return dialect != Dialect.Compose;
+        }
+    }
 
-    /// <summary>The service was written for a cluster. Compose too reads resources, and labels change nothing that runs.</summary>
-    internal bool IsSwarmStyle =>
-        body.Take("deploy") is MappingNode deploy && deploy.Entries.Any(entry => entry.Key is not ("resources" or "labels"));
+    /// <summary>Whether <c>network_mode</c> wins over <c>ports</c>. It goes on winning in a service that runs without them.</summary>
+    internal bool DropsPorts => hasComposeDefaults || kept is { EndpointSpec: null or { Ports.Count: 0 } };
 
-    /// <summary>Gives the service its restart policy, and the label that records its rules.</summary>
+    /// <summary>Gives the service its restart policy, and the labels that record its rules.</summary>
     /// <param name="onFailure">The stack's setting. A stack that rolls back wants to know of a failure soon.</param>
     internal ComposeService Apply(ComposeService service, DeployFailureAction? onFailure)
     {
@@ -53,25 +78,24 @@ internal sealed class ServiceRules
             words.Add(ComposeRules.Override);
         if (words.Contains(ComposeRules.OneShot) && service is { RestartPolicy: null, Mode.IsJob: false })
             service = service with { RestartPolicy = new() { Condition = RestartCondition.OnFailure } };
-        if (words.Count == 0)
-            return service;
-        var labels = new Dictionary<string, string>(service.ServiceLabels, StringComparer.Ordinal)
-        {
-            [ComposeRules.Label] = string.Join(',', words),
-        };
+        var labels = new Dictionary<string, string>(service.ServiceLabels, StringComparer.Ordinal);
+        if (words.Count > 0)
+            labels[ComposeRules.Label] = string.Join(',', words);
+        if (dialect is not null)
+            labels[Dialect.Label] = dialect.Name;
         return service with { ServiceLabels = labels };
     }
 
     private IEnumerable<string> Choose(ComposeService service, DeployFailureAction? onFailure)
     {
-        if (!HasKeys)
+        if (IgnoresKeys)
             yield break;
         yield return ComposeRules.Keys;
         if (service.Mode.IsJob)
             yield break;
-        if (service.RestartPolicy is null && MayEnd(service))
+        if (service.RestartPolicy is null && IsOneShot(service))
             yield return ComposeRules.OneShot;
-        if (!IsSwarmStyle && service.Canary is null && onFailure != DeployFailureAction.Rollback)
+        if (hasComposeDefaults && service.Canary is null && onFailure != DeployFailureAction.Rollback)
             yield return ComposeRules.SlowStart;
     }
 
@@ -79,13 +103,13 @@ internal sealed class ServiceRules
     /// Compose would not restart a failed container either, but then a server would stay down after its node's failure. The decision is
     /// made once, because a route or more replicas must not replace the tasks.
     /// </summary>
-    private bool MayEnd(ComposeService service)
+    private bool IsOneShot(ComposeService service)
     {
-        if (Had(ComposeRules.OneShot))
+        if (kept is not null && Had(ComposeRules.OneShot))
             return true;
-        if (Deployed is { TaskTemplate.RestartPolicy: null })
+        if (kept is { TaskTemplate.RestartPolicy: null })
             return false;
-        return !IsSwarmStyle && service is { Ports.Count: 0, Routes.Count: 0, Autoscale: null };
+        return hasComposeDefaults && service is { Ports.Count: 0, Routes.Count: 0, Autoscale: null, Mode.IsGlobal: false };
     }
 
     private bool Had(string rule) => Deployed is not null && ComposeRules.Has(Deployed.Labels, rule);

@@ -49,8 +49,8 @@ public sealed class ServicePartTests
     [Fact]
     public void The_host_network_is_ignored_for_a_service_that_publishes_ports()
     {
-        Assert.Equal("host", AttachmentParser.Mode(Body("{network_mode: host}"), new ContainerSpec()));
-        Assert.Null(AttachmentParser.Mode(Body("{network_mode: host, ports: ['80:80']}"), new ContainerSpec()));
+        Assert.Equal("host", AttachmentParser.Mode(Body("{network_mode: host}")));
+        Assert.Null(AttachmentParser.Mode(Body("{network_mode: host, ports: ['80:80']}")));
         Assert.Equal(["network_mode"], problems.Ignored);
     }
 

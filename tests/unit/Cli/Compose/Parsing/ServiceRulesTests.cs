@@ -23,6 +23,7 @@ public sealed class ServiceRulesTests
     [InlineData("restart: always", "keys,override,slow-start", RestartCondition.Any)]
     [InlineData("ports: ['80:80']", "keys,override,slow-start", null)]
     [InlineData("deploy: {replicas: 1}", "keys,override", null)]
+    [InlineData("restart: always, deploy: {replicas: 2}", "keys,override", RestartCondition.Any)]
     [InlineData("deploy: {labels: {orch.compose: ''}}", "override", null)]
     public void A_new_service_follows_Compose_unless_it_is_written_for_a_cluster(string keys, string rules, RestartCondition? restart)
     {
@@ -109,19 +110,31 @@ public sealed class ServiceRulesTests
     }
 
     [Theory]
-    [InlineData("mac_address: '02:42:ac:11:65:43'", "mac_address does not work")]
-    [InlineData("cgroup_parent: mine", "cgroup_parent does not work")]
-    [InlineData("pid: 'service:db'", "pid does not work with another container's namespace")]
-    [InlineData("network_mode: 'container:vpn'", "network_mode does not work with a container")]
-    [InlineData("networks: {default: {link_local_ips: [169.254.0.9]}}", "networks.default.link_local_ips does not work")]
-    [InlineData("links: ['dbb:store']", "links: the file has no service 'dbb', did you mean 'db'?")]
-    [InlineData("deploy: {labels: {orch.compose: key}}", "deploy.labels: orch.compose has the words")]
-    public void A_new_service_is_refused_for_a_key_that_cannot_take_effect(string keys, string message)
+    [InlineData("mac_address: '02:42:ac:11:65:43'", "", "mac_address is ignored")]
+    [InlineData("cgroup_parent: mine", "", "cgroup_parent is ignored")]
+    [InlineData("pid: 'service:db'", "", "pid is ignored: tasks share no namespace")]
+    [InlineData("domainname: shop.example", "uts: host", "domainname is ignored")]
+    [InlineData("network_mode: 'container:vpn'", "", "network_mode is ignored: it cannot name a container")]
+    [InlineData("network_mode: host", "networks: [default], ports: ['80:80']", "network_mode is ignored: it cannot be host")]
+    [InlineData("network_mode: host", "deploy: {replicas: 2}, ports: ['80:80']", "network_mode is ignored: it cannot be host")]
+    [InlineData("network_mode: 'service:db'", "ports: ['80:80']", "network_mode is ignored: the service has networks or ports")]
+    [InlineData("network_mode: 'service:gone'", "", "network_mode is ignored: the deploy has no service 'gone'")]
+    [InlineData("network_mode: 'service:web'", "", "network_mode is ignored: web would have to start first")]
+    [InlineData("network_mode: 'service:db'", "deploy: {mode: global}", "network_mode is ignored: the tasks of web")]
+    [InlineData("networks: {default: {link_local_ips: [169.254.0.9]}}", "", "networks.default.link_local_ips is ignored")]
+    [InlineData("links: ['dbb:store']", "", "links: 'dbb:store' is ignored: the file has no service 'dbb', did you mean 'db'?")]
+    [InlineData("external_links: ['a:b:c']", "", "external_links: 'a:b:c' is ignored")]
+    public void A_key_that_Swarm_ignores_and_that_cannot_take_effect_only_gives_a_warning(string key, string others, string message)
     {
-        var result = Read(keys);
-        Assert.StartsWith($"services.web.{message}", Assert.Single(result.Problems).Message, StringComparison.Ordinal);
-        Assert.Empty(result.Warnings);
+        var result = Read($"{key}, {others}");
+        Assert.Equal(ModelJson.Digest(Web(Read(others))), ModelJson.Digest(Web(result)));
+        Assert.Contains(result.Warnings, warning => warning.Contains($"services.web.{message}", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void An_unknown_rule_is_refused() => Assert.StartsWith(
+        "services.web.deploy.labels: orch.compose has the words",
+        Assert.Single(Read("deploy: {labels: {orch.compose: key}}").Problems).Message, StringComparison.Ordinal);
 
     private static ComposeResult Read(string keys, ServiceSpec? deployed = null, string top = "") =>
         ComposeReader.Read(Inputs(keys, top) with { Deployed = new("app", deployed is null ? [] : [deployed]) });

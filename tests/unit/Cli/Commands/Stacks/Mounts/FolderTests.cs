@@ -14,6 +14,7 @@ public sealed class FolderTests : MountScene
         Write("web.conf", "conf");
         Write("data/db/rows", "1");
         var output = await DeployAsync("""
+            x-orch: {dialect: compose}
             services:
               web: {image: web, volumes: ['./web.conf:/etc/web.conf:ro', './data/db:/db:ro', './logs:/logs']}
               db: {image: web, volumes: ['./data/db:/db']}

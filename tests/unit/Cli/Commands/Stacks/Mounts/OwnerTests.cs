@@ -74,11 +74,13 @@ public sealed class OwnerTests : MountScene
         Assert.Equal(isOnOneNode, Spec.Services[0].TaskTemplate.ContainerSpec!.Labels.ContainsKey("com.docker.compose.service"));
     }
 
-    [Fact]
-    public async Task Services_that_share_a_network_must_fit_one_node()
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("x-orch: {dialect: swarm}", false)]
+    public async Task Only_a_file_that_states_the_dialect_swarm_gives_up_the_data_of_anonymous_volumes(string top, bool isKept)
     {
-        var ran = await TryAsync("services: {vpn: {image: web}, web: {image: web, network_mode: 'service:vpn', deploy: {mode: global}}}");
-        Assert.Contains("services.web shares the network of vpn, so its tasks have to run on one node", ran.Error, StringComparison.Ordinal);
+        await DeployAsync($"{top}\nservices: {{db: {{image: db, deploy: {{replicas: 1}}}}}}");
+        Assert.Equal(isKept ? ["/var/lib/db=volume:app_db_var-lib-db_{{.Task.Slot}}"] : [], Describe("db"));
     }
 
     [Fact]

@@ -1,0 +1,99 @@
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Tests.Unit.Cli.Commands.Stacks.Mounts;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks;
+
+/// <summary>The keys are those of the service <c>web</c>. Its neighbour <c>worker</c> has none, so it shows the stack's defaults.</summary>
+public sealed class DialectTests : MountScene
+{
+    private const string Replicas = "deploy: {replicas: 2}";
+
+    private ServiceSpec Worker => Spec.Services.Single(service => service.Name == "app_worker");
+
+    [Theory]
+    [InlineData("", "compose")]
+    [InlineData("deploy: {resources: {limits: {memory: 1G}}}", "compose")]
+    [InlineData("deploy: {mode: replicated-job}", "compose")]
+    [InlineData("deploy: {labels: {orch.compose: keys}}", "compose")]
+    [InlineData($"restart: always, {Replicas}", "compose")]
+    [InlineData($"profiles: [off], {Replicas}", "compose")]
+    [InlineData(Replicas, "swarm")]
+    [InlineData("deploy: {restart_policy: {delay: 1s}}", "swarm")]
+    [InlineData("restart: always, deploy: {mode: global}", "swarm")]
+    [InlineData("restart: always, deploy: {placement: {constraints: [node.role==manager]}}", "swarm")]
+    [InlineData("restart: always, deploy: {labels: [traefik.enable=true]}", "swarm")]
+    public async Task One_service_decides_for_the_stack_and_only_the_first_deploy_says_so(string keys, string dialect)
+    {
+        Assert.Contains($"Stack app has the dialect {dialect}, because", await DeployAsync(WithWeb(keys)), StringComparison.Ordinal);
+        AssertDialect(dialect);
+        Assert.Equal("", await DeployAsync(WithWeb(keys)));
+    }
+
+    [Theory]
+    [InlineData("", Replicas, "compose")]
+    [InlineData(Replicas, "", "swarm")]
+    public async Task A_service_that_is_added_later_gets_the_stored_dialect(string first, string second, string dialect)
+    {
+        await DeployAsync($"services: {{web: {{image: web, {first}}}}}");
+        await DeployAsync(WithWeb(second));
+        AssertDialect(dialect);
+    }
+
+    [Theory]
+    [InlineData("", "swarm")]
+    [InlineData(Replicas, "compose")]
+    public async Task The_key_changes_the_dialect_of_deployed_services_and_it_stays_without_the_key(string keys, string dialect)
+    {
+        await DeployAsync(WithWeb(keys));
+        await DeployAsync($"x-orch: {{dialect: {dialect}}}\n{WithWeb(keys)}");
+        AssertDialect(dialect);
+        await DeployAsync(WithWeb(keys));
+        AssertDialect(dialect);
+    }
+
+    /// <summary>The rules are those that 0.13.0 gave to each service of this file, which has the dialect swarm on a new cluster.</summary>
+    [Fact]
+    public async Task An_unchanged_file_changes_no_spec_of_a_stack_without_a_stored_dialect()
+    {
+        await DeployAsync($"x-orch: {{dialect: compose}}\n{WithWeb(Replicas)}");
+        Assert.Equal(["keys,override", "keys,one-shot,override,slow-start"], Spec.Services.Select(one => one.Labels[ComposeRules.Label]));
+        var released = Spec.Services
+            .Select(one => one with { Labels = one.Labels.Where(pair => pair.Key != Dialect.Label).ToDictionary() });
+        Spec = Spec with { Services = [.. released] };
+        var before = ModelJson.Digest(Spec);
+        Assert.Equal("", await DeployAsync(WithWeb(Replicas)));
+        Assert.Equal(before, ModelJson.Digest(Spec));
+    }
+
+    [Fact]
+    public async Task The_file_that_is_made_of_a_stack_gives_a_new_stack_the_same_dialect()
+    {
+        await DeployAsync(WithWeb(""));
+        var recovered = ComposeWriter.Write(RecoveredFile.Build(Spec, "app", name => name));
+        Spec = new();
+        await DeployAsync(recovered);
+        AssertDialect("compose");
+    }
+
+    [Theory]
+    [InlineData("", "swarm")]
+    [InlineData("x-orch: {dialect: compose}", "compose")]
+    public async Task The_output_of_stack_config_has_the_dialect_of_its_file(string top, string dialect)
+    {
+        Write("given.yml", $"{top}\n{WithWeb(Replicas)}");
+        await DeployAsync((await Run.OrchAsync(["stack", "config", "-c", "given.yml"], At(""))).Out);
+        AssertDialect(dialect);
+    }
+
+    private static string WithWeb(string keys) => $"services: {{worker: {{image: web}}, web: {{image: web, {keys}}}}}";
+
+    private void AssertDialect(string dialect)
+    {
+        Assert.All(Spec.Services, service => Assert.Equal(dialect, service.Labels[Dialect.Label]));
+        Assert.Equal(dialect == "compose" ? RestartCondition.OnFailure : null, Worker.TaskTemplate.RestartPolicy?.Condition);
+        Assert.Equal(dialect == "compose", ComposeRules.Has(Worker.Labels, ComposeRules.SlowStart));
+    }
+}
