@@ -1,0 +1,21 @@
+# A file for Swarm, whose worker has no setting that shows it.
+version: "3.8"
+services:
+  worker:
+    image: busybox:latest
+    command: ["true"]
+  probe:
+    image: busybox:latest
+    init: true
+    domainname: shop.example
+    volumes: ["data:/named", /anonymous]
+    command:
+      - sh
+      - -c
+      - >-
+        printf $ROUND | tee -a /named/rounds /anonymous/rounds >/dev/null;
+        echo round $ROUND named=$$(cat /named/rounds) anonymous=$$(cat /anonymous/rounds) domain=$$(grep -c -m 1 shop.example /etc/hosts);
+        exec sleep 1d
+    deploy: {replicas: 1, update_config: {monitor: 1s}}
+volumes:
+  data:

@@ -1,0 +1,61 @@
+using System.Text.RegularExpressions;
+
+namespace Orchestrator.Tests.Acceptance.Promises;
+
+/// <summary>The script <c>record</c> runs this test with a released program, whose commit it names in <c>ORCH_RECORD_COMMIT</c>.</summary>
+public sealed class ReleasedFileTests
+{
+    [Fact]
+    public async Task The_files_of_every_release_do_on_a_new_cluster_what_they_did()
+    {
+        using var trees = new ScratchFolder();
+        await using var lab = await LabCluster.UpAsync(1);
+        using var cluster = new TrialCluster(lab, trees.Path);
+        if (Environment.GetEnvironmentVariable("ORCH_RECORD_COMMIT") is { } commit)
+        {
+            await RecordAsync(cluster, commit, trees);
+            return;
+        }
+
+        var differences = await CompareAsync(cluster, trees);
+        var accepted = File.ReadLines(Checkout.At("tests/acceptance/Promises/differences.txt")).Where(line => line is [not '#', ..])
+            .Select(line => new Regex($"^{line}$", RegexOptions.ExplicitCapture, Regex.InfiniteMatchTimeout)).ToList();
+        string[] wrong =
+        [
+            .. differences.Where(difference => !accepted.Exists(pattern => pattern.IsMatch(difference))),
+            .. accepted.Where(pattern => !differences.Exists(pattern.IsMatch)).Select(pattern => $"no difference matches {pattern}"),
+        ];
+        Assert.True(wrong.Length == 0, $"differences.txt does not agree with this run:\n{string.Join('\n', wrong)}");
+    }
+
+    private static async Task<List<string>> CompareAsync(TrialCluster cluster, ScratchFolder trees)
+    {
+        var differences = new List<string>();
+        var outcomes = new Dictionary<string, Outcome>(StringComparer.Ordinal);
+        foreach (var release in ReleaseRecord.ReadAll())
+        {
+            var files = await ReleasedTree.UnpackAsync(release.Commit, trees.At(release.Commit));
+            foreach (var (name, digest, recorded) in release.Files.Where(file => file.Outcome.Refusal is null))
+            {
+                var file = files.Find(found => found.Digest == digest);
+                Assert.True(file is not null, $"{name} has changed: run tests/acceptance/Promises/record");
+                if (!outcomes.TryGetValue(digest, out var today))
+                    outcomes[digest] = today = await cluster.TryAsync(file);
+                differences.AddRange(recorded.ListDifferences(today).Select(difference => $"{release.Version} {name} {difference}"));
+            }
+        }
+
+        return differences;
+    }
+
+    private static async Task RecordAsync(TrialCluster cluster, string commit, ScratchFolder trees)
+    {
+        var printed = await new CommandRunner([OrchBinary.Path]).RunAsync("--version");
+        var version = Version.Parse(printed.Split(' ', ',', '+').First(word => Version.TryParse(word, out _)));
+        var outcomes = new List<(string Name, string Digest, Outcome Outcome)>();
+        foreach (var file in (await ReleasedTree.UnpackAsync(commit, trees.At(commit))).DistinctBy(file => file.Digest))
+            outcomes.Add((file.Name, file.Digest, await cluster.TryAsync(file)));
+        Assert.Contains(outcomes, file => file.Outcome.Refusal is null);
+        await new ReleaseRecord(version, commit, outcomes).WriteAsync();
+    }
+}
