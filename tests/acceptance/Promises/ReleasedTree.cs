@@ -16,7 +16,7 @@ internal static partial class ReleasedTree
         (await Shell.RunAsync("bash", ["-o", "pipefail", "-c", archive])).Succeeded();
         var names = Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(path => Path.GetRelativePath(folder, path))
             .Order(StringComparer.Ordinal).ToList();
-        var main = names.Contains(MainPage) ? FromPage(folder, MainPage, [])[0].Paths : [];
+        var main = names.Contains(MainPage) ? FromPage(folder, MainPage, [])[^1].Paths : [];
         var probes = Directory.GetFiles(Checkout.At("tests/acceptance/Promises/Probes")).Order(StringComparer.Ordinal);
         return
         [
@@ -41,7 +41,7 @@ internal static partial class ReleasedTree
     {
         var files = new List<ReleasedFile>();
         var blocks = Block().Matches(File.ReadAllText(Path.Combine(folder, page))).Select(match => match.Groups["text"].Value);
-        foreach (var text in blocks.Where(text => Services().IsMatch(text)))
+        foreach (var text in blocks.Where(text => Services().IsMatch(text)).SelectMany(WithAndWithoutMigration))
         {
             var project = Directory.CreateDirectory(Path.Combine(folder, "pages", ReleasedFile.Hash(text))).FullName;
             var path = Path.Combine(project, "stack.yml");
@@ -56,6 +56,11 @@ internal static partial class ReleasedTree
 
         return files;
     }
+
+    /// <summary>A migration does not run on a paused node, so the services that wait for it exist only if it is a plain job.</summary>
+    private static IEnumerable<string> WithAndWithoutMigration(string text) =>
+        new[] { text, text.Replace("x-orch: {run: before-deploy}", "deploy: {mode: replicated-job}", StringComparison.Ordinal) }
+            .Distinct(StringComparer.Ordinal);
 
     /// <summary>A file's user makes the data of its secrets and its variables.</summary>
     private static void AddMissingFiles(string path)
