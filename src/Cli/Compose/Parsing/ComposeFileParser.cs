@@ -18,7 +18,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     internal ComposeFile Read(MappingNode source)
     {
         var top = new MapReader(source, "", problems, context.Types);
-        top.TextOrNumber("version");
+        var version = top.TextOrNumber("version");
         var name = top.Text("name");
         var own = ExtensionParser.ReadStack(top);
         top.Refuse("models", "does not work: orch runs containers only");
@@ -32,7 +32,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         DialectChoice? dialect = null;
         if (top.Map("services") is { } all)
         {
-            dialect = ChooseDialect(all, own.Dialect);
+            dialect = ChooseDialect(all, own.Dialect, version);
             services = new JoinedNetworks(ReadServices(all, declared, dialect, own.OnFailure), volumes, problems).Apply();
             CheckNetworks(services, networks);
             CountUses(services, volumes, networks, [.. secrets, .. configs]);
@@ -61,14 +61,14 @@ internal sealed class ComposeFileParser(ParserContext context)
         };
     }
 
-    private DialectChoice? ChooseDialect(MapReader section, Dialect? stated)
+    private DialectChoice? ChooseDialect(MapReader section, Dialect? stated, string? version)
     {
         if (context.Inputs.Deployed is not { } stack)
             return null;
         var enabled = section.WithoutExtensions().Where(entry => entry.Value is MappingNode)
             .Select(entry => (entry.Key, Body: section.Nested((MappingNode)entry.Value, entry.Key)))
             .Where(service => IsEnabled(service.Body.TextsOrEmpty("profiles")));
-        return DialectRule.Choose(stated, stack, [.. enabled]);
+        return DialectRule.Choose(stated, stack, [.. enabled], version);
     }
 
     private List<ComposeService> ReadServices(

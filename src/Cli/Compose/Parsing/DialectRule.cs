@@ -10,7 +10,9 @@ namespace Orchestrator.Cli.Compose.Parsing;
 internal static class DialectRule
 {
     /// <param name="services">The services that are deployed, by their keys.</param>
-    internal static DialectChoice Choose(Dialect? stated, DeployedStack stack, IReadOnlyList<(string Key, MapReader Body)> services)
+    /// <param name="version">The file's <c>version</c>. Swarm's files have 3 or 3.x, and Compose needs none.</param>
+    internal static DialectChoice Choose(
+        Dialect? stated, DeployedStack stack, IReadOnlyList<(string Key, MapReader Body)> services, string? version)
     {
         if (stated is not null)
             return new(stated) { IsStated = true };
@@ -20,7 +22,7 @@ internal static class DialectRule
             ?? FindStored(services.Select(service => service.Body.Map("deploy")?.Labels("labels") ?? []));
         if (stored is not null)
             return new(stored);
-        var sign = services.Select(service => FindSwarmSign(service.Body)).FirstOrDefault(found => found is not null);
+        var sign = services.Select(service => FindSwarmSign(service.Body, version)).FirstOrDefault(found => found is not null);
         var choice = new DialectChoice(sign is null ? Dialect.Compose : Dialect.Swarm);
 
         // Only a new service stores the choice: a further label would repeat the jobs and migrations of an unchanged file.
@@ -31,7 +33,7 @@ internal static class DialectRule
     private static Dialect? FindStored(IEnumerable<IReadOnlyDictionary<string, string>> labels) =>
         labels.Select(Dialect.FromLabels).OfType<Dialect>().Distinct().ToList() is [var only] ? only : null;
 
-    private static string? FindSwarmSign(MapReader body)
+    private static string? FindSwarmSign(MapReader body, string? version)
     {
         if (body.Map("deploy") is not { } deploy)
             return null;
@@ -46,7 +48,12 @@ internal static class DialectRule
         // Compose files have the other keys too. But their servers need "restart", which Swarm ignores.
         if (mode == "replicated-job" || body.Take("restart") is not null)
             return null;
-        var setting = deploy.Entries.FirstOrDefault(entry => entry.Key is not ("resources" or "labels"));
-        return setting is null ? null : $"{body.Subject} has deploy.{setting.Key} without restart";
+        if (FindKey("update_config", "rollback_config", "endpoint_mode") is { } ignoredByCompose)
+            return $"{body.Subject} has deploy.{ignoredByCompose} without restart";
+        if (version is ['3', ..] && FindKey("replicas", "restart_policy", "mode") is { } readByBoth)
+            return $"{body.Subject} has deploy.{readByBoth} without restart in a file of version 3";
+        return null;
+
+        string? FindKey(params string[] keys) => Array.Find(keys, key => deploy.Take(key) is not null);
     }
 }

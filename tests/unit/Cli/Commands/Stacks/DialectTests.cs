@@ -9,7 +9,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks;
 /// <summary>The keys are those of the service <c>web</c>. Its neighbour <c>worker</c> has none, so it shows the stack's defaults.</summary>
 public sealed class DialectTests : MountScene
 {
-    private const string Replicas = "deploy: {replicas: 2}";
+    private const string ForSwarm = "deploy: {replicas: 2, update_config: {delay: 1s}}";
 
     private ServiceSpec Worker => Spec.Services.Single(service => service.Name == "app_worker");
 
@@ -18,10 +18,9 @@ public sealed class DialectTests : MountScene
     [InlineData("deploy: {resources: {limits: {memory: 1G}}}", "compose")]
     [InlineData("deploy: {mode: replicated-job}", "compose")]
     [InlineData("deploy: {labels: {orch.compose: keys}}", "compose")]
-    [InlineData($"restart: always, {Replicas}", "compose")]
-    [InlineData($"profiles: [off], {Replicas}", "compose")]
-    [InlineData(Replicas, "swarm")]
-    [InlineData("deploy: {restart_policy: {delay: 1s}}", "swarm")]
+    [InlineData($"restart: always, {ForSwarm}", "compose")]
+    [InlineData($"profiles: [off], {ForSwarm}", "compose")]
+    [InlineData(ForSwarm, "swarm")]
     [InlineData("restart: always, deploy: {mode: global}", "swarm")]
     [InlineData("restart: always, deploy: {placement: {constraints: [node.role==manager]}}", "swarm")]
     [InlineData("restart: always, deploy: {labels: [traefik.enable=true]}", "swarm")]
@@ -33,8 +32,21 @@ public sealed class DialectTests : MountScene
     }
 
     [Theory]
-    [InlineData("", Replicas, "compose")]
-    [InlineData(Replicas, "", "swarm")]
+    [InlineData("", "replicas: 2", "compose")]
+    [InlineData("", "restart_policy: {delay: 1s}", "compose")]
+    [InlineData("version: '2.4'", "replicas: 2", "compose")]
+    [InlineData("version: '3.8'", "resources: {}", "compose")]
+    [InlineData("version: '3.8'", "replicas: 2", "swarm")]
+    [InlineData("version: 3", "restart_policy: {delay: 1s}", "swarm")]
+    public async Task A_setting_that_Compose_reads_too_counts_only_in_a_file_of_version_3(string top, string setting, string dialect)
+    {
+        await DeployAsync($"{top}\n{WithWeb($"deploy: {{{setting}}}")}");
+        AssertDialect(dialect);
+    }
+
+    [Theory]
+    [InlineData("", ForSwarm, "compose")]
+    [InlineData(ForSwarm, "", "swarm")]
     public async Task A_service_that_is_added_later_gets_the_stored_dialect(string first, string second, string dialect)
     {
         await DeployAsync($"services: {{web: {{image: web, {first}}}}}");
@@ -44,7 +56,7 @@ public sealed class DialectTests : MountScene
 
     [Theory]
     [InlineData("", "swarm")]
-    [InlineData(Replicas, "compose")]
+    [InlineData(ForSwarm, "compose")]
     public async Task The_key_changes_the_dialect_of_deployed_services_and_it_stays_without_the_key(string keys, string dialect)
     {
         await DeployAsync(WithWeb(keys));
@@ -58,13 +70,13 @@ public sealed class DialectTests : MountScene
     [Fact]
     public async Task An_unchanged_file_changes_no_spec_of_a_stack_without_a_stored_dialect()
     {
-        await DeployAsync($"x-orch: {{dialect: compose}}\n{WithWeb(Replicas)}");
+        await DeployAsync($"x-orch: {{dialect: compose}}\n{WithWeb(ForSwarm)}");
         Assert.Equal(["keys,override", "keys,one-shot,override,slow-start"], Spec.Services.Select(one => one.Labels[ComposeRules.Label]));
         var released = Spec.Services
             .Select(one => one with { Labels = one.Labels.Where(pair => pair.Key != Dialect.Label).ToDictionary() });
         Spec = Spec with { Services = [.. released] };
         var before = ModelJson.Digest(Spec);
-        Assert.Equal("", await DeployAsync(WithWeb(Replicas)));
+        Assert.Equal("", await DeployAsync(WithWeb(ForSwarm)));
         Assert.Equal(before, ModelJson.Digest(Spec));
     }
 
@@ -83,7 +95,7 @@ public sealed class DialectTests : MountScene
     [InlineData("x-orch: {dialect: compose}", "compose")]
     public async Task The_output_of_stack_config_has_the_dialect_of_its_file(string top, string dialect)
     {
-        Write("given.yml", $"{top}\n{WithWeb(Replicas)}");
+        Write("given.yml", $"{top}\n{WithWeb(ForSwarm)}");
         await DeployAsync((await Run.OrchAsync(["stack", "config", "-c", "given.yml"], At(""))).Out);
         AssertDialect(dialect);
     }
