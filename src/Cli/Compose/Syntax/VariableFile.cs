@@ -23,8 +23,14 @@ internal static class VariableFile
         }
 
         var parsed = EnvFile.Parse(file, text, variable, problems, budget);
+        if (problems.Any)
+            return parsed;
         var changed = plain.Except(parsed).Select(line => line.Key).Intersect(parsed.Select(line => line.Key), StringComparer.Ordinal);
-        foreach (var names in problems.Any ? [] : changed.Chunk(NamesPerWarning))
+        var quoted = parsed.Select(line => KeyValuePair.Create(line.Key, (string?)$"'{line.Value}'")).Intersect(plain)
+            .Select(line => line.Key).ToList();
+        foreach (var names in quoted.Chunk(NamesPerWarning))
+            problems.Warn($"{file}: the text between the single quotes is stored for {string.Join(", ", names)}");
+        foreach (var names in changed.Except(quoted, StringComparer.Ordinal).Chunk(NamesPerWarning))
         {
             problems.Warn($"WARNING: {file}: quotes, \"$\", a comment or blanks are read as in .env, and not stored as written, in "
                 + $"{string.Join(", ", names)}. Single quotes keep all that is between them");
