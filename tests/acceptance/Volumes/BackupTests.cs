@@ -29,6 +29,7 @@ public sealed class BackupTests
         Assert.Equal("dump\nrow\nold\nold\n7:8 750\n7:8", await ExecAsync(
             host, await RunningAsync(host, except: first), "cd /data; ls -1; cat row dump; stat -c '%u:%g %a' .; stat -c %u:%g row"));
         await UntilAsync(host, "the replaced data is kept", volume => volume.FormerCopies is [{ KeptAs: Replaced }]);
+        Assert.DoesNotContain(Replaced, await OrchAsync(host, "volume", "ls", "-q", "--filter", "dangling=true"), StringComparison.Ordinal);
         var kept = await OrchAsync(host, "volume", "inspect", "--format", "{{.Mountpoint}}", Replaced);
         Assert.Equal("new\n", (await host.InsideAsync("cat", $"{kept}/row")).Succeeded().Output);
         await UntilAsync(host, "the schedule is in force again", volume => volume.Policy.Backup?.Schedule == Schedule);

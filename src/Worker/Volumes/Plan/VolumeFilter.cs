@@ -25,7 +25,8 @@ internal sealed record VolumeFilter
         && Labels.All(l => HasLabel(volume.Volume.Labels, l))
         && !NotLabels.Any(l => HasLabel(volume.Volume.Labels, l));
 
-    private bool IsDangling(VolumeView volume) => volume.Users.Count == 0 && !OfServices.Contains(volume.Volume.Name);
+    /// <summary>Scripts remove what is dangling, and a kept copy may have writes that no other copy has. A prune spares it too.</summary>
+    private bool IsDangling(VolumeView volume) => volume is { Users.Count: 0, Volume.Kept: null } && !OfServices.Contains(volume.Volume.Name);
 
     private static bool HasLabel(IReadOnlyDictionary<string, string> labels, string wanted)
     {
