@@ -43,7 +43,16 @@ internal sealed class DeployerScope(ClusterState state, UserSpec user)
 
     /// <summary>Whether the volume is one of the user's stacks: by its owner, or else by its name.</summary>
     /// <param name="name">The result of <see cref="NameTemplates.Expand"/>.</param>
-    internal bool HasVolume(string name) => OwnsVolume(name) ?? (OwnsName(name) && !Used.IsForeignVolume(name));
+    internal bool HasVolume(string name) => OwnsVolume(name) switch
+    {
+        null => OwnsName(name) && !Used.IsForeignVolume(name),
+        true when !IsInApply && IsOwnedInPart(name) => !Used.IsForeignVolume(name),
+        { } isOwn => isOwn,
+    };
+
+    /// <summary>The owner of <c>data_2</c> does not own all that <c>data_{{.Task.Slot}}</c> can mean.</summary>
+    private bool IsOwnedInPart(string name) => Ownership.Find(state, Ownership.Volume, name) is [_, ..] owners
+        && !owners.Exists(owner => NameTemplates.Covers(owner.Name, name));
 
     internal Problem Foreign(string subject) => new("", $"{subject} is not part of a stack of user {user.Name}");
 

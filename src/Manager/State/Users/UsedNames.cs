@@ -14,16 +14,19 @@ internal sealed class UsedNames
     private readonly HashSet<string> own = new(StringComparer.Ordinal), others = new(StringComparer.Ordinal);
     private readonly List<ImageReference> pinned = [];
     private readonly Dictionary<string, List<Service>> byRepository = new(StringComparer.Ordinal);
+    private readonly List<string> ownVolumes = [], otherVolumes = [];
+    private readonly bool isInApply;
 
     internal UsedNames(DeployerScope scope)
     {
+        isInApply = scope.IsInApply;
         var state = scope.State;
         foreach (var service in state.Services.Values)
         {
             var (isOwn, template) = (scope.User.Owns(service.Spec.Labels), service.Spec.TaskTemplate.WithPinnedImage());
             var uses = isOwn ? own : others;
             foreach (var mount in template.ContainerSpec?.Mounts ?? [])
-                uses.Add(VolumeKey(NameTemplates.Expand(mount.Source ?? "", service.Spec.Name)));
+                (isOwn ? ownVolumes : otherVolumes).Add(NameTemplates.Expand(mount.Source ?? "", service.Spec.Name));
             if (!ImageReference.TryParse(template.ContainerSpec?.Image ?? "", out var image, out _))
                 continue;
             uses.Add($"image {image!.Repository}");
@@ -42,7 +45,16 @@ internal sealed class UsedNames
     internal bool IsOwnDigest(string digest) => own.Contains($"digest {digest}");
 
     /// <param name="name">The result of <see cref="NameTemplates.Expand"/>.</param>
-    internal bool IsForeignVolume(string name) => IsForeign(VolumeKey(name));
+    internal bool IsForeignVolume(string name)
+    {
+        var pattern = NameTemplates.Generalize(name);
+        if (isInApply)
+            return Similar(otherVolumes).Any() && !Similar(ownVolumes).Any();
+        return Similar(otherVolumes).Any(used => NameTemplates.Overlap(used, name))
+            && !Similar(ownVolumes).Any(used => NameTemplates.Covers(used, name));
+
+        IEnumerable<string> Similar(List<string> names) => names.Where(used => NameTemplates.Generalize(used) == pattern);
+    }
 
     internal bool IsForeignImage(ImageReference image) => IsForeign($"image {image.Repository}");
 
@@ -75,8 +87,6 @@ internal sealed class UsedNames
             && (built.Exists(owner => owner.Name == image!.FamiliarRepository) || ImagePolicy.IsOwn(scope, image!)))
             .Select(parts => $"digest {parts[1]}"));
     }
-
-    private static string VolumeKey(string name) => $"volume {NameTemplates.Generalize(name)}";
 
     private bool IsForeign(string key) => others.Contains(key) && !own.Contains(key);
 }

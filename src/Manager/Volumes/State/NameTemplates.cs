@@ -39,6 +39,10 @@ internal static class NameTemplates
         Numbers(b), (x, y) => x == y || x.Contains(Varying, StringComparison.Ordinal) || y.Contains(Varying, StringComparison.Ordinal))
         .All(isSame => isSame);
 
+    /// <summary>As <see cref="Overlap"/>, but the first name means every object that the second one can mean.</summary>
+    internal static bool Covers(string a, string b) =>
+        Numbers(a).Zip(Numbers(b), (x, y) => x == y || x.Contains(Varying, StringComparison.Ordinal)).All(isSame => isSame);
+
     private static string[] Numbers(string name) => string.Concat(name.Select(c => char.IsAsciiDigit(c) || c == Varying ? c : ' '))
         .Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

@@ -150,6 +150,20 @@ public sealed class GrantTests
         "volume:shop_archive", Service("'Mounts':[{'Type':'volume','Source':'shop_archive','Target':'/x'}]"));
 
     [Fact]
+    public async Task A_volume_with_another_number_is_another_volume()
+    {
+        var scene = await CreateAsync();
+        await scene.AdminAsync("POST", "/services/create", """
+            {'Name':'other','TaskTemplate':{'ContainerSpec':{'Image':'auth','Mounts':[{'Type':'volume','Source':'shop_1','Target':'/x'}]}}}
+            """);
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Mounting("shop_2"));
+        await scene.RefusedAsync("PUT", "/orch/stacks/shop", Mounting("shop_1"), "volume:shop_1");
+        await scene.RefusedAsync("PUT", "/orch/stacks/shop", Mounting("shop_{{.Task.Slot}}"), "volume:shop_");
+
+        static string Mounting(string volume) => Stack(Service($"'Mounts':[{{'Type':'volume','Source':'{volume}','Target':'/x'}}]"));
+    }
+
+    [Fact]
     public Task A_deployer_cannot_route_a_path_of_another_stacks_host() => NeedsAsync(
         "route:bank.example", Service(service: "'Orch':{'Routes':[{'Host':'bank.example','Path':'/login','Port':80}]}"));
 
