@@ -26,7 +26,8 @@ internal sealed record VolumeFilter
         && !NotLabels.Any(l => HasLabel(volume.Volume.Labels, l));
 
     /// <summary>Scripts remove what is dangling, and a kept copy may have writes that no other copy has. A prune spares it too.</summary>
-    private bool IsDangling(VolumeView volume) => volume is { Users.Count: 0, Volume.Kept: null } && !OfServices.Contains(volume.Volume.Name);
+    private bool IsDangling(VolumeView volume) =>
+        volume is { Users.Count: 0, Volume.Kept: null } && !OfServices.Contains(volume.Volume.Name);
 
     private static bool HasLabel(IReadOnlyDictionary<string, string> labels, string wanted)
     {
