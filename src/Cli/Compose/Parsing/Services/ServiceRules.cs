@@ -35,8 +35,8 @@ internal sealed class ServiceRules
         var labels = deploy?.Labels("labels") ?? [];
         stated = labels.ContainsKey(ComposeRules.Label) ? ComposeRules.ListWords(labels) : null;
 
-        // Compose's defaults are those of a single container on one host. No release has given them to a service with these keys.
-        var isSingle = Array.TrueForAll(["replicas", "update_config", "placement"], setting => deploy?.Take(setting) is null);
+        // Compose's defaults are those of a single container on one host. No release has given them to a service with further settings.
+        var isSingle = deploy?.Entries.All(setting => setting.Key is "resources" or "labels") ?? true;
         var isOfCompose = dialect is null ? Had(ComposeRules.SlowStart) : dialect == Dialect.Compose;
         hasComposeDefaults = isOfCompose && isSingle;
     }
@@ -109,7 +109,7 @@ internal sealed class ServiceRules
             return true;
         if (kept is { TaskTemplate.RestartPolicy: null })
             return false;
-        return hasComposeDefaults && service is { Ports.Count: 0, Routes.Count: 0, Autoscale: null, Mode.IsGlobal: false };
+        return hasComposeDefaults && service is { Ports.Count: 0, Routes.Count: 0, Autoscale: null };
     }
 
     private bool Had(string rule) => Deployed is not null && ComposeRules.Has(Deployed.Labels, rule);
