@@ -40,7 +40,7 @@ public sealed class ScrubTests
     public async Task A_scrub_that_pauses_for_each_copy_reaches_the_last_block(string script, string damage)
     {
         using var copy = new CopyFixture();
-        copy.Change($"{Tree}; head -c 3000000 /dev/urandom >m");
+        copy.Change($"{Tree}; head -c 2999999 /dev/urandom >m; printf Y >>m");
         await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(copy.Copy, script);
         var (scrub, pauses) = (new ReplicaScrub(copy.Replica.Folder), 0);
