@@ -28,7 +28,7 @@ internal sealed record Expectation(ComposeCase Case, Section? Recording, Section
         return all;
     }
 
-    /// <summary>The problem of the recording or of the list's entry; null if there is none.</summary>
+    /// <summary>The problem of the recording or of the list's entry; null if both are valid.</summary>
     internal string? CheckFiles()
     {
         if (Recording?.Fields.FirstOrDefault() != Case.Digest)

@@ -136,7 +136,7 @@ public sealed class StdioStreamTests : IDisposable
     public async Task A_client_that_goes_on_sending_does_not_keep_an_ended_program()
     {
         var running = RunAsync(p => p);
-        await WriteAsync(toDaemon, new string('x', 300_000)); // fills the program's input, so the session reads no more
+        await WriteAsync(toDaemon, new string('x', 300_000)); // fills the program's input, so the session stops reading
         var sending = WriteAsync(toDaemon, new string('x', 300_000));
         Assert.False(sending.IsCompleted);
         await output.Writer.CompleteAsync();
