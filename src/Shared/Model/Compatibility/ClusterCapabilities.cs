@@ -338,6 +338,17 @@ public static partial class ClusterCapabilities
     /// <summary>A node sends and receives the files of its volumes.</summary>
     public static ClusterCapability VolumeArchives { get; } = Add(new("a copy of a volume's files", Release13, OneNode));
 
+    /// <summary>A primary of an older release gets no order for its files, and its volumes count as written.</summary>
+    public static ClusterCapability MountRecords { get; } = Add(new("a mount with shared or moved_from", Release14, Managers)
+    {
+        IsUsedBy = spec => spec.TaskTemplate.ContainerSpec?.Mounts.Any(PathMounts.IsShared) ?? false,
+        StoredProperties =
+        [
+            "Files", "Status.IsWritten", "Origin.WasUnwritten", "StoredMounts", "Effects.Mounts", "Effects.WrittenVolumes", "Spec.Paths",
+            "Plan.Mounts", "UpdatedLast", "UnwrittenData", "MovedWriters",
+        ],
+    });
+
     /// <summary>The leader leaves the host out of the proxies' table, so proxies of every release send that of the request.</summary>
     public static ClusterCapability PreservedAuthHost { get; } = Add(new("a route with forward_auth.preserve_host", Release14, Managers)
     {

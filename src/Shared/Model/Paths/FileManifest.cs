@@ -19,14 +19,28 @@ public enum FileOrigin
     /// <summary>It follows the checkout.</summary>
     [JsonStringEnumMemberName("project")] Project,
 
-    /// <summary>Another user than the project's owner has written it, such as a container. No deploy deletes it.</summary>
+    /// <summary>The application had written it before the project got it. No deploy deletes it.</summary>
     [JsonStringEnumMemberName("application")] Application,
 
-    /// <summary>Git ignores it, or it is a folder that was empty. No deploy deletes it, and a volume gets it only once.</summary>
+    /// <summary>Git ignores it. No deploy deletes it, and a volume gets it only once.</summary>
     [JsonStringEnumMemberName("ignored")] Ignored,
 }
 
-/// <summary>One file of a <see cref="FileManifest"/>. Its owner and its time are left out: they differ between checkouts.</summary>
+/// <summary>Git's word on a file when its manifest was made.</summary>
+[JsonNames]
+public enum FileTracking
+{
+    /// <summary>It may be data: it came untracked with the first deploy, or from a client of release 0.13.0.</summary>
+    [JsonStringEnumMemberName("unknown")] Unknown,
+
+    /// <summary>A later deploy has added or changed it.</summary>
+    [JsonStringEnumMemberName("untracked")] Untracked,
+
+    /// <summary>Git tracks it, or <c>sync</c> names it.</summary>
+    [JsonStringEnumMemberName("tracked")] Tracked,
+}
+
+/// <summary>One file of a <see cref="FileManifest"/>. Its owner and its time are not compared: they differ between checkouts.</summary>
 /// <param name="Name">Its path below the top folder, whose own name is empty.</param>
 public sealed record FileEntry(string Name, FileEntryKind Kind)
 {
@@ -41,6 +55,8 @@ public sealed record FileEntry(string Name, FileEntryKind Kind)
     public string? Content { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public FileOrigin Origin { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public FileTracking Tracking { get; init; }
+    public uint? Uid { get; init; }
 
     public bool HasContentOf(FileEntry? other) => other is not null && Kind == other.Kind && Size == other.Size && Content == other.Content;
 
@@ -48,7 +64,14 @@ public sealed record FileEntry(string Name, FileEntryKind Kind)
 }
 
 /// <summary>A file that differs between two manifests. Null: that manifest lacks it.</summary>
-public sealed record FileChange(string Name, FileEntry? Before, FileEntry? After);
+public sealed record FileChange(string Name, FileEntry? Before, FileEntry? After)
+{
+    [JsonIgnore] public FileEntry Newest => (After ?? Before)!;
+
+    [JsonIgnore] public bool IsOfDirectory => Newest.Kind == FileEntryKind.Directory;
+
+    public bool Has(FileTracking tracking) => Before?.Tracking == tracking || After?.Tracking == tracking;
+}
 
 /// <summary>The list of the files of one path. Its image holds the list beside the files.</summary>
 public sealed record FileManifest
@@ -88,6 +111,16 @@ public sealed record FileManifest
     /// <param name="applied">The files that the volume has got last; null if no node has their list any longer.</param>
     public List<FileChange> ChangesForVolume(FileManifest? applied) =>
         ChangesSince(applied ?? new()).FindAll(change => (change.After ?? change.Before)!.Origin != FileOrigin.Ignored);
+
+    /// <summary>The directories above a name, up to the top folder.</summary>
+    public static IEnumerable<string> Ancestors(string name)
+    {
+        while (name.Length > 0)
+            yield return name = ParentOf(name);
+    }
+
+    /// <summary>Whether the name is the other one, or lies below it.</summary>
+    public static bool IsIn(string directory, string name) => directory.Length == 0 || ProjectPath.Below(directory, name) is not null;
 }
 
 /// <summary>The first entry of the archive that <c>POST /orch/stacks/{name}/files</c> takes. The changed files follow it.</summary>
@@ -103,6 +136,9 @@ public sealed record FileUpload
     public string? Base { get; init; }
 
     public IReadOnlyList<string> Deleted { get; init => field = value ?? []; } = [];
+
+    /// <summary>For the archive's files, and for those of the base whose tracking or origin changes.</summary>
+    public IReadOnlyDictionary<string, FileTracking>? Tracking { get; init; }
 
     /// <summary>The origins of the archive's files, without those of the project.</summary>
     public IReadOnlyDictionary<string, FileOrigin> Origins { get; init => field = value ?? new Dictionary<string, FileOrigin>(); } =

@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Shared.Model.Paths;
 
 /// <summary>
-/// The mounts that a deploy makes of the paths in a stack file. All that it records of a path is in the labels of such a mount, because
-/// every client sends those back. docs/design/paths.md has the reasons.
+/// The mounts that a deploy makes of the paths in a stack file. Their labels repeat a part of their <see cref="MountRecord"/>: for the
+/// nodes, for a rollback, and for clients of release 0.13.0.
 /// </summary>
 public static class PathMounts
 {
@@ -32,6 +32,9 @@ public static class PathMounts
     /// <summary>The volume stands for an anonymous one.</summary>
     public const string AnonymousLabel = "orch.anonymous";
 
+    /// <summary>Two tasks of a slot may write the volume at once.</summary>
+    public const string SharedLabel = "orch.shared";
+
     /// <summary>Marks an empty volume that no container mounts. It keeps its users on one node.</summary>
     public const string PlacementLabel = "orch.placement";
 
@@ -43,6 +46,8 @@ public static class PathMounts
     public static bool IsPlacement(Mount mount) => Label(mount, PlacementLabel) is not null;
 
     public static bool IsPathPlacement(Mount mount) => Label(mount, PlacementLabel) == PathPlacement;
+
+    public static bool IsShared(Mount mount) => Label(mount, SharedLabel) == "true";
 
     public static bool IsAnonymous(Mount mount) => Label(mount, AnonymousLabel) is not null;
 

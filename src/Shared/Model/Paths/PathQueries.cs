@@ -31,6 +31,9 @@ public sealed record PathQuery
 {
     public const string NodeRoute = "/orch/node/paths";
 
+    /// <summary>The stack whose files the volumes have. The manager sets it.</summary>
+    public string? Stack { get; init; }
+
     /// <summary>Absolute paths that a node may have.</summary>
     public IReadOnlyList<string> Paths { get; init => field = value ?? []; } = [];
 
@@ -42,6 +45,15 @@ public sealed record VolumeQuery(string Name)
 {
     /// <summary>The changes that a deploy wants to make in it.</summary>
     public IReadOnlyList<FileChange> Changes { get; init => field = value ?? []; } = [];
+
+    /// <summary>Asks for <see cref="FolderVolumeStatus.Writes"/>.</summary>
+    public bool AsksForWrites { get; init; }
+
+    /// <summary>The version to which a rollback wants to go, in place of the changes.</summary>
+    public string? RollbackImage { get; init; }
+
+    /// <summary>Asks which of these subpaths a task has written. The empty one is the whole volume.</summary>
+    public IReadOnlyList<string> Parts { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>One node's response to a <see cref="PathQuery"/>. It lists only the paths and volumes that the node has.</summary>
@@ -56,6 +68,9 @@ public sealed record PathReport
 
     /// <summary>The paths about which the caller may not ask.</summary>
     public IReadOnlyList<string> Withheld { get; init => field = value ?? []; } = [];
+
+    /// <summary>The paths that a running container mounts although they are gone, as after a rename.</summary>
+    public IReadOnlyList<string> Vanished { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<PathStatus> Paths { get; init => field = value ?? []; } = [];
 
@@ -84,4 +99,13 @@ public sealed record FolderVolumeStatus(string Name)
 
     /// <summary>The first files that the application has written, and that the query's changes would replace or delete.</summary>
     public IReadOnlyList<string> Conflicts { get; init => field = value ?? []; } = [];
+
+    /// <summary>The first files that a rollback leaves because they may be data, beside the conflicts.</summary>
+    public IReadOnlyList<string> Held { get; init => field = value ?? []; } = [];
+
+    /// <summary>Null if they were not asked for, or the node's release is older.</summary>
+    public FolderWrites? Writes { get; init; }
+
+    /// <summary>Those of the query's parts that no task has written.</summary>
+    public IReadOnlyList<string> UnwrittenParts { get; init => field = value ?? []; } = [];
 }

@@ -53,6 +53,18 @@ public static partial class ProblemTypes
         "cannot be read", "a service that reads volume {name} cannot run on node {node}, which has the data",
         "change its constraints", "");
 
+    public static ProblemType VolumeFilesFailed { get; } = Add(new(Warning, "volume {name} cannot get the files of its version", "{error}")
+    {
+        Advice = "it keeps its former files. Fix the cause, and deploy again", Command = "orch volume inspect {name}",
+    });
+
+    public static ProblemType VolumeFilesDiffer { get; } = Add(new(
+        Warning, "volume {name} has other files than its version", "it keeps {files}, which the application has written")
+    {
+        Advice = "copy the project's files over them with \"orch volume cp\", or copy them into the project and deploy",
+        Command = "orch volume inspect {name}",
+    });
+
     public static ProblemType VolumeWritesLost { get; } = Event(
         Critical, "has lost its last writes",
         "volume {name} went on from a standby copy: the writes between {from} and {until} are missing",

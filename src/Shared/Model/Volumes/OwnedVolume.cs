@@ -29,6 +29,9 @@ public sealed record OwnedVolume
     /// <summary>The mount's labels and driver options, with which another node creates the volume.</summary>
     public VolumeOptions? Options { get; init; }
 
+    /// <summary>Null unless its users mount it for a path of their project.</summary>
+    public VolumeFiles? Files { get; init; }
+
     /// <summary>Changes with every write. The leader's edit applies only to the revision that it was planned for.</summary>
     public string? Revision { get; init; }
 
@@ -123,6 +126,9 @@ public sealed record VolumeOrigin
 
     /// <summary>For a requested failover: the node's local volume that takes over. Null: its standby copy.</summary>
     public string? Copy { get; init; }
+
+    /// <summary>No task had written the volume when its former primary last reported.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool WasUnwritten { get; init; }
 }
 
 /// <summary>The change of a volume's primary while both nodes are up.</summary>

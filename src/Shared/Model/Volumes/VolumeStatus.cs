@@ -20,6 +20,10 @@ public sealed record VolumeStatus
     /// <summary>After a failover: the first part of the standby copy that was found damaged, such as a path.</summary>
     public string? Damage { get; init; }
 
+    /// <summary>Whether the volume has had a file that no deploy has sent. Null counts as true: the primary has not looked yet.</summary>
+    public bool? IsWritten { get; init; }
+
+    public VolumeFilesStatus? Files { get; init; }
     public long? SizeBytes { get; init; }
     public MoveProgress? Move { get; init; }
     public IReadOnlyList<StandbyStatus> Standbys { get; init => field = value ?? []; } = [];

@@ -64,7 +64,7 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
 
         var deleted = upload.Deleted.ToHashSet(StringComparer.Ordinal);
         var kept = (below?.Files.Manifest.Entries ?? []).Where(old => !sent.ContainsKey(old.Name) && !deleted.Contains(old.Name)).ToList();
-        var manifest = FileManifest.From(kept.Concat(sent.Values));
+        var manifest = FileManifest.From(kept.Concat(sent.Values).Select(entry => WithTracking(entry, upload)));
         DemandLimits(manifest.Entries.Count, manifest.Entries.Sum(entry => entry.Size));
         FileManifestCheck.Demand(manifest);
         var lower = below?.Stored.Layers ?? [];
@@ -80,6 +80,11 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
         var written = layer.Commit();
         return lower.Add(new() { MediaType = MediaTypes.Layer, Digest = written.Digest, Size = written.Size });
     }
+
+    private static FileEntry WithTracking(FileEntry entry, FileUpload upload) =>
+        upload.Tracking is { } all && all.TryGetValue(entry.Name, out var tracking)
+            ? entry with { Tracking = tracking, Origin = upload.Origins.GetValueOrDefault(entry.Name) }
+            : entry;
 
     private static void DemandLimits(int entries, long bytes)
     {
@@ -110,7 +115,7 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
             TarKind.Symlink => new(name, FileEntryKind.Link) { Content = entry.LinkName },
             _ => throw ImageException.Invalid($"'{name}' is neither a file, a directory nor a symbolic link"),
         };
-        if (!sent.TryAdd(name, described with { Mode = entry.Mode, Origin = upload.Origins.GetValueOrDefault(name) }))
+        if (!sent.TryAdd(name, described with { Mode = entry.Mode, Uid = entry.Uid, Origin = upload.Origins.GetValueOrDefault(name) }))
             throw ImageException.Invalid($"the archive has '{name}' twice");
         var hash = layer.Write(entry with { Size = described.Size, Xattrs = TarEntry.NoXattrs }, archive.Content);
         if (described.Kind == FileEntryKind.File)

@@ -1,0 +1,75 @@
+namespace Orchestrator.Shared.Model.Paths;
+
+/// <summary>The application's writes in a volume, as far as they concern some changes of its files.</summary>
+public sealed record FolderWrites
+{
+    /// <summary>The changes that would replace or delete a write.</summary>
+    public IReadOnlyList<string> Conflicts { get; init => field = value ?? []; } = [];
+
+    /// <summary>The files to which the application has given the very content that the change brings.</summary>
+    public IReadOnlyList<string> Equal { get; init => field = value ?? []; } = [];
+
+    /// <summary>The changes in a directory where the application has written a file.</summary>
+    public IReadOnlyList<string> Beside { get; init => field = value ?? []; } = [];
+
+    /// <summary>The deletions anywhere below a directory where the application has written a file or made a directory with files.</summary>
+    public IReadOnlyList<string> Below { get; init => field = value ?? []; } = [];
+}
+
+public enum FileAction
+{
+    Apply,
+
+    /// <summary>The file stays as it is, because it may be data.</summary>
+    Hold,
+
+    /// <summary>The user has to choose between the application's file and the project's.</summary>
+    Conflict,
+}
+
+/// <summary>Decides which changes of a folder's files reach its volume. In each method the first rule that applies decides.</summary>
+public sealed class FileRules(FolderWrites writes)
+{
+    private readonly HashSet<string> conflicts = [.. writes.Conflicts];
+    private readonly HashSet<string> beside = [.. writes.Beside];
+    private readonly HashSet<string> below = [.. writes.Below];
+
+    /// <param name="changes">Each has Git's present word. Ignored files are not among them.</param>
+    public ILookup<FileAction, FileChange> ForDeploy(IReadOnlyList<FileChange> changes)
+    {
+        // The files of a database fit only each other, so one conflict holds back all that may belong to it.
+        var hasUntrackedConflict = changes.Where(change => !IsTracked(change)).Any(change => conflicts.Contains(change.Name));
+        return changes.ToLookup(change =>
+        {
+            if (change is { Before.Origin: FileOrigin.Application, After: null })
+                return FileAction.Hold;
+            if (IsTracked(change))
+                return conflicts.Contains(change.Name) ? FileAction.Conflict : FileAction.Apply;
+            if (hasUntrackedConflict || beside.Contains(change.Name))
+                return FileAction.Hold;
+            var deletesFirstFile = change is { Before.Tracking: FileTracking.Unknown, After: null };
+            return deletesFirstFile && below.Contains(change.Name) ? FileAction.Hold : FileAction.Apply;
+        });
+    }
+
+    /// <summary>For the way to a version that the stack has had: in a rollback, after a failed step, and after a restore.</summary>
+    public FileAction ForRollback(FileChange change)
+    {
+        if (change is { Before.Origin: FileOrigin.Application } and ({ After: null } or { Before.Tracking: FileTracking.Tracked }))
+            return FileAction.Hold;
+        var isConflict = conflicts.Contains(change.Name);
+        if (change.Has(FileTracking.Tracked))
+            return isConflict ? FileAction.Conflict : FileAction.Apply;
+        var isNearWrite = isConflict || beside.Contains(change.Name);
+        if (!isNearWrite)
+            return FileAction.Apply;
+        if (change.After is null)
+            return FileAction.Hold;
+        if (isConflict)
+            return FileAction.Conflict;
+        var mayReplaceData = change is { Before: not null, IsOfDirectory: false } && change.Has(FileTracking.Untracked);
+        return mayReplaceData ? FileAction.Conflict : FileAction.Apply;
+    }
+
+    private static bool IsTracked(FileChange change) => change.Newest.Tracking == FileTracking.Tracked;
+}
