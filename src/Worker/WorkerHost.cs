@@ -18,6 +18,7 @@ using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.AppArmor;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Events;
 using Orchestrator.Worker.Engine.ManagedPlugins;
 using Orchestrator.Worker.Images;
@@ -78,6 +79,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
         AppArmor = AppArmorHost.Open(conditions);
         Cdi = new(options.CdiDirectories, conditions);
         LogArchive = new(Path.Combine(agentRoot, "logs"), logs.CreateLogger<ContainerHost>());
+        Folders = new(Volumes, images.Files, () => Containers!.Snapshots(), options.Time, logs.CreateLogger<ContainerHost>())
+        {
+            Conditions = conditions,
+        };
         var services = options.Wrap(new ContainerServices
         {
             Cdi = Cdi, LogArchive = LogArchive,
@@ -87,7 +92,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Networks = networks,
             Cluster = attached,
             Images = images,
-            FileImages = images.Files,
+            FileImages = images.Files, Folders = Folders,
             ListContainers = () => Containers!.Snapshots(),
             Events = events,
             Facts = HostReader.Read(InstanceGroup) with
@@ -111,7 +116,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var freezer = new FreezerShimClient(shim) { Suspension = suspension };
         OwnedVolumes = new VolumeAgent(new(
             Volumes, new ContainerAccess(Containers), freezer, conditions, Path.Combine(agentRoot, "volumes"),
-            new(options.DataRoot, options.Time), BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()));
+            new(options.DataRoot, options.Time), BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()) { Folders = Folders });
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = Plugins.ListHttpPlugins;
@@ -132,6 +137,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public ImageStore Images { get; }
     public BuildService Builds { get; }
     public VolumeStore Volumes { get; }
+
+    public FolderVolumes Folders { get; }
     public VolumeAgent OwnedVolumes { get; }
     public InstalledPlugins Plugins { get; }
     public ICsiController CsiController => new CsiController(clusterVolumes.Plugins);

@@ -27,7 +27,7 @@ internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> en
         router.MapCancellable("POST", PathQuery.NodeRoute, Permission.Admin, async request =>
         {
             var query = await ReadQueryAsync(request);
-            await request.ReplyAsync(await Task.Run(() => inspector.Inspect(query), request.Stop));
+            await request.ReplyAsync(await Task.Run(() => inspector.InspectAsync(query, request.Stop), request.Stop));
         });
 
     internal void Map(ApiRouter router)

@@ -316,7 +316,7 @@ public sealed class DaemonHost
         new SnapshotApi(membership, worker.OwnedVolumes.Restic).Map(router);
         new SwarmSnapshotApi(membership, worker.OwnedVolumes.Restic, worker.Images, time).Map(router);
         new ProxyApi(proxy, time).Map(router);
-        StackPathApi.MapNode(router, new(worker.Containers, worker.Volumes, options.DataRoot));
+        StackPathApi.MapNode(router, new(worker.Folders, worker.Volumes, options.DataRoot));
         new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
         new UsageParts(worker, proxy, membership, options.DataRoot, new(time, log)).Start(router, StartLoop);
         var entries = new NodeEntryApi(worker, time);

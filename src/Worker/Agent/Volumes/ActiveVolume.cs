@@ -72,6 +72,7 @@ internal sealed class ActiveVolume(
         FollowAsync("copying a volume to its standbys", role => $"{StandbySender.KeyOf(role)} {volume.LastCopyAfter:O}",
             new StandbySender(this).RunAsync, stop),
         FollowAsync("backing up a volume", BackupSender.KeyOf, token => BackupSender.RunAsync(this, local.Owner!.BeganEmpty, token), stop),
+        FollowAsync("updating files", role => local.IsDirectory ? FilesJob.KeyOf(role) : null, new FilesJob(this).RunAsync, stop),
         FollowAsync("measuring a volume", _ => local.IsDirectory ? "" : null, new SizeMonitor(this).RunAsync, stop));
 
     internal void Report(Func<VolumeStatus, VolumeStatus> change)

@@ -112,6 +112,8 @@ internal sealed class MoveSender(ActiveVolume volume)
         try
         {
             await volume.Context.Containers.KillWritersAsync(stop); // the users' tasks have ended, and are down until the move ends
+            if (services.Folders is { } folders)
+                await folders[volume.Context.Name].EndTrialsAsync(FilesJob.StackOf(volume.Role.Record), stop);
             return (await volume.CopyAsync(move.Target, CopyKind.Final, bytesPerSecond: 0, progress: null, stop)).Result;
         }
         finally

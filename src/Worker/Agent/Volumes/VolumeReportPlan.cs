@@ -60,6 +60,8 @@ internal static class VolumeReportPlan
             ],
             Backup = observed.Backup ?? known.Backup, Verification = observed.Verification ?? known.Verification,
             Repair = observed.Repair,
+            IsWritten = observed.IsWritten,
+            Files = observed.Files,
         };
     }
 

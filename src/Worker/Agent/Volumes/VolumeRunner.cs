@@ -50,6 +50,8 @@ internal sealed class VolumeRunner : IVolumeGuard
 
     public bool HasBackups => volume.Stored is { IsPrimary: true, Record.Policy.Backup: not null };
 
+    public bool HasFilesOrder => volume.Newest is { IsPrimary: true, Record.Files: not null };
+
     public TimeSpan FrozenTime => freezer.FrozenTime + lease.FrozenTime;
 
     private StoredVolume? Local => services.Store.Find(volume.Name)?.Volume;

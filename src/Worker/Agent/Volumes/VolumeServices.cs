@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Client;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
+using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
 using Orchestrator.Worker.Volumes.Replication.Tracking;
@@ -31,6 +32,9 @@ internal sealed record VolumeServices(
     internal GroupCommits Commits => LazyInitializer.EnsureInitialized(ref field, () => new(Engine));
 
     internal ICopyEngine Engine { get; init; } = new CopyEngine(Time);
+
+    /// <summary>Null: the node neither gives volumes a project's files, nor looks for writes.</summary>
+    internal FolderVolumes? Folders { get; init; }
 
     internal WriteTracker Tracker { get; } = new(Time);
 

@@ -75,7 +75,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 services.Log.VolumeActive(volume.Name, facts.Role!.Record.Epoch, facts.Role.Record.Origin.Kind);
                 break;
             case VolumeStepKind.Retire:
-                services.Log.CopyKept(volume.Name, await store.RetireAsync(step.Copy!));
+                await RetireAsync(facts.Role!.Record, step.Copy!, stop);
                 break;
             case VolumeStepKind.Release:
                 await store.AmendAsync(volume.Name, local => local with { Owner = null, FormerOwner = local.Owner });
@@ -104,12 +104,31 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             case VolumeStepKind.Forget:
                 using (await downloader.Lock.AcquireAsync(stop))
                     folder.Delete();
+                services.Folders?.Forget(volume.Name);
                 volume.State.Delete();
                 volume.Stored = null;
                 break;
             default:
                 throw new UnreachableException();
         }
+    }
+
+    /// <summary>A copy without a write is deleted. The leader's word is not enough for that: it lacks the last seconds.</summary>
+    private async Task RetireAsync(OwnedVolume record, KeptCopy copy, CancellationToken stop)
+    {
+        var isUnwritten = false;
+        if (services.Folders is { } folders)
+        {
+            var (files, stack) = (folders[volume.Name], FilesJob.StackOf(record));
+            await files.EndTrialsAsync(stack, stop);
+            isUnwritten = record.Origin.WasUnwritten && await files.IsWrittenAsync(stack, stop) == false;
+        }
+
+        var kept = await store.RetireAsync(copy);
+        if (isUnwritten)
+            await store.RemoveUnusedAsync(kept, stop);
+        else
+            services.Log.CopyKept(volume.Name, kept);
     }
 
     /// <summary>Damaged data has no ancestors, so that the other standbys keep their intact copies.</summary>

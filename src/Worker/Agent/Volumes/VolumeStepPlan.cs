@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>
 /// Compares a volume's record with a node's disk, and decides the next step. Each step changes the disk atomically or can be repeated, so
-/// the plan needs no memory of a crash. Only three steps delete: of a volume without files, of a move's source, and of a replica.
+/// the plan needs no memory of a crash. Only three steps delete: of a volume without data, of a move's source, and of a replica.
 /// </summary>
 internal static class VolumeStepPlan
 {

@@ -4,6 +4,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Engine.Containers.AppArmor;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Engine.Events;
 using Orchestrator.Worker.Images;
@@ -24,6 +25,9 @@ public sealed record ContainerServices
 
     /// <summary>Null: containers cannot have the files of a stack.</summary>
     public FileImages? FileImages { get; init; }
+
+    /// <inheritdoc cref="FileImages"/>
+    public FolderVolumes? Folders { get; init; }
 
     /// <summary>Lists the host's containers.</summary>
     public Func<IEnumerable<ContainerSnapshot>> ListContainers { get; init; } = () => [];

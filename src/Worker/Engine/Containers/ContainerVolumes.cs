@@ -55,7 +55,8 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                         mount.Name, container.Id, new VolumeUse(mount.Destination, mount.ReadOnly), mount.NoCopy
                             ? null
                             : Fill(mount, layers));
-                    await (Folders?.PrepareAsync(container, mount, layers) ?? Task.CompletedTask);
+                    if (Folders is { } folders)
+                        source = await folders.PrepareAsync(container.Config.Labels, mount, () => UserOf(container, layers)) ?? source;
                     if (mount.Subpath is not null)
                     {
                         source = store.Pin(mount.Name, source, mount.Subpath, container.Id, pins.Count);
@@ -87,7 +88,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         {
             try
             {
-                Folders?.Release(container, mount);
+                Folders?.Release(container.Id, mount);
                 await store.UnmountAsync(mount.Name, container.Id, new VolumeUse(mount.Destination, mount.ReadOnly));
             }
             catch (Exception e) when (!LoopWork.EndsProcess(e))
@@ -121,6 +122,9 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         if (Volumes(container).Any(v => store.Find(v.Name)?.Users.Contains(container.Id) != true))
             await HoldAsync(container, layers, CancellationToken.None);
     }
+
+    private static OciUser UserOf(StoredContainer container, ImmutableArray<string> layers) =>
+        ContainerUser.Find(layers, container.Config.User ?? "", container.HostConfig.GroupAdd).Ids;
 
     private static IEnumerable<StoredMount> Volumes(StoredContainer container) =>
         container.Volumes.Where(v => v.Type == "volume").DistinctBy(v => v.Name, StringComparer.Ordinal);

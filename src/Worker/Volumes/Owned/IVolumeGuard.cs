@@ -12,6 +12,9 @@ internal interface IVolumeGuard
     /// <summary>Whether this node makes backups of the volume.</summary>
     bool HasBackups { get; }
 
+    /// <summary>Whether the leader decides which of the project's files the volume has.</summary>
+    bool HasFilesOrder { get; }
+
     /// <summary>Grows while the volume's containers are frozen for it. Only differences have a meaning.</summary>
     TimeSpan FrozenTime { get; }
 

@@ -220,6 +220,8 @@ public sealed class OwnedStoreTests : IDisposable
 
     private sealed class Guard : IVolumeGuard
     {
+        public bool HasFilesOrder => false;
+
         public string? Refusal { get; init; }
         public bool IsInUse { get; init; }
         public bool HasBackups { get; init; }

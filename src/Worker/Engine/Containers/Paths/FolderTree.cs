@@ -54,6 +54,36 @@ internal sealed class FolderTree(string top)
         return directory is null ? [] : FileTree.Names(directory).ConvertAll(leaf => Path.Join(name, leaf));
     }
 
+    /// <summary>The entry with this name and all below it, each directory before its content.</summary>
+    internal IEnumerable<(string Name, FileStatus Status)> Walk(string name)
+    {
+        if (Status(name) is not { } first)
+            yield break;
+        yield return (name, first);
+        for (var open = new Queue<string>([name]); open.TryDequeue(out var next);)
+        {
+            foreach (var entry in ListStatuses(next))
+            {
+                yield return entry;
+                if (entry.Status.Kind == FileKind.Directory)
+                    open.Enqueue(entry.Name);
+            }
+        }
+    }
+
+    internal IEnumerable<(string Name, FileStatus Status)> ListStatuses(string name)
+    {
+        using var directory = OpenDirectory(name);
+        foreach (var leaf in directory is null ? [] : FileTree.Names(directory))
+        {
+            if (FileOps.Status(directory!, leaf) is { } status)
+                yield return (Path.Join(name, leaf), status);
+        }
+    }
+
+    /// <summary>A path that leads to the entry without a link, for as long as its parent is open.</summary>
+    internal static string PathIn(SafeFileHandle parent, string name) => $"{FileOps.PathOf(parent)}/{LeafOf(name)}";
+
     private static string Hash(SafeFileHandle parent, string leaf)
     {
         using var file = new FileStream(FileOps.OpenForReading(parent, leaf), FileAccess.Read, 0);

@@ -1,132 +1,108 @@
-using System.Text;
-using Orchestrator.Linux;
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 
-/// <summary>
-/// Gives the volume of a folder the files that a container's mount names, before that container starts. So the files follow a rollback,
-/// a failover to an older copy and a global service's new node in the same way as a deploy.
-/// </summary>
-internal sealed class FolderVolumes(ContainerServices services)
+/// <summary>This node's volumes that stand for paths of a project, and their part in a container's start.</summary>
+public sealed class FolderVolumes(
+    VolumeStore store, FileImages images, Func<IEnumerable<ContainerSnapshot>> listContainers, TimeProvider time, ILogger log)
 {
-    internal const int MaxConflicts = 5;
+    private readonly ConcurrentDictionary<string, FolderVolume> volumes = new(StringComparer.Ordinal);
 
-    /// <summary>On the volume's top folder, which moves and copies carry, and no container can read or change.</summary>
-    private const string ImageAttribute = "trusted.orch.files";
+    public NodeConditions? Conditions { get; init; }
 
-    /// <summary>The image whose files the volume has got last.</summary>
-    internal static string? ReadImage(string top) =>
-        ExtendedAttributes.Get(top, ImageAttribute) is { } name ? Encoding.UTF8.GetString(name) : null;
+    internal FolderVolume this[string name] => volumes.GetOrAdd(name, key => new(key, store, images, time, log));
 
-    /// <summary>The running containers that mount a path of the host, or one above or below it.</summary>
-    internal static IEnumerable<ContainerSnapshot> ListMounting(IEnumerable<ContainerSnapshot> containers, string path, bool writersOnly) =>
-        containers.Where(found => found.IsRunning && Plan.MountPlan.Build(found.Container.HostConfig, []).Points.Any(point =>
-            point.Type == "bind" && (point.Rw || !writersOnly) && !NodePaths.IsOfSystem(point.Source)
-            && ProjectPath.Overlap(path, point.Source)));
+    /// <summary>Called when the volume has left this node.</summary>
+    internal void Forget(string name) => volumes.TryRemove(name, out _);
 
-    /// <param name="layers">Those of the container's image.</param>
+    /// <summary>The running containers with their binds of a path of the host, or of one above or below it.</summary>
+    internal IEnumerable<(string Container, string Source, bool Writes)> ListBinds(string path) =>
+        from found in listContainers()
+        where found.IsRunning
+        from point in Plan.MountPlan.Build(found.Container.HostConfig, []).Points
+        where point.Type == "bind" && !NodePaths.IsOfSystem(point.Source)
+        where ProjectPath.Overlap(path, point.Source)
+        select (found.Container.Name, point.Source, point.Rw);
+
+    /// <summary>Returns the directory that the container mounts, if that is not simply the volume's.</summary>
+    /// <param name="findUser">Returns the user of the container's program.</param>
     /// <exception cref="IOException">The files cannot be had or written.</exception>
-    internal async Task PrepareAsync(StoredContainer container, StoredMount mount, IReadOnlyList<string> layers)
+    internal async Task<string?> PrepareAsync(IReadOnlyDictionary<string, string> labels, StoredMount mount, Func<OciUser> findUser)
     {
-        if (services.FileImages is not { } images || !mount.Labels.TryGetValue(PathMounts.PathLabel, out var path)
-            || !container.Config.Labels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
-            return;
-        var top = services.Volumes.MountpointOf(mount.Name);
-        var image = mount.Labels.TryGetValue(PathMounts.FilesLabel, out var name)
-            ? await images.OpenAsync(name, stack, CancellationToken.None)
-            : null;
-        var applied = ReadImage(top) is { } last && image is not null && last != image.Name
-            ? await FindManifestAsync(images, last, stack)
-            : null;
-        var user = ContainerUser.Find(layers, container.Config.User ?? "", container.HostConfig.GroupAdd).Ids;
-        await services.Volumes.EditAsync(mount.Name, folder =>
+        if (!labels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
+            return null;
+        if (mount.Labels.TryGetValue(PathMounts.SourceLabel, out var source))
+            await store.EditAsync(mount.Name, folder => FillFromHost(folder, source, mount, labels.GetValueOrDefault(TaskLabels.NodeId)));
+        if (!mount.Labels.TryGetValue(PathMounts.PathLabel, out var path))
+            return null;
+        var version = mount.Labels.GetValueOrDefault(PathMounts.FilesLabel);
+        var hasOrder = store.Guards.GetValueOrDefault(mount.Name) is { HasFilesOrder: true };
+        if (version is not null && !hasOrder)
+            await UpdateUnownedAsync(mount.Name, stack, labels.GetValueOrDefault(TaskLabels.ServiceId, ""), version);
+        var image = version is null ? null : await images.OpenAsync(version, stack, CancellationToken.None);
+        var trials = this[mount.Name].Trials;
+        var trial = version is not null && trials.Image == version ? trials.Current : null;
+        var user = findUser();
+        await store.EditAsync(mount.Name, folder =>
         {
-            if (image is not null)
-                Report(mount.Name, Update(folder, image, applied));
-            else if (mount.Labels.TryGetValue(PathMounts.SourceLabel, out var source))
-                FillFromHost(folder, source, mount.Labels.GetValueOrDefault(PathMounts.NodeLabel, ""), container);
-            var volume = new FolderTree(top);
+            var volume = new FolderTree(trial ?? folder.Data);
             if (mount.Subpath is { } subpath && !ProjectPath.Parse(path).IsFile && volume.Status(subpath) is null)
                 FolderOwners.EnsureDirectory(volume, subpath).Dispose();
             if (!mount.ReadOnly)
-                FolderOwners.Admit(top, image, mount.Subpath ?? "", user);
+                FolderOwners.Admit(trial ?? folder.Data, image, mount.Subpath ?? "", user);
         });
+        return trial;
     }
 
-    /// <summary>Called when a container's run has ended.</summary>
-    internal void Release(StoredContainer container, StoredMount mount)
+    /// <summary>Called when a container's run has ended. The condition of a volume ends with its last container.</summary>
+    internal void Release(string container, StoredMount mount)
     {
-        if (mount.Labels.ContainsKey(PathMounts.FilesLabel) && !services.ListContainers().Any(IsOtherUser))
-            Report(mount.Name, []);
+        if (mount.Labels.ContainsKey(PathMounts.FilesLabel) && !listContainers().Any(IsOtherUser))
+            Conditions?.Set(ConditionTypes.FilesNotApplied, mount.Name, null);
 
         bool IsOtherUser(ContainerSnapshot other) =>
-            other.IsRunning && other.Id != container.Id && other.Container.Volumes.Any(used => used.Name == mount.Name);
+            other.IsRunning && other.Id != container && other.Container.Volumes.Any(used => used.Name == mount.Name);
     }
 
-    private void Report(string volume, List<string> conflicts) => services.Conditions.Set(
-        ConditionTypes.FilesNotApplied, volume, conflicts.Count == 0
+    /// <summary>
+    /// Each node of a global or spread service has its own volume, for which no leader gives orders. There the service's first task of
+    /// another version is the step of the operation, and a restart changes nothing.
+    /// </summary>
+    private async Task UpdateUnownedAsync(string name, string stack, string service, string image)
+    {
+        var top = store.MountpointOf(name);
+        if (FolderMarks.ReadCompleteImage(top) is not null && FolderMarks.HasStarted(top, service, image))
+            return;
+        var status = await this[name].ApplyAsync(new() { Number = 0, Stack = stack, Image = image }, CancellationToken.None);
+        if (status.Error is { } error)
+            throw new IOException(error);
+        FolderMarks.WriteStart(top, service, image);
+        Conditions?.Set(ConditionTypes.FilesNotApplied, name, status.Conflicts.Count == 0
             ? null
-            : $"volume {volume} keeps its files, because the application has changed {string.Join(", ", conflicts)}: "
-                + "make those the same as in the project with \"orch volume cp\", and restart the service");
-
-    private static void Mark(string top, string image) => ExtendedAttributes.Set(top, ImageAttribute, Encoding.UTF8.GetBytes(image));
-
-    /// <summary>Without the former list, only files that are missing arrive, and each file that differs is a conflict.</summary>
-    private async Task<FileManifest?> FindManifestAsync(FileImages images, string name, string stack)
-    {
-        try
-        {
-            return await images.ReadManifestAsync(name, stack, CancellationToken.None);
-        }
-        catch (ImageException missing)
-        {
-            services.Log.FormerFilesUnknown(name, missing.Message);
-            return null;
-        }
-    }
-
-    /// <summary>A volume that has files and no mark was restored or filled by hand. Its files count as those of the image.</summary>
-    /// <returns>The first conflicts. With any, nothing has been changed.</returns>
-    private static List<string> Update(VolumeFolder folder, FileImage image, FileManifest? applied)
-    {
-        var last = ReadImage(folder.Data);
-        if (last == image.Name)
-            return [];
-        if (last is null && folder.IsEmpty)
-        {
-            folder.Fill(into => ImageDirectoryCopier.CopyTo([image.Folder], "", into));
-        }
-        else if (last is not null)
-        {
-            var update = new FolderUpdate(new(folder.Data), image.Manifest.ChangesForVolume(applied));
-            if (update.FindConflicts().Take(MaxConflicts).ToList() is [_, ..] conflicts)
-                return conflicts;
-            update.Apply(image.Folder);
-            FileOps.SyncFileSystem(folder.Data);
-        }
-
-        Mark(folder.Data, image.Name);
-        return [];
+            : $"volume {name} keeps {string.Join(", ", status.Conflicts)}, which the application has changed");
     }
 
     /// <summary>The path stays as it is. Its copy is of one instant only if nothing writes to it.</summary>
-    private void FillFromHost(VolumeFolder folder, string source, string node, StoredContainer container)
+    private void FillFromHost(VolumeFolder folder, string source, StoredMount mount, string? ownNode)
     {
-        if (!folder.IsEmpty || ReadImage(folder.Data) is not null)
+        if (!folder.IsEmpty || FolderMarks.ReadImage(folder.Data) is not null)
             return;
-        if (container.Config.Labels.GetValueOrDefault(TaskLabels.NodeId, node) != node)
+        var node = mount.Labels.GetValueOrDefault(PathMounts.NodeLabel, "");
+        if ((ownNode ?? node) != node)
             throw new IOException($"it is filled from {source} on node {node}: let the service run there once, or use \"orch volume cp\"");
-        if (ListMounting(services.ListContainers(), source, writersOnly: true).FirstOrDefault() is { } writer)
-            throw new IOException($"{source} is copied into its volume when container {writer.Container.Name} has stopped writing to it");
+        if (ListBinds(source).FirstOrDefault(bind => bind.Writes).Container is { } writer)
+            throw new IOException($"{source} is copied into its volume when container {writer} has stopped writing to it");
         var real = File.ResolveLinkTarget(source, returnFinalTarget: true)?.FullName ?? source;
         folder.Fill(into => Directory.Exists(real)
             ? ImageDirectoryCopier.CopyTo([real], "", into)
             : ImageDirectoryCopier.CopyFile(real, Path.GetFileName(source), into));
-        Mark(folder.Data, "");
+        FolderMarks.WriteImage(folder.Data, "");
     }
 }

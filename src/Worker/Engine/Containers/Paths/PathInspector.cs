@@ -1,41 +1,39 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 
-/// <summary>Says which of a deploy's paths and volumes this host has. It changes nothing.</summary>
-public sealed class PathInspector(ContainerHost containers, VolumeStore volumes, string dataRoot)
+/// <summary>Says which of a deploy's paths and volumes this host has, and what tasks have written there. It changes nothing.</summary>
+public sealed class PathInspector(FolderVolumes folders, VolumeStore volumes, string dataRoot)
 {
-    public PathReport Inspect(PathQuery query) => new()
+    public async Task<PathReport> InspectAsync(PathQuery query, CancellationToken stop)
     {
-        Paths = [.. query.Paths.Select(InspectPath).OfType<PathStatus>()],
-        Volumes = [.. query.Volumes.Select(InspectVolume).OfType<FolderVolumeStatus>()],
-    };
+        var found = new List<FolderVolumeStatus>();
+        foreach (var asked in query.Volumes)
+        {
+            if (volumes.Find(asked.Name) is not { Volume: { IsDirectory: true } volume })
+                continue;
+            var stack = query.Stack ?? volume.Labels.GetValueOrDefault(StackSpec.NamespaceLabel, "");
+            found.Add(await folders[asked.Name].InspectAsync(asked, stack, stop));
+        }
+
+        return new()
+        {
+            Paths = [.. query.Paths.Select(InspectPath).OfType<PathStatus>()],
+            Vanished = [.. query.Paths.Where(path => !Path.Exists(path) && folders.ListBinds(path).Any(bind => bind.Source == path))],
+            Volumes = found,
+        };
+    }
+
+    internal static bool HasContent(string path) =>
+        Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(path).Any() : Path.Exists(path);
 
     /// <summary>The checkout of a watched branch lies in the data root, and is gone after its deploy.</summary>
     private PathStatus? InspectPath(string path)
     {
         if (!path.StartsWith('/') || !Path.Exists(path) || ProjectPath.Below(dataRoot, path) is not null)
             return null;
-        var isFile = !Directory.Exists(path);
-        return new(path)
-        {
-            IsFile = isFile,
-            HasContent = isFile || Directory.EnumerateFileSystemEntries(path).Any(),
-            IsMounted = FolderVolumes.ListMounting(containers.Snapshots(), path, writersOnly: false).Any(),
-        };
-    }
-
-    private FolderVolumeStatus? InspectVolume(VolumeQuery query)
-    {
-        if (volumes.Find(query.Name) is not { Volume.IsDirectory: true })
-            return null;
-        var top = volumes.MountpointOf(query.Name);
-        return new(query.Name)
-        {
-            HasContent = Directory.EnumerateFileSystemEntries(top).Any(),
-            Image = FolderVolumes.ReadImage(top) is { Length: > 0 } image ? image : null,
-            Conflicts = [.. new FolderUpdate(new(top), query.Changes).FindConflicts().Take(FolderVolumes.MaxConflicts)],
-        };
+        return new(path) { IsFile = !Directory.Exists(path), HasContent = HasContent(path), IsMounted = folders.ListBinds(path).Any() };
     }
 }

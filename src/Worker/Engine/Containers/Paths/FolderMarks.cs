@@ -1,0 +1,71 @@
+using System.Globalization;
+using System.Text;
+using Orchestrator.Files;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Paths;
+
+namespace Orchestrator.Worker.Engine.Containers.Paths;
+
+/// <summary>
+/// The extended attributes that say which files of a volume a deploy has sent. No container can read or change them. Moves and copies carry
+/// all of them, and a backup only those of the files.
+/// </summary>
+internal static class FolderMarks
+{
+    private const string ImageAttribute = "trusted.orch.files";
+    private const string UnfinishedAttribute = "trusted.orch.unfinished";
+    private const string FileAttribute = "trusted.orch.sent";
+
+    /// <summary>The image whose files the volume has got last. Empty: it was filled from a node's path.</summary>
+    internal static string? ReadImage(string top) => Read(top, ImageAttribute);
+
+    internal static void WriteImage(string top, string image) => Write(top, ImageAttribute, image);
+
+    /// <summary>The image that the volume has in full; null also while an update has changed only some files.</summary>
+    internal static string? ReadCompleteImage(string top) => IsUnfinished(top) || ReadImage(top) is not [_, ..] image ? null : image;
+
+    internal static bool IsUnfinished(string top) => Read(top, UnfinishedAttribute) == "1";
+
+    internal static void SetUnfinished(string top, bool isUnfinished)
+    {
+        Write(top, UnfinishedAttribute, isUnfinished ? "1" : "0");
+        FileOps.SyncDirectory(top);
+    }
+
+    /// <summary>A hash of the image with which a task of the service has last started on a volume without a record.</summary>
+    internal static bool HasStarted(string top, string service, string image) => Read(top, AttributeOf(service)) == ShortHash(image);
+
+    internal static void WriteStart(string top, string service, string image) => Write(top, AttributeOf(service), ShortHash(image));
+
+    /// <summary>The mark has a hash of the name, because a file that the application has renamed is no longer the project's.</summary>
+    internal static void WriteSent(string path, FileEntry entry)
+    {
+        if (entry is { Kind: FileEntryKind.File, Origin: FileOrigin.Project })
+            Write(path, FileAttribute, $"{ShortHash(entry.Name)} {(int)entry.Tracking} {entry.Size} {entry.Content}");
+    }
+
+    /// <summary>The file as it was sent, without its mode; null if it has no mark for this name.</summary>
+    internal static FileEntry? ReadSent(string path, string name)
+    {
+        if (Read(path, FileAttribute)?.Split(' ') is not [var hash, [>= '0' and <= '2' and var tracking], var size, var content])
+            return null;
+        return hash == ShortHash(name) && long.TryParse(size, CultureInfo.InvariantCulture, out var bytes)
+            ? new(name, FileEntryKind.File) { Size = bytes, Content = content, Tracking = (FileTracking)(tracking - '0') }
+            : null;
+    }
+
+    private static string AttributeOf(string service) => $"trusted.orch.started.{ShortHash(service)}";
+
+    private static string ShortHash(string text)
+    {
+        var hash = new ContentHash();
+        hash.Append(Encoding.UTF8.GetBytes(text));
+        return hash.Finish()[..10];
+    }
+
+    private static string? Read(string path, string attribute) =>
+        ExtendedAttributes.Get(path, attribute) is { } value ? Encoding.UTF8.GetString(value) : null;
+
+    private static void Write(string path, string attribute, string text) =>
+        ExtendedAttributes.Set(path, attribute, Encoding.UTF8.GetBytes(text));
+}

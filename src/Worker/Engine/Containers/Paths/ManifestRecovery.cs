@@ -1,0 +1,30 @@
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Paths;
+
+namespace Orchestrator.Worker.Engine.Containers.Paths;
+
+/// <summary>Finds the files that deploys have sent in a volume of unknown version: after a restore, or an interrupted update.</summary>
+internal static class ManifestRecovery
+{
+    /// <param name="versions">Oldest first. They identify links, and the files that release 0.13.0 has sent without a mark.</param>
+    internal static FileManifest Recover(FolderTree volume, IReadOnlyList<FileManifest> versions)
+    {
+        var known = versions.SelectMany(version => version.Entries).Distinct().ToLookup(entry => entry.Name, StringComparer.Ordinal);
+        var found = volume.Walk("").Select(file => Identify(volume, file.Name, file.Status, [.. known[file.Name]])).OfType<FileEntry>();
+
+        // The first deploy's data was in the volume from its beginning. If it is missing, the application has deleted it.
+        var tracked = known.Where(same => same.Any(entry => entry.Tracking != FileTracking.Unknown)).Select(same => same.Key);
+        var first = versions.Take(1).SelectMany(version => version.Entries).ExceptBy(tracked, entry => entry.Name, StringComparer.Ordinal);
+        return FileManifest.From(found.UnionBy(first, entry => entry.Name, StringComparer.Ordinal));
+    }
+
+    private static FileEntry? Identify(FolderTree volume, string name, FileStatus status, List<FileEntry> candidates)
+    {
+        using var parent = status.Kind == FileKind.Regular ? volume.OpenDirectory(FileManifest.ParentOf(name)) : null;
+        if (parent is not null && FolderMarks.ReadSent(FolderTree.PathIn(parent, name), name) is { } sent)
+            return candidates.FindLast(sent.HasContentOf) ?? sent with { Mode = status.Permissions };
+
+        // If no candidate fits, the application has changed one of them.
+        return candidates.Count > 1 ? candidates.FindLast(volume.Has) ?? candidates[0] : candidates.FirstOrDefault();
+    }
+}
