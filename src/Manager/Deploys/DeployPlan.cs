@@ -38,7 +38,9 @@ internal static class DeployPlan
         var isRecoverable = deploy.Phase == DeployPhase.Recoverable;
         if (isRecoverable && services.Exists(service => service.IsStopped))
             return null;
-        var failure = DeployFailurePlan.Find(state, deploy, services, findings.Verdicts) ?? FindStall(services, findings);
+        var files = new DeployFilesPlan(state, services);
+        var failure = files.FindFailure() ?? DeployFailurePlan.Find(state, deploy, services, findings.Verdicts)
+            ?? FindStall(services, findings);
         if (!isRecoverable && failure is not null)
             return Fail(state, deploy, command with { Failure = failure }, ids);
         var awaitsOperator = services.Exists(service => findings.Verdicts[service.Id].Problem?.Severity == ProblemSeverity.Notice
@@ -48,7 +50,7 @@ internal static class DeployPlan
             : (services.Count == 0 || findings.Watched >= MinUpdateTime) && services.TrueForAll(s => Works(state, s, findings, now));
         if (!isRecoverable && status.AwaitsOperator != (isOver && awaitsOperator))
             return command with { Action = status.AwaitsOperator ? DeployAction.Resume : DeployAction.AwaitOperator };
-        if (!isOver || awaitsOperator)
+        if (!isOver || awaitsOperator || !files.IsDone())
             return null;
         if (deploy.Pending is not { } request)
             return command;

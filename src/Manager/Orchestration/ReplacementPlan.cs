@@ -19,8 +19,10 @@ internal static class ReplacementPlan
     internal static SlotDecision Plan(Slot slot)
     {
         var waits = SlotDecision.Nothing;
-        if (slot.Live is [] || (slot.Live is [var only] && IsUndisturbed(slot, only)))
+        if (slot.Live is [])
             return waits;
+        if (slot.Live is [var only] && IsUndisturbed(slot, only))
+            return NeedsItsFiles(slot, only) ? BeginUpdate(slot) : waits;
         var now = slot.Context.Now;
         if (slot.Live.Length > 1)
             waits = new() { WakeAt = slot.Live.Select(slot.Context.LostAt).Where(lost => lost > now).Min() };
@@ -99,6 +101,16 @@ internal static class ReplacementPlan
     /// <summary>Beside a blocked update, an old task is replaced by its own version only while no slot serves the new one.</summary>
     private static bool DependsOnOtherSlots(Slot slot) => slot.Live.Any(SlotProgress.IsBlockedTask)
         && slot.Live.Any(task => !slot.Context.IsUpToDate(task) && !(task.IsServing && IsUndisturbed(slot, task)));
+
+    /// <summary>The task no longer mounts its volume's present files, and no update is going to replace it.</summary>
+    private static bool NeedsItsFiles(Slot slot, ServiceTask task)
+    {
+        if (slot.Context.State.Volumes.Count == 0 || !TaskVolumes.IsNextDetached(slot.Context.State, task))
+            return false;
+        var isAtRest = slot.Service is { Spec.Mode.IsJob: false, Migration: null, UpdateStatus: null or { IsCompleted: true } };
+        var hasTried = slot.Tasks[^1].Id != task.Id && ReferenceEquals(slot.Tasks[^1].Spec, task.Spec);
+        return isAtRest && !hasTried && slot.Context.IsUpToDate(task);
+    }
 
     /// <summary>The common case, decided without asking for each cause: the slot's only task has no reason to leave.</summary>
     private static bool IsUndisturbed(Slot slot, ServiceTask task) => !task.Status.State.IsTerminal()

@@ -136,7 +136,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     internal bool IsPrepared(ServiceTask task) =>
         task is { AwaitsHandover: true, Status.State: TaskState.Ready } && HoldsStartOf(task) is null
         && !(task.NotBefore > now) && MayStay(task)
-        && TaskVolumes.Used(state, task).All(volume => !volume.PinsTasks(state) || volume.IsMountableOn(state, task.NodeId));
+        && TaskVolumes.AreInPlace(state, task);
 
     /// <summary>The task has no reason to leave its node.</summary>
     internal bool MayStay(ServiceTask task) =>

@@ -61,7 +61,7 @@ internal sealed class Slot
 
     /// <summary>
     /// Whether the task must have ended before the next one of its slot starts: the service says <c>stop-first</c>, or it states no order
-    /// and the task can write to storage that outlives it. The writer of an owned volume is exclusive in either order, and so is a task
+    /// and the task can write to storage that outlives it. The writer of a volume's data is exclusive in either order, and so is a task
     /// whose address the next one gets.
     /// </summary>
     internal bool IsExclusive(ServiceTask task) =>
@@ -74,7 +74,8 @@ internal sealed class Slot
         };
 
     /// <summary>Whether a task with this template is the one writer of an owned volume.</summary>
-    internal bool WritesOwnedVolume(TaskSpec template) => OwnedVolumes(template).Any(mounted => mounted.NeedsOneWriter);
+    internal bool WritesOwnedVolume(TaskSpec template) => OwnedVolumes(template).Where(mounted => mounted.NeedsOneWriter)
+        .Any(mounted => !Context.Rollout.StartFirst || !TaskVolumes.AllowsTwoWriters(Context.State, Service, mounted));
 
     internal bool KeepsAddresses(ServiceTask task) => KeptAddresses.AreUsedBy(Service.Spec) || KeptAddresses.HasFixed(task.Spec);
 

@@ -15,7 +15,7 @@ internal static class FailoverPlan
         var state = group.State;
         var noted = VolumeDecision.Edit(group.Volumes.Where(volume => FindLoss(state, volume, now) != volume.Loss)
             .Select(volume => volume with { Loss = FindLoss(state, volume, now) }));
-        var first = group.Volumes.FirstOrDefault(v => v.Follows(state) && v.Reset is null && !v.IsGroupPlacement && IsLost(state, v));
+        var first = group.Volumes.FirstOrDefault(v => v.Follows(state) && v.Reset is null && !v.IsReplaceable && IsLost(state, v));
         if (noted.Edits.Count > 0 || first is null || group.Live.Count == 0)
             return noted;
 

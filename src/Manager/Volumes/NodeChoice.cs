@@ -96,7 +96,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// <summary>A shutdown has no time for a full copy, and must not part a task from a volume that stays.</summary>
     private bool SuitsShutdown(NodeId target) =>
         !group.Volumes.Any(volume => volume.PrimaryIfUp(State) is { Status.ShutdownAt: not null })
-        || (group.Volumes.All(volume => volume.Primary == target || volume.IsGroupPlacement || volume.CopyOn(target) is not null)
+        || (group.Volumes.All(volume => volume.Primary == target || volume.IsReplaceable || volume.CopyOn(target) is not null)
             && group.Live.All(task => LocalVolumes.Names(task.Spec).Count() == TaskVolumes.Used(State, task).Count()));
 
     private bool MayReceive(Node node) => MayKeepCopies(node) && group.FindPathElsewhere(node) is null;

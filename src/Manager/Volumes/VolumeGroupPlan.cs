@@ -13,7 +13,7 @@ internal static class VolumeGroupPlan
         .OrElse(() => StandbyFitPlan.Plan(group))
         .OrElse(() => LeasePlan.Plan(group, now))
         .OrElse(() => FailoverPlan.Plan(group, now))
-        .OrElse(() => PlacementVolumePlan.Plan(group, now))
+        .OrElse(() => UnwrittenVolumePlan.Plan(group, now))
         .OrElse(() => PlaceForUpdates(group, now))
         .OrElse(() => StandbyPlan.Plan(group, now));
 

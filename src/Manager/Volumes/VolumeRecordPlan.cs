@@ -10,7 +10,7 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Manager.Volumes;
 
 /// <summary>
-/// Keeps a record in line with the services and nodes: its users, its settings, and the former copies that can still exist.
+/// Keeps a record in line with the services and nodes: its users, its settings, its files, and the former copies that can still exist.
 /// </summary>
 internal static class VolumeRecordPlan
 {
@@ -66,6 +66,7 @@ internal static class VolumeRecordPlan
             FormerCopies = [.. volume.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node)).Select(c => KeepIfUncovered(state, c))],
         });
         edited = keptAt <= now ? VolumeEdits.KeepSources(edited) : edited;
+        edited = edited with { Files = new VolumeFilesPlan(state, edited).Next() };
         var wakeAt = Decision.Earlier(keptAt, edited.CopiesKeptUntil);
         return StateJson.Same(volume, edited, StateJson.OwnedVolume) ? VolumeDecision.WaitFor(VolumeWaits.None, wakeAt) : new([edited]);
     }

@@ -145,6 +145,10 @@ internal static class NodeSteps
 
     internal static void ForceNewCluster(Draft draft, ForceNewCluster command)
     {
+        // The state may be old, and tasks may have written since.
+        foreach (var volume in draft.State.Volumes.Values.Where(volume => volume.IsUnwritten))
+            VolumeSteps.Put(draft, volume with { Status = volume.Status with { IsWritten = null } });
+
         foreach (var node in draft.NodeIndex.Managers.Values)
         {
             if (node.Id == command.Self)

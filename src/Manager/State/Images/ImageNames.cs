@@ -37,7 +37,7 @@ internal static class ImageNames
         .Union(
             state.StackHistories.Keys.Union(state.Deploys.Keys, StringComparer.Ordinal).SelectMany(stack => ForStack(state, stack)),
             StringComparer.Ordinal)
-        .Union(state.Volumes.Values.Select(FilesOf).OfType<string>(), StringComparer.Ordinal);
+        .Union(state.Volumes.Values.SelectMany(FilesOf).OfType<string>(), StringComparer.Ordinal);
 
     /// <summary>The versions with which the volume's users may go on after a failover.</summary>
     internal static IEnumerable<(string Image, Service Service, TaskSpec Template)> For(ClusterState state, OwnedVolume volume) =>
@@ -53,7 +53,8 @@ internal static class ImageNames
         image.IndexOf('@', StringComparison.Ordinal) is >= 0 and var at ? image[..Math.Min(image.Length, at + ShortDigestLength)] : image;
 
     /// <summary>A volume outlasts its stack, and the next deploy compares its folder with these files.</summary>
-    private static string? FilesOf(OwnedVolume volume) => volume.Options?.Labels.GetValueOrDefault(PathMounts.FilesLabel);
+    private static IEnumerable<string?> FilesOf(OwnedVolume volume) =>
+        [volume.Options?.Labels.GetValueOrDefault(PathMounts.FilesLabel), volume.Files?.Image, volume.Status.Files?.Image];
 
     private static IEnumerable<TaskSpec> LiveTemplates(ClusterState state, ServiceId service) =>
         state.Tasks.IndexFor(service).Templates.Where(use => use.Tasks.Live > 0).Select(use => use.Template);

@@ -123,7 +123,8 @@ internal static class StoredKinds
     {
         Key = d => d.Name, Get = state => state.Deploys, Set = (state, table) => state with { Deploys = table },
         ToRecord = d => new() { StoredDeploy = d }, FromRecord = record => record.StoredDeploy,
-        Part = StateParts.Deploys | StateParts.Images,
+
+        Part = StateParts.Deploys | StateParts.Images | StateParts.Work,
     };
 
     internal static readonly StoredKind<string, OwnedVolume> Volumes = new()

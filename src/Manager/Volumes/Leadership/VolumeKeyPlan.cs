@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Leadership;
@@ -45,9 +46,12 @@ internal static class VolumeKeyPlan
         if (after.Volumes.Count == 0)
             return;
 
+        AddFiles(keys, before, after);
+
         // Managers seldom change, so this pass over the volumes needs no index.
         if (!ReferenceEquals(before.Nodes, after.Nodes) && (before.NodeIndex.Managers.Count != after.NodeIndex.Managers.Count
-            || FailoverRules.AreStored(before) != FailoverRules.AreStored(after)))
+            || FailoverRules.AreStored(before) != FailoverRules.AreStored(after)
+            || VolumeFilesPlan.IsAvailable(before) != VolumeFilesPlan.IsAvailable(after)))
         {
             foreach (var volume in after.Volumes.Values)
                 AddVolume(keys, volume);
@@ -68,6 +72,19 @@ internal static class VolumeKeyPlan
             foreach (var task in after.Tasks.OnNode(change.Key).Where(task => task.IsLive && SlotVolumes.AreMountedBy(task)))
                 AddTask(keys, task);
         }
+    }
+
+    /// <summary>The files of a volume follow the specs of its services, the states of their updates, and their stack's deploy.</summary>
+    private static void AddFiles(List<WorkKey> keys, ClusterState before, ClusterState after)
+    {
+        var stacks = after.Deploys.ChangesSince(before.Deploys).Select(change => change.Key)
+            .Union(after.StackHistories.ChangesSince(before.StackHistories).Select(change => change.Key), StringComparer.Ordinal);
+        var services = after.Services.ChangesSince(before.Services).Select(change => (change.After ?? change.Before)!)
+            .Concat(stacks.SelectMany(after.ServiceIndex.InStack));
+        var folders = services.SelectMany(service => VolumeMounts.All(service.Spec.TaskTemplate))
+            .Where(mount => PathMounts.ImageOf(mount) is not null);
+        foreach (var name in folders.Select(mount => mount.Source ?? "").Distinct(StringComparer.Ordinal))
+            AddVolume(keys, after.Volumes.GetValueOrDefault(name));
     }
 
     private static void AddVolumesOn(List<WorkKey> keys, ClusterState state, NodeId node)

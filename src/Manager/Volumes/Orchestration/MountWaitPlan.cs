@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Orchestration;
 
@@ -34,6 +35,9 @@ internal static class MountWaitPlan
             if ((task.NodeId == volume.Primary || volume.PinsTasks(state)) && !volume.IsMountableOn(state, task.NodeId))
                 wait = (wait ?? new()) with { Reason = wait?.Reason ?? VolumeReasons.Explain(state, volume) };
 
+            if (task.NodeId == volume.Primary && VolumeFilesPlan.Holds(state, volume, task))
+                wait = new(wait?.Reason ?? ExplainFiles(volume), IsForOthers: true);
+
             // A service that was removed and deployed again has other slots, and its former task may still be stopping.
             if (volume.Tasks(state).Any(other => other is { DesiredState: TaskState.Remove, OccupiesNode: true }
                 && other.NodeId == task.NodeId && SlotVolumes.Writes(other, volume.Name)))
@@ -42,4 +46,9 @@ internal static class MountWaitPlan
 
         return wait;
     }
+
+    private static WaitReason? ExplainFiles(OwnedVolume volume) =>
+        volume.Status.Files?.Error is not null && VolumeReasons.FindFilesProblem(volume) is { } failure
+            ? new(failure.Line, ProblemTypes.TaskVolumeFailing)
+            : null;
 }

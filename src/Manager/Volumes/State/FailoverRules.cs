@@ -31,7 +31,7 @@ internal static class FailoverRules
     /// <summary>The volumes that fail over together with this one, and itself.</summary>
     internal static List<OwnedVolume> Unit(VolumeGroup group, OwnedVolume volume) =>
         [.. group.Volumes.Where(other => other.Primary == volume.Primary && other.Reset is null && other.Follows(group.State)
-            && !other.IsGroupPlacement)];
+            && !other.IsReplaceable)];
 
     /// <summary>The reason why no standby takes the volume over by itself; null if one does, or if none has a copy yet.</summary>
     /// <param name="now">Counts as the time of the last write while the primary is up.</param>

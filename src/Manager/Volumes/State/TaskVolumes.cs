@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -26,6 +27,23 @@ internal static class TaskVolumes
     /// <summary>The volumes that get a record when the task is placed.</summary>
     internal static IEnumerable<SlotVolume> Unrecorded(ClusterState state, ServiceTask task) =>
         SlotVolumes.For(task).Where(mounted => VolumeClaims.Decide(state, task, mounted) == VolumeClaim.Create);
+
+    /// <summary>The task's node has its volumes, with the files of its version.</summary>
+    internal static bool AreInPlace(ClusterState state, ServiceTask task) => Used(state, task).All(volume =>
+    {
+        if (volume.PinsTasks(state) && !volume.IsMountableOn(state, task.NodeId))
+            return false;
+        return volume.Primary != task.NodeId || !VolumeFilesPlan.Holds(state, volume, task);
+    });
+
+    /// <summary>The task is the first of its service among the <see cref="VolumeFiles.Detached"/> ones of a volume.</summary>
+    internal static bool IsNextDetached(ClusterState state, ServiceTask task) => Used(state, task).Any(volume =>
+        volume.Files?.Detached.FirstOrDefault(id => state.Tasks.Find(id)?.ServiceId == task.ServiceId) == task.Id);
+
+    /// <summary>Two tasks of a slot may mount the volume at once: the service's present spec says so, or there is no data.</summary>
+    internal static bool AllowsTwoWriters(ClusterState state, Service service, SlotVolume mounted) =>
+        VolumeMounts.All(service.Spec.TaskTemplate).Any(mount => mount.Source == mounted.Mount.Source && PathMounts.IsShared(mount))
+        || state.Volumes.GetValueOrDefault(mounted.Name) is { IsUnwritten: true };
 
     /// <summary>The task has to leave its node, or to end, because of a volume.</summary>
     internal static bool MustFollow(ClusterState state, ServiceTask task) =>

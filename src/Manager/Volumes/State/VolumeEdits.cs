@@ -67,6 +67,7 @@ internal static class VolumeEdits
     internal static OwnedVolume BeginEpoch(ClusterState state, OwnedVolume volume, NodeId primary, VolumeOrigin origin)
     {
         var continues = origin is { Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover, Copy: null };
+        var isAfterLoss = origin is { Kind: VolumeOriginKind.Failover or VolumeOriginKind.Empty, IsRequested: false };
         var next = origin.Kind == VolumeOriginKind.Move ? volume with { Move = null } : EndMove(state, volume);
         next = origin.Kind switch
         {
@@ -82,7 +83,9 @@ internal static class VolumeEdits
         next = WithoutStandby(continues ? KeepReplica(next, primary) : next, primary);
         return next with
         {
-            Epoch = volume.Epoch + 1, Primary = primary, Origin = origin, Reset = null, Loss = null,
+            Epoch = volume.Epoch + 1, Primary = primary, Origin = origin with { WasUnwritten = isAfterLoss && volume.IsUnwritten },
+            Files = volume.Files is { } files ? files with { IsDeploy = false } : null,
+            Reset = null, Loss = null,
             FormerCopies =
                 [.. next.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node) && !(c.Node == primary && next.IsLeftInPlace(c)))],
             Status = new()
@@ -90,6 +93,7 @@ internal static class VolumeEdits
                 ActiveEpoch = volume.Status.ActiveEpoch, Standbys = next.Status.Standbys, Backup = volume.Status.Backup,
                 Verification = volume.Status.Verification, Repair = volume.Status.Repair,
                 SizeBytes = continues ? volume.Status.SizeBytes : null,
+                IsWritten = continues && volume.Status.IsWritten == true ? true : null,
             },
         };
     }

@@ -29,6 +29,7 @@ internal static class VolumeProblems
         .. new[]
         {
             volume.Users.Count > 0 && volume.PinsTasks(state) ? FindLoss(state, volume) : null, FindFailoverProblem(state, volume, now),
+            FindFilesProblem(volume),
             FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume),
         }.OfType<ClusterProblem>(),
         .. ListEvents(state, volume).Where(found => now < found.Since + EventWindow), .. BackupProblems.List(state, volume),
@@ -61,7 +62,7 @@ internal static class VolumeProblems
     /// <summary>Each occurrence has a key of its own.</summary>
     private static IEnumerable<ClusterProblem> ListEvents(ClusterState state, OwnedVolume volume)
     {
-        if (volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } fenced }, Status.DataFrom: { } from })
+        if (volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } fenced, WasUnwritten: false }, Status.DataFrom: { } from })
         {
             var part = ("part", fenced.ToUnixTimeMilliseconds());
             var newer = volume.Status.Backup is { } backup && backup.SnapshotTime > from && backup.SnapshotTime < fenced ? backup : null;
@@ -121,6 +122,7 @@ internal static class VolumeProblems
     private static IEnumerable<ClusterProblem> ListDiverged(ClusterState state, OwnedVolume volume) =>
         from copy in volume.FormerCopies
         where copy.Kind == FormerCopyKind.Diverged && !(volume.IsLeftInPlace(copy) && volume.Policy.Data == VolumeDataMode.Local)
+        where copy.KeptAs is not null || !(volume.Origin.WasUnwritten && copy.Epoch == volume.Epoch - 1)
         select (volume.IsLeftInPlace(copy) ? VolumeLeftBehind : VolumeDiverged).On(
             Subject(volume), ("part", FormattableString.Invariant($"{copy.Node}/{copy.Epoch}")), ("node", Hostname(state, copy.Node)),
             ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs));

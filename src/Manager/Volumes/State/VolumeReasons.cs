@@ -64,6 +64,14 @@ internal static class VolumeReasons
             with { IsConfidential = true }
         : null;
 
+    internal static ClusterProblem? FindFilesProblem(OwnedVolume volume) => volume.Status.Files switch
+    {
+        { } outdated when outdated.Number != volume.Files?.Number => null,
+        { Error: { } error } => VolumeFilesFailed.On(Subject(volume), ("error", error)),
+        { Conflicts: [_, ..] names } => VolumeFilesDiffer.On(Subject(volume), ("files", string.Join(", ", names))),
+        _ => null,
+    };
+
     internal static ClusterProblem? FindMoveFailure(ClusterState state, OwnedVolume volume)
     {
         if (volume.Move is not { IsCancelled: false } move)

@@ -46,6 +46,7 @@ internal static class VolumeReports
         Status = report.Status is not { } status ? null : status with
         {
             Error = Cut(status.Error), Damage = Cut(status.Damage),
+            Files = Cut(status.Files),
             Move = status.Move is { } move ? move with { Error = Cut(move.Error) } : null,
             Backup = Cut(status.Backup), Verification = Cut(status.Verification),
             Standbys =
@@ -54,6 +55,13 @@ internal static class VolumeReports
                     .Select(standby => standby with { Error = Cut(standby.Error) }),
             ],
         },
+    };
+
+    private static VolumeFilesStatus? Cut(VolumeFilesStatus? status) => status is null ? null : status with
+    {
+        Image = Cut(status.Image),
+        Error = Cut(status.Error),
+        Conflicts = [.. status.Conflicts.Take(VolumeFilesStatus.MaxNames).Select(Cut).OfType<string>()],
     };
 
     private static BackupStatus? Cut(BackupStatus? status) => status is null ? null : status with
@@ -76,6 +84,8 @@ internal static class VolumeReports
         Backup = reported.Backup ?? volume.Status.Backup,
         Verification = reported.Verification ?? volume.Status.Verification,
         Repair = reported.Repair ?? volume.Status.Repair,
+        IsWritten = volume.Status.IsWritten == true ? true : reported.IsWritten ?? volume.Status.IsWritten,
+        Files = reported.Files ?? volume.Status.Files,
         Standbys = [.. volume.Standbys.Select(node => MergeStandby(volume, node, reported)).OfType<StandbyStatus>()],
     };
 

@@ -1,0 +1,48 @@
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes;
+
+/// <summary>
+/// Lets a volume without data begin again when its node is lost, and no data of its group is left there. So its users follow a failover,
+/// and those without any data start on another node. A write of the last seconds stays on the lost node as a diverged copy.
+/// </summary>
+internal static class UnwrittenVolumePlan
+{
+    internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
+    {
+        var state = group.State;
+        var lost = group.Volumes.Where(volume => volume.Reset is null && volume.PrimaryIfUp(state) is null)
+            .Where(volume => volume.IsGroupPlacement || volume.Follows(state))
+            .GroupBy(volume => volume.Primary).Where(onNode => onNode.All(volume => MayBeginAgain(group, volume)))
+            .SelectMany(onNode => onNode).ToList();
+        if (lost.Count == 0 || group.Live.Count == 0)
+            return VolumeDecision.Nothing;
+        var alone = lost.FindAll(volume => !HasFailedOver(group, volume));
+        var due = alone.Max(volume => state.Nodes.GetValueOrDefault(volume.Primary) is { } node ? NodeLoss.ReplacedAt(state, node) : null);
+        if (due > now)
+            return VolumeDecision.WaitFor(VolumeWaits.None, due);
+
+        // Without another node, the tasks would only come back to the same one, and find their last writes set aside.
+        var needsTarget = alone.Exists(volume => !volume.IsGroupPlacement);
+        return needsTarget && new NodeChoice(group).FindTarget([]) is null
+            ? VolumeDecision.WaitFor(VolumeWaits.Capacity)
+            : VolumeDecision.Edit(lost.Select(volume => VolumeEdits.Abandon(state, volume)));
+    }
+
+    private static bool HasFailedOver(VolumeGroup group, OwnedVolume volume) =>
+        group.Volumes.Any(other => other.HasFailedOverFrom(volume.Primary));
+
+    /// <summary>Many programs write when they are stopped, and the tasks of a stopped daemon go on. No report covers those writes.</summary>
+    private static bool MayBeginAgain(VolumeGroup group, OwnedVolume volume)
+    {
+        if (!volume.IsReplaceable)
+            return false;
+        if (volume.IsGroupPlacement || HasFailedOver(group, volume))
+            return true;
+        var isManual = volume.Policy.Copies > 0 && FailoverPolicy.MaxAge(volume) is null;
+        var status = group.State.Nodes.GetValueOrDefault(volume.Primary)?.Status;
+        return !isManual && status is { SilentSince: not null, ShutdownAt: null, Stop: null or { FailoverSuspendedAt: null } };
+    }
+}
