@@ -125,6 +125,9 @@ internal sealed record ComposeDependency(string Service, SourceLocation At, Depe
 {
     /// <summary>Written as a name only, without conditions.</summary>
     public bool IsNameAlone { get; init; }
+
+    /// <summary>The file does not state it.</summary>
+    public bool IsImplied { get; init; }
 }
 
 /// <summary>An entry of a Compose service's <c>networks</c>: the network that the service joins, with its aliases there.</summary>

@@ -1,10 +1,11 @@
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose;
 
-/// <summary>The source of some bind mounts, or an anonymous volume, with the settings that the Engine API's mount lacks.</summary>
+/// <summary>The source of some bind mounts, or the mount of a volume, with the settings that the Engine API's mount lacks.</summary>
 /// <param name="At">Its first mount.</param>
 internal sealed record ComposePath(SourceLocation At)
 {
@@ -17,11 +18,16 @@ internal sealed record ComposePath(SourceLocation At)
     /// <summary>The values of its <c>x-orch</c>, as <see cref="ComposeVolume.Settings"/>.</summary>
     public IReadOnlyDictionary<string, ComposeSetting> Settings { get; init; } = new Dictionary<string, ComposeSetting>();
 
+    /// <summary>The paths below it that a deploy sends although Git does not track them. Null: the file lacks the key.</summary>
+    public IReadOnlyList<string>? Sync { get; init; }
+
+    /// <inheritdoc cref="StatedSource.MovedFrom"/>
+    public string? MovedFrom { get; init; }
+
+    public bool IsShared { get; init; }
+
     internal bool IsLocal => Settings.GetValueOrDefault(VolumeLabels.Data)?.Text == "local";
 
     /// <summary>It has a setting that only a volume can have.</summary>
     internal bool AsksForVolume => Settings.Count > 0 && !IsLocal;
-
-    /// <summary>The key of an anonymous volume in <see cref="ComposeFile.Paths"/>. That of a bind mount is its source.</summary>
-    internal static string KeyOf(string service, string target) => $"services.{service}:{target}";
 }

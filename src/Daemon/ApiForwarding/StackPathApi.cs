@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -20,7 +21,7 @@ internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> en
     /// <summary>A node reads every file that a deploy would replace.</summary>
     private static readonly TimeSpan CompareTimeout = TimeSpan.FromMinutes(10);
 
-    private readonly StackPathAccess cluster = new(node, time);
+    private StackPathAccess Cluster => field ??= new(node, AskNodesAsync, time);
 
     /// <summary>The route at which each node responds for itself.</summary>
     internal static void MapNode(ApiRouter router, PathInspector inspector) =>
@@ -33,9 +34,22 @@ internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> en
     internal void Map(ApiRouter router)
     {
         router.Map("GET", "/orch/stacks/{name}/mounts", Permission.Deploy, ListMountsAsync);
-        router.MapCancellable("POST", "/orch/stacks/{name}/paths", Permission.Deploy, AskNodesAsync);
+        router.MapCancellable("POST", "/orch/stacks/{name}/paths", Permission.Deploy, PassOnAsync);
         router.Map("GET", "/orch/stacks/{name}/files", Permission.Deploy, SendManifestAsync);
         router.MapCancellable("POST", "/orch/stacks/{name}/files", Permission.Deploy, ReceiveAsync);
+    }
+
+    /// <inheritdoc cref="AskNodes"/>
+    internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(IReadOnlyList<Node> nodes, PathQuery query, CancellationToken stop)
+    {
+        if (node.Manager is not { Cluster.Current: var state } || engines() is not { } proxy)
+            throw new ApiException(503, node.NoManagerReason);
+        var body = ModelJson.Write(query);
+        var fanOut = new NodeFanOut(query.Volumes.Any(volume => volume.Changes.Count > 0) ? CompareTimeout : Timeout, time);
+        return await fanOut.AskAsync(nodes, AskAsync, (_, problem) => new() { Problem = problem }, stop);
+
+        async Task<PathReport> AskAsync(Node asked, CancellationToken ends) =>
+            (await proxy.AskAsync(state, asked.Id, HttpMethod.Post, PathQuery.NodeRoute, body, ends)).Read<PathReport>();
     }
 
     private static Task<PathQuery> ReadQueryAsync(ApiRequest request)
@@ -44,34 +58,20 @@ internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> en
         return request.BodyAsync<PathQuery>();
     }
 
-    private async Task ListMountsAsync(ApiRequest request) => await request.ReplyAsync(await cluster.ListMountsAsync(request));
+    private async Task ListMountsAsync(ApiRequest request) => await request.ReplyAsync(await Cluster.ListMountsAsync(request));
 
-    private async Task AskNodesAsync(ApiRequest request)
+    private async Task PassOnAsync(ApiRequest request)
     {
-        cluster.Admit(request);
-        var wanted = await ReadQueryAsync(request);
-        var (query, nodes) = cluster.Plan(request, wanted);
-        List<string> withheld = [.. wanted.Paths.Except(query.Paths, StringComparer.Ordinal)];
-        if (node.Manager is not { Cluster.Current: var state } || engines() is not { } proxy)
-            throw new ApiException(503, node.NoManagerReason);
-        var body = ModelJson.Write(query);
-        var fanOut = new NodeFanOut(query.Volumes.Any(volume => volume.Changes.Count > 0) ? CompareTimeout : Timeout, time);
-        await request.ReplyAsync(await fanOut.AskAsync(
-            nodes, AskAsync, (asked, problem) => Named(asked, new() { Problem = problem }), request.Stop));
-
-        async Task<PathReport> AskAsync(Node asked, CancellationToken ends) =>
-            Named(asked, (await proxy.AskAsync(state, asked.Id, HttpMethod.Post, PathQuery.NodeRoute, body, ends)).Read<PathReport>());
-
-        PathReport Named(Node asked, PathReport report) =>
-            report with { NodeId = asked.Id.Value, Hostname = asked.Description?.Hostname ?? asked.Id.Value, Withheld = withheld };
+        Cluster.Admit(request);
+        await request.ReplyAsync(await Cluster.AskAsync(request, await ReadQueryAsync(request)));
     }
 
     private async Task SendManifestAsync(ApiRequest request) =>
-        await request.ReplyAsync(await images.ReadManifestAsync(request.Query("image") ?? "", cluster.Admit(request), request.Stop));
+        await request.ReplyAsync(await images.ReadManifestAsync(request.Query("image") ?? "", Cluster.Admit(request), request.Stop));
 
     private async Task ReceiveAsync(ApiRequest request)
     {
-        var stack = cluster.Admit(request);
+        var stack = Cluster.Admit(request);
         request.Http.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = true;
         await using var archive = new BufferedStream(request.Http.Request.Body, CopyBuffer.Size);
         await request.ReplyAsync(new FileUploadReply(await images.WriteAsync(archive, stack, request.Stop)));

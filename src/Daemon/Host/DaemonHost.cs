@@ -336,7 +336,8 @@ public sealed class DaemonHost
                 Logs = logs,
             },
             membership);
-        ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync), time, logs);
+        var paths = new StackPathApi(node, () => membership.Engines, worker.Images.Files, time);
+        ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync) { AskNodes = paths.AskNodesAsync }, time, logs);
         (clusterVolumes = new(node, time)).Map(router);
         var forwarder = new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log);
         forwarder.Wrap(router);
@@ -345,7 +346,7 @@ public sealed class DaemonHost
         new ServiceEntryApi(node, () => membership.Engines, entries, time).Map(router);
         new StorageApi(node, () => membership.Engines, time).Map(router);
         new VolumeRemovalApi(node, () => membership.Engines, worker.Volumes, clusterVolumes, time).Map(router);
-        new StackPathApi(node, () => membership.Engines, worker.Images.Files, time).Map(router);
+        paths.Map(router);
         new ClusterPruneApi(node, () => membership.Engines, time).Map(router);
         new RouteTrafficApi(node, () => membership.Engines, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);

@@ -19,6 +19,9 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
 
     internal TimeProvider Time => time;
 
+    /// <inheritdoc cref="ClusterApiHost.AskNodes"/>
+    internal AskNodes? AskNodes { get; init; }
+
     /// <summary>The manager that runs here, else 503.</summary>
     internal RunningManager Manager => node.Manager ?? throw new ApiException(503, node.NoManagerReason);
 

@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
@@ -10,8 +12,15 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Returns the digest that an image's tag leads to now; null: it is not known.</summary>
 public delegate Task<ResolvedTag?> PinImage(string image, RegistryAuth credentials, CancellationToken stop);
 
+/// <summary>Returns one report for each of the nodes, in their order.</summary>
+public delegate Task<IReadOnlyList<PathReport>> AskNodes(IReadOnlyList<Node> nodes, PathQuery query, CancellationToken stop);
+
 /// <summary>The host's services that the cluster half of the API needs.</summary>
-public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin);
+public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin)
+{
+    /// <summary>Null: plans go by the records alone.</summary>
+    public AskNodes? AskNodes { get; init; }
+}
 
 /// <summary>The Engine API's routes for the cluster, as opposed to those for one host.</summary>
 public static class ClusterApi
@@ -20,7 +29,7 @@ public static class ClusterApi
     public static void Map(ApiRouter router, ISwarmNode node, ClusterApiHost at, TimeProvider time, ILoggerFactory logs)
     {
         var (host, pin) = at;
-        var access = new ClusterAccess(node, time);
+        var access = new ClusterAccess(node, time) { AskNodes = at.AskNodes };
         router.MapFault(access.Translate);
         new SwarmApi(node, access).Map(router);
         new BackupApi(node, access).Map(router);

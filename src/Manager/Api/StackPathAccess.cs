@@ -13,9 +13,9 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>The control plane's part in a deploy's questions about paths. The daemon makes the calls to the nodes.</summary>
-public sealed class StackPathAccess(ISwarmNode node, TimeProvider time)
+public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider time)
 {
-    private readonly ClusterAccess access = new(node, time);
+    private readonly ClusterAccess access = new(node, time) { AskNodes = ask };
 
     /// <summary>The stack in the request's path.</summary>
     /// <exception cref="ApiException">This node is not a manager, or the caller is a deployer of other stacks.</exception>
@@ -32,18 +32,28 @@ public sealed class StackPathAccess(ISwarmNode node, TimeProvider time)
         return ListMounts(access.State, stack);
     }
 
-    /// <summary>The part of the query that the caller may ask, and the nodes that it concerns.</summary>
-    public (PathQuery Query, IReadOnlyList<Node> Nodes) Plan(ApiRequest request, PathQuery query)
+    public Task<IReadOnlyList<PathReport>> AskAsync(ApiRequest request, PathQuery query) =>
+        AskAsync(access, request, Admit(request), query);
+
+    /// <summary>Puts the part of the query that the caller may ask to the nodes that it concerns.</summary>
+    internal static async Task<IReadOnlyList<PathReport>> AskAsync(ClusterAccess access, ApiRequest request, string stack, PathQuery wanted)
     {
-        var stack = Admit(request);
+        if (access.AskNodes is not { } askNodes)
+            return [];
         var state = access.State;
-        if (request.Deployer is { } deployer)
-            query = Restrict(new(state, deployer.Spec), stack, query);
+        var query = request.Deployer is { } deployer ? Restrict(new(state, deployer.Spec), stack, wanted) : wanted;
 
         // Without a path, only the primaries of volumes that have one are asked.
         var primaries = query.Volumes.Select(volume => state.Volumes.GetValueOrDefault(volume.Name)?.Primary).ToList();
         var asksAll = query.Paths.Count > 0 || primaries.Contains(null);
-        return (query, [.. state.Nodes.Values.Where(asked => asksAll || primaries.Contains(asked.Id))]);
+        List<Node> nodes = [.. state.Nodes.Values.Where(asked => asksAll || primaries.Contains(asked.Id))];
+        List<string> withheld = [.. wanted.Paths.Except(query.Paths, StringComparer.Ordinal)];
+        var reports = await askNodes(nodes, query with { Stack = stack }, request.Stop);
+        return
+        [
+            .. nodes.Zip(reports, (asked, report) =>
+                report with { NodeId = asked.Id.Value, Hostname = asked.Description?.Hostname ?? asked.Id.Value, Withheld = withheld }),
+        ];
     }
 
     /// <summary>A spec that a migration holds back is the service's next one, so it counts. This passes over the owned volumes.</summary>
@@ -61,18 +71,12 @@ public sealed class StackPathAccess(ISwarmNode node, TimeProvider time)
                 {
                     Mounts = VolumeMounts.WithoutSettings(spec.TaskTemplate).ContainerSpec?.Mounts ?? [],
                     IsSpread = state.ServiceIndex.Named(spec.Name) is { } service && SlotVolumes.IsSpread(state, service),
+                    HasUnreadImage = StoredMounts.HasUnreadImage(state, spec),
                 }),
             ],
-            Volumes =
-            [
-                .. from volume in state.Volumes.Values
-                   where volume.Options is { } options && StackNames.FromLabels(options.Labels) == stack
-                   let labels = volume.Options!.Labels.Where(label => !VolumeLabels.IsPolicy(label.Key))
-                   select new Mount
-                   {
-                       Type = "volume", Source = volume.Name, VolumeOptions = new() { Labels = labels.ToDictionary(StringComparer.Ordinal) },
-                   },
-            ],
+            Volumes = StoredMounts.ListVolumes(state, stack),
+            Records = StoredMounts.Read(state, stack, specs),
+            ResolvesMounts = true,
         };
     }
 

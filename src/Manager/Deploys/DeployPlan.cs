@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
@@ -90,7 +91,7 @@ internal static class DeployPlan
         if (deploy is not { OnFailure: DeployFailureAction.Rollback, Before.Count: > 0, Changed.Count: > 0 }
             || deploy.Status.State == DeployState.RollingBack)
             return failed;
-        var rollback = command with
+        var rollback = WithData(state, deploy, command) with
         {
             Action = DeployAction.RollBack,
             ServiceIds = deploy.Before.Where(item => item.Service is not null && state.ServiceIndex.Named(item.Name) is null)
@@ -100,6 +101,22 @@ internal static class DeployPlan
             return rollback;
         var failure = command.Failure!;
         return failed with { Failure = failure with { Message = $"{failure.Message}; it is not rolled back: {refusal.Message}" } };
+    }
+
+    /// <summary>An automatic rollback has nobody to ask, so a service that would lose its data stays as it is.</summary>
+    private static AdvanceDeploy WithData(ClusterState state, StoredDeploy deploy, AdvanceDeploy command)
+    {
+        if (!VolumeFilesPlan.IsAvailable(state))
+            return command;
+        var records = StoredMounts.Read(state, deploy.Name).ToLookup(record => record.IsWritten == false);
+        var former = deploy.Before.Select(item => item.Service?.Spec).OfType<ServiceSpec>().ToList();
+        var moves = new SourceChangePlan(state, former).List(records[false])
+            .Where(change => change is { IsReplaced: true, Record.IsWritten: true });
+        return command with
+        {
+            UnwrittenData = [.. records[true].Select(record => record.Volume ?? record.NodePath).OfType<string>()],
+            MovedWriters = [.. moves.Select(change => change.User.Service).Distinct(StringComparer.Ordinal)],
+        };
     }
 
     private static Refusal? Try(ClusterState state, Command command) => CommandApplier.DryRun(state, command).Outcome.Refusal;

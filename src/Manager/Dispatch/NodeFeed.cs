@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
@@ -191,6 +192,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         IsSampled = task.IsLive && IsSampled(state.ServiceIndex.Autoscaled.GetValueOrDefault(task.ServiceId)),
         HoldsVolumes = VolumeHolders.Includes(state, task),
+        NamesImageVolumes = StoredMounts.HasUnreadImage(state, state.Services.GetValueOrDefault(task.ServiceId)?.Spec),
         RoutePorts = dispatch.Map.FindEndpoints(task.ServiceId)?.Rule?.PortsOf(task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };

@@ -106,6 +106,9 @@ public sealed record ClusterState
     /// <summary>The variables of stacks, by the stack's name.</summary>
     internal BTreeMap<string, StackEnv> StackEnvs { get; init; } = BTreeMap<string, StackEnv>.Empty;
 
+    /// <summary>By the names of their stacks.</summary>
+    internal BTreeMap<string, StoredMounts> Mounts { get; init; } = BTreeMap<string, StoredMounts>.Empty;
+
     /// <summary>The stacks that are in maintenance, by name.</summary>
     internal BTreeMap<string, StackMaintenance> Maintenances { get; init; } = BTreeMap<string, StackMaintenance>.Empty;
 

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Routes;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
@@ -7,6 +6,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
@@ -30,6 +30,7 @@ internal sealed record SnapshotRecord
     public Attachment? Attachment { get; init; }
     public OneOffPermit? OneOffPermit { get; init; }
     public StackEnv? StackEnv { get; init; }
+    public StoredMounts? StoredMounts { get; init; }
     public StackMaintenance? StackMaintenance { get; init; }
     public Secret? Secret { get; init; }
     public Config? Config { get; init; }

@@ -34,7 +34,7 @@ internal static class UnwrittenVolumePlan
     private static bool HasFailedOver(VolumeGroup group, OwnedVolume volume) =>
         group.Volumes.Any(other => other.HasFailedOverFrom(volume.Primary));
 
-    /// <summary>Many programs write when they are stopped, and the tasks of a stopped daemon go on. No report covers those writes.</summary>
+    /// <summary>As for a standby, a planned stop is no loss. Many programs write when they stop, which no report may cover.</summary>
     private static bool MayBeginAgain(VolumeGroup group, OwnedVolume volume)
     {
         if (!volume.IsReplaceable)

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Shared.Model;
 
@@ -40,6 +41,9 @@ public sealed record StackSpec
 
     /// <summary>Only in a request, and only if the stack's variables have <see cref="StackEnv.Authors"/>.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
+
+    /// <summary>Only in a request. Null: the services' mounts are to be stored as they are.</summary>
+    public StackPaths? Paths { get; init; }
 }
 
 /// <summary>The changes that a stack deploy made, by object name.</summary>

@@ -144,6 +144,9 @@ public sealed record TaskAssignment
     /// <summary>The node reports the task's CPU and memory, for autoscaling. Releases before 0.11.0 do not read it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsSampled { get; init; }
 
+    /// <summary>The node gives the volumes that the image declares the names that a deploy would have given them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NamesImageVolumes { get; init; }
+
     /// <summary>Null unless a route leads to the task. Releases before 0.11.0 do not read it.</summary>
     public RoutePorts? RoutePorts { get; init; }
 

@@ -17,7 +17,8 @@ internal static partial class PlanText
         var planned = (plan?.Changes ?? []).ToLookup(change => $"{change.Kind} {change.Name}", StringComparer.Ordinal);
         foreach (var stack in plan?.Changes.Where(change => change.Kind == "stack") ?? [])
             changes = [new(stack.Kind, stack.Name, "", stack.Action), .. changes];
-        return changes.SelectMany(change => planned[$"{change.Kind} {change.Name}"].SelectMany(ListDetails).Prepend(heading(change)));
+        return (plan?.Mounts ?? []).Concat(
+            changes.SelectMany(change => planned[$"{change.Kind} {change.Name}"].SelectMany(ListDetails).Prepend(heading(change))));
     }
 
     internal static string Heading(StackChange change) => change.Action switch

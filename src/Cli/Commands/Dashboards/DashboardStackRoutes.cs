@@ -64,7 +64,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
             var images = new StackImages(call, "changed", request.Query("auth") == "1");
             var spec = await images.ResolveAsync(
                 StackConversion.Convert(file, stack, request.Query("prune") == "1"), file, stack, request.Stop);
-            spec = await new StackMountResolver(call, project: null).ResolveAsync(spec, file, stack, request.Stop);
+            spec = await new MountPreparer(call, file, stack, project: null).PrepareAsync(spec, new(file, stack, []), request.Stop);
             var credentials = await images.CredentialsAsync(spec, request.Stop);
             return await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, T>(
                 method, $"/orch/stacks/{EngineClient.Name(stack)}{what}", spec, request.Stop, credentials));

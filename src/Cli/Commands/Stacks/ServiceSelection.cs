@@ -39,10 +39,15 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         var services = spec.Services.ExceptBy(SkippedNames, service => service.Name, StringComparer.Ordinal).ToList();
         var configs = services.SelectMany(service => service.TaskTemplate.ContainerSpec!.Configs, (_, use) => use.ConfigName)
             .Concat(services.SelectMany(service => service.Orch?.Routes ?? [], (_, route) => route.ErrorPage).OfType<string>());
+        var paths = spec.Paths!;
+        var ofVolumes = paths.Sources.SelectMany(source => source.Settings).Concat(paths.VolumeDefaults)
+            .Where(setting => VolumeLabels.NamesSecret(setting.Key)).Select(setting => setting.Value);
+        var secrets = services.SelectMany(ListSecrets).Concat(ofVolumes);
         return spec with
         {
             Services = services,
-            Secrets = [.. spec.Secrets.IntersectBy(services.SelectMany(ListSecrets), secret => secret.Name, StringComparer.Ordinal)],
+            Paths = paths with { Skipped = [.. spec.Services.IntersectBy(SkippedNames, service => service.Name, StringComparer.Ordinal)] },
+            Secrets = [.. spec.Secrets.IntersectBy(secrets, secret => secret.Name, StringComparer.Ordinal)],
             Configs = [.. spec.Configs.IntersectBy(configs, config => config.Name, StringComparer.Ordinal)],
         };
     }
@@ -53,15 +58,14 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         ?? throw new CommandException(
             $"--only: the file has no service '{name}': choose from {string.Join(", ", file.Services.Select(service => service.Name))}");
 
-    /// <summary>A database or a cache is no part of the application, and may be deployed to be filled from a dump.</summary>
+    /// <summary>A service on which the migration depends comes before it, and may be deployed to be filled from a dump.</summary>
     private static bool Needs(ComposeService service, ComposeService job)
     {
         if (service.DependsOn.Any(need => need.Service == job.Name
             && (job.RunsBeforeDeploy || need.Condition == DependencyCondition.Completed)))
             return true;
-        var isOfApplication = service is { Build: not null } or { Routes.Count: > 0 } or { DependsOn.Count: > 0 }
-            || service.Image == job.Image;
-        return job.RunsBeforeDeploy && isOfApplication && !job.DependsOn.Any(need => need.Service == service.Name);
+        var hasCodeOfJob = service.Image == job.Image;
+        return job.RunsBeforeDeploy && !job.DependsOn.Any(need => need.Service == service.Name && !(need.IsImplied && hasCodeOfJob));
     }
 
     private static IEnumerable<string> ListSecrets(ServiceSpec service) =>

@@ -91,8 +91,8 @@ internal static class StackDeploy
         await images.BuildAsync(selection.Chosen, stack, output, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         await DialectLine.WriteAsync(output, file, stack);
-        var mounts = new StackMountResolver(call, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };
-        spec = selection.Apply(await mounts.ResolveAsync(spec, file, stack, stop));
+        var mounts = new MountPreparer(call, file, stack, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };
+        spec = await mounts.PrepareAsync(spec, selection, stop);
         var path = EngineClient.Query(
             selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack)), ("steps", "1"),
             ("plan", "1"), ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));

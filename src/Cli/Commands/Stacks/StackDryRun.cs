@@ -18,11 +18,11 @@ internal static class StackDryRun
         await images.SkipBuildsAsync(selection.Chosen, stack, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         await DialectLine.WriteAsync(call.Shell.Out, file, stack);
-        var mounts = new StackMountResolver(call, options.Project)
+        var mounts = new MountPreparer(call, file, stack, options.Project)
         {
             Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, IsDryRun = true,
         };
-        spec = selection.Apply(await mounts.ResolveAsync(spec, file, stack, stop));
+        spec = await mounts.PrepareAsync(spec, selection, stop);
         var path = EngineClient.Query(
             selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack)),
             ("plan", "1"), ("force", options.Force ? "1" : null));

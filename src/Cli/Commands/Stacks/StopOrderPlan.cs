@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -26,6 +27,9 @@ internal static class StopOrderPlan
         return waves;
     }
 
-    private static bool IsDatabase(ServiceSpec spec) => spec.Orch is not ({ DependsOn.Count: > 0 } or { Routes.Count: > 0 })
-        && !spec.Labels.ContainsKey(StackSpec.BuildLabel) && VolumeMounts.All(spec.TaskTemplate).Any(mount => !mount.ReadOnly);
+    private static bool IsDatabase(ServiceSpec spec)
+    {
+        var usesOthers = spec.Orch is { DependsOn.Count: > 0 } || DataServices.IsApplication(spec);
+        return !usesOthers && DataServices.MayWrite(VolumeMounts.All(spec.TaskTemplate));
+    }
 }

@@ -1,11 +1,12 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
 /// <summary>
 /// Gives a job that runs before the deploy and has no <c>depends_on</c> the stack's databases as dependencies. A first deploy starts only
 /// the services that a migration depends on, so the migration would not find its database otherwise. The guess may be
-/// wrong, so they are optional: one that is down blocks no deploy.
+/// wrong, so they are optional: one that is down blocks no deploy. The manager updates only those with data before the job.
 /// </summary>
 internal static class MigrationDependencies
 {
@@ -16,7 +17,10 @@ internal static class MigrationDependencies
             DependsOn =
             [
                 .. services.Where(other => IsDatabaseOf(job, other)).Select(database =>
-                    new ComposeDependency(database.Name, job.At, DependencyCondition.Healthy, Restart: false, Required: false)),
+                    new ComposeDependency(database.Name, job.At, DependencyCondition.Healthy, Restart: false, Required: false)
+                    {
+                        IsImplied = true,
+                    }),
             ],
         }),
     ];
@@ -31,6 +35,5 @@ internal static class MigrationDependencies
         && Volumes(other).Any() && !Volumes(other).Intersect(Volumes(job), StringComparer.Ordinal).Any();
 
     private static IEnumerable<string> Volumes(ComposeService service) =>
-        service.Container.Mounts.Where(mount => mount is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" })
-            .Select(mount => mount.Source!);
+        service.Container.Mounts.Where(DataServices.IsWritable).Select(mount => mount.Source!);
 }

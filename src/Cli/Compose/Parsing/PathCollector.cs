@@ -19,6 +19,15 @@ internal sealed class PathCollector(ParserContext context)
         return source;
     }
 
+    /// <summary>A former source as records name it. Anything but a path is the key or the name of a volume.</summary>
+    internal string Normalize(string written)
+    {
+        if (written is not ['.' or '/' or '~', ..])
+            return written;
+        var source = ServerPaths.Resolve(written, context.Absolute);
+        return (FindPlace(written, source, isRelative: written[0] != '/') ?? source).TrimEnd('/');
+    }
+
     internal void Add(string key, ComposePath path)
     {
         if (path is { IsLocal: true, Settings.Count: > 1 })
@@ -31,8 +40,13 @@ internal sealed class PathCollector(ParserContext context)
 
         if (known.Settings.Count > 0 && path.Settings.Count > 0 && !Texts(known).SetEquals(Texts(path)))
             context.Problems.Add(path.At, $"the mount at {known.At} gives this path other settings: give both the same, or leave them out in one");
+        if (known.MovedFrom is not null && known.MovedFrom != (path.MovedFrom ?? known.MovedFrom))
+            context.Problems.Add(path.At, $"the mount at {known.At} gives this path another moved_from");
         paths[key] = known with
         {
+            MovedFrom = known.MovedFrom ?? path.MovedFrom,
+            IsShared = known.IsShared || path.IsShared,
+            Sync = known.Sync is null ? path.Sync : [.. known.Sync.Union(path.Sync ?? [], StringComparer.Ordinal)],
             Place = known.Place ?? path.Place,
             MayCreate = known.MayCreate || path.MayCreate,
             Settings = known.Settings.Count > 0 ? known.Settings : path.Settings,

@@ -7,10 +7,13 @@ namespace Orchestrator.Cli.Compose.Parsing;
 internal static class VolumeExtensionParser
 {
     /// <param name="name">The key of the mapping with the settings.</param>
-    internal static Dictionary<string, ComposeSetting> Read(MapReader body, string name = ComposeNames.Extension)
+    internal static Dictionary<string, ComposeSetting> Read(MapReader body, string name = ComposeNames.Extension) =>
+        ReadSettings(body.Map(name));
+
+    internal static Dictionary<string, ComposeSetting> ReadSettings(MapReader? extension)
     {
         var settings = new Dictionary<string, ComposeSetting>(StringComparer.Ordinal);
-        if (body.Map(name) is not { } extension)
+        if (extension is null)
             return settings;
         foreach (var setting in SettingParser.Read(extension, VolumeKeys.Table.Keys))
         {

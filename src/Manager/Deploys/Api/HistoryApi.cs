@@ -27,10 +27,10 @@ internal sealed class HistoryApi(ClusterAccess access)
 
     private HistoryPlan History => new(access.State);
 
-    private static Task PreviewAsync(ApiRequest request, PlannedRequest planned)
+    private static async Task PreviewAsync(ApiRequest request, PlannedRequest planned)
     {
-        planned.Preview();
-        return request.ReplyAsync(planned.Plan);
+        await planned.PreviewAsync();
+        await request.ReplyAsync(planned.Plan);
     }
 
     private ServiceHistory ReadService(ApiRequest request)

@@ -1,13 +1,17 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Paths.Resolution;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
@@ -22,8 +26,9 @@ internal sealed class PlannedRequest
     private readonly ApiRequest request;
     private readonly Command command;
     private readonly Consent consent;
-    private readonly ConsentPlan decision;
     private readonly Refusal? refusal;
+    private ConsentPlan decision;
+    private List<OwnedVolume> newlyWritten = [];
 
     internal PlannedRequest(ClusterAccess access, ApiRequest request, Command unsigned)
     {
@@ -42,18 +47,26 @@ internal sealed class PlannedRequest
     /// <summary>Null if the cluster refuses the change.</summary>
     internal Applied? DryRun { get; }
 
-    internal ChangePlan Plan { get; }
+    internal ChangePlan Plan { get; private set; }
+
+    /// <summary>Null unless the change is a deploy whose mounts this manager has resolved.</summary>
+    internal MountResolution? Mounts { get; init; }
+
+    /// <summary>The stack of the services that change; empty if they have none.</summary>
+    private string Stack => (command as DeployStack)?.Name ?? DryRun?.State.Services.ChangesSince(Before.Services)
+        .Select(change => StackNames.FromLabels((change.After ?? change.Before)!.Spec.Labels)).FirstOrDefault() ?? "";
 
     internal IEnumerable<string> Warnings => decision.ListWarnings();
 
     /// <summary>Makes the checks of the change itself, without the question to a person.</summary>
     /// <exception cref="ApiException">The change would be refused.</exception>
-    internal Applied Preview()
+    internal async Task<Applied> PreviewAsync()
     {
         if (DryRun is null)
             throw ClusterAccess.Refused(WithPruneAdvice() ?? refusal!);
         if (command is DeployStack deploy && !consent.IsForced)
             Require(RefusalKind.Denied, VariablePolicy.Check(Before, DryRun, deploy));
+        await CompleteFromNodesAsync(DryRun);
         var writers = command is DeployStack stack
             ? new SecondWriterPlan(Before, DryRun.State, stack).Check().Concat(new PathCopyPlan(Before, DryRun.State, stack.Name).Check())
             : [];
@@ -62,33 +75,63 @@ internal sealed class PlannedRequest
     }
 
     /// <exception cref="ApiException">The plan refuses the change, or a person has to consent to it.</exception>
-    internal void Admit()
+    internal async Task AdmitAsync()
     {
         if (WithPruneAdvice() is { } conflict)
             throw ClusterAccess.Refused(conflict);
         if (DryRun is null)
             return; // the proposal gets the refusal, because only Apply knows that this manager's state was not stale
-        Preview();
+        await PreviewAsync();
         Require(RefusalKind.Conflict, decision.ListQuestions());
     }
 
-    internal Task<Outcome> ProposeAsync()
+    internal async Task<Outcome> ProposeAsync()
     {
-        Admit();
+        await AdmitAsync();
         var stored = command is DeployStack deploy ? deploy with { Spec = deploy.Spec with { VariableUses = null } } : command;
-        return access.ProposeAsync(stored with { Effects = decision.ListEffects() }, request);
+        return await access.ProposeAsync(stored with { Effects = ListEffects() }, request);
+    }
+
+    internal ChangeEffects? ListEffects()
+    {
+        var effects = decision.ListEffects();
+        if (DryRun is null || !VolumeFilesPlan.IsAvailable(Before))
+            return effects;
+        var records = Stack.Length > 0 ? MountRecordPlan.Plan(Before, DryRun.State, Stack, Mounts) : [];
+        return records.Count + newlyWritten.Count == 0
+            ? effects
+            : (effects ?? new()) with { Mounts = records, WrittenVolumes = newlyWritten.ConvertAll(volume => volume.Name) };
     }
 
     /// <summary>Proposes a change of several objects, and returns its response.</summary>
     internal async Task<StackReply> ProposeStackAsync() => Complete((await ProposeAsync()).Stack ?? new());
 
-    internal StackReply Complete(StackReply reply) => reply with { Plan = Plan.WithoutValues(), Warnings = [.. Warnings] };
+    internal StackReply Complete(StackReply reply) =>
+        reply with { Plan = Plan.WithoutValues() with { Mounts = Mounts?.Lines ?? [] }, Warnings = [.. Warnings] };
 
     /// <summary>Proposes a change of one service, and returns its response.</summary>
     internal async Task<ServiceUpdateReply> ProposeServiceAsync()
     {
         await ProposeAsync();
         return new() { Plan = Plan.WithoutValues(), Warnings = [.. Warnings] };
+    }
+
+    /// <summary>A node reports a write within seconds. A change must not miss even those, so it asks.</summary>
+    private async Task CompleteFromNodesAsync(Applied dryRun)
+    {
+        var mounts = new MountChangePlan(Before, dryRun.State, command, Stack);
+        if (mounts.BuildQuery() is { } query)
+            mounts.Reports = await StackPathAccess.AskAsync(access, request, Stack, query);
+        newlyWritten = mounts.ListNewlyWritten();
+        if (newlyWritten.Count > 0)
+        {
+            var volumes = newlyWritten.Aggregate(
+                Before.Volumes, (all, volume) => all.SetItem(volume.Name, volume with { Status = volume.Status with { IsWritten = true } }));
+            Plan = new DifferencePlan(Before with { Volumes = volumes }, dryRun, command).Build();
+        }
+
+        Plan = mounts.AddTo(Plan, Mounts?.Sources ?? []);
+        decision = new(Before, command, Plan, consent);
     }
 
     /// <summary>Null unless the deploy is refused only because of services that have left its file, as after a rename.</summary>

@@ -12,6 +12,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Protocol;
 
@@ -27,16 +28,17 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     {
         router.Map("PUT", "/orch/stacks/{name}", Permission.Deploy, DeployAsync);
         router.Map("POST", "/orch/stacks/{name}/preview", Permission.Deploy, PreviewAsync);
+        router.Map("POST", "/orch/stacks/{name}/mounts", Permission.Deploy, PreviewMountsAsync);
     }
 
     private async Task DeployAsync(ApiRequest request)
     {
         var warnings = new List<string>();
-        var deploy = await ReadAsync(request, warnings);
-        var planned = new PlannedRequest(access, request, deploy);
+        var (deploy, mounts) = await ReadAsync(request, warnings);
+        var planned = new PlannedRequest(access, request, deploy) { Mounts = mounts };
         var present = planned.Before.Deploys.GetValueOrDefault(deploy.Name)?.Status;
         var reply = Unchanging(planned, deploy) is { } same
-            ? await RepeatAsync(request, deploy, planned.Complete(same))
+            ? await RepeatAsync(request, deploy with { Effects = planned.ListEffects() }, planned.Complete(same))
             : await planned.ProposeStackAsync();
         if (access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
             && own.Id == reply.DeployId && overtaken.Id == present?.Id && !present.HasEnded)
@@ -54,7 +56,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     private async Task<StackReply> RepeatAsync(ApiRequest request, DeployStack deploy, StackReply reply)
     {
         if (deploy.Waited is { } waited && ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values))
-            await access.ProposeAsync(new RepeatDeploy(deploy.Name, waited) { At = deploy.At }, request);
+            await access.ProposeAsync(new RepeatDeploy(deploy.Name, waited) { At = deploy.At, Effects = deploy.Effects }, request);
         return reply;
     }
 
@@ -62,13 +64,13 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     private async Task PreviewAsync(ApiRequest request)
     {
         var warnings = new List<string>();
-        var deploy = await ReadAsync(request, warnings);
-        var planned = new PlannedRequest(access, request, deploy);
-        var dryRun = planned.Preview();
+        var (deploy, mounts) = await ReadAsync(request, warnings);
+        var planned = new PlannedRequest(access, request, deploy) { Mounts = mounts };
+        var dryRun = await planned.PreviewAsync();
         warnings.AddRange(RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name)));
         await request.ReplyAsync(new StackPreview
         {
-            Changes = dryRun.Outcome.Stack?.Changes ?? [], Plan = planned.Plan, Warnings = [.. warnings, .. planned.Warnings],
+            Changes = dryRun.Outcome.Stack?.Changes ?? [], Plan = planned.Plan with { Mounts = mounts?.Lines ?? [] }, Warnings = [.. warnings, .. planned.Warnings],
             Before = StackApi.Find(planned.Before, deploy.Name),
             After = StackApi.Find(dryRun.State, deploy.Name) is { } after
                 ? after with { OnFailure = deploy.Spec.OnFailure, IsProtected = deploy.Spec.IsProtected }
@@ -76,15 +78,41 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         });
     }
 
-    /// <summary>The command that the request asks for.</summary>
-    private async Task<DeployStack> ReadAsync(ApiRequest request, List<string> warnings)
+    private async Task PreviewMountsAsync(ApiRequest request) =>
+        await request.ReplyAsync((await ResolveAsync(request, await ReadSpecAsync(request))).Preview);
+
+    private async Task<StackSpec> ReadSpecAsync(ApiRequest request)
     {
-        var name = StackApi.Name(request);
+        _ = StackApi.Name(request);
         _ = access.Manager;
         request.BodyLimit = MaxStackBytes;
         var spec = await request.StrictBodyAsync<StackSpec>();
         await access.FreshAsync(request.Stop);
-        var deploy = CreateCommand(request, name, Complete(request, name, spec, warnings));
+        return spec;
+    }
+
+    private async Task<MountResolution> ResolveAsync(ApiRequest request, StackSpec spec)
+    {
+        var name = StackApi.Name(request);
+        if (spec.Services.Concat(spec.Paths?.Skipped ?? []).FirstOrDefault(one => one.TaskTemplate.ContainerSpec is null) is { } bare)
+            throw ClusterAccess.Refused(new(RefusalKind.Invalid, [new($"services.{bare.Name}", "TaskTemplate.ContainerSpec is missing")]));
+        var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name));
+        return resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
+    }
+
+    /// <summary>The command that the request asks for.</summary>
+    private async Task<(DeployStack Command, MountResolution? Mounts)> ReadAsync(ApiRequest request, List<string> warnings)
+    {
+        var (name, spec) = (StackApi.Name(request), await ReadSpecAsync(request));
+        var mounts = spec.Paths is null ? null : await ResolveAsync(request, spec);
+        if (mounts is { Preview.Problems: [_, ..] problems })
+            throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems.Select(problem => new Problem("", problem))]));
+        if (mounts is not null)
+            warnings.AddRange(mounts.Warnings.Concat(MountRecordPlan.WarnOfOtherStacks(access.State, name, mounts, request.Deployer?.Spec)));
+        var deploy = CreateCommand(request, name, Complete(request, name, mounts?.Spec ?? spec, warnings)) with
+        {
+            UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, spec, spec.Paths?.ImpliedDependencies ?? []),
+        };
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
         var state = access.State;
         if (request.Deployer is { } deployer)
@@ -92,7 +120,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var tags = new TagResolver(state, pin, warnings) { Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec };
         var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
         deploy = GuessedDependencies.Keep(state, await tags.ResolveAsync(deploy, request.Stop));
-        return deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) };
+        return (deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) }, mounts);
     }
 
     private StackSpec Complete(ApiRequest request, string name, StackSpec spec, List<string> warnings)

@@ -22,12 +22,15 @@ internal sealed record Consent(bool IsForced, bool Asks, IReadOnlyList<string> A
 /// <summary>Decides whether a change may take something away, and what the cluster records of it.</summary>
 internal sealed class ConsentPlan(ClusterState state, Command command, ChangePlan plan, Consent consent)
 {
+    /// <summary>The argument of a loss that needs consent also from a script. It says how to avoid the loss.</summary>
+    internal const string Alternative = "alternative";
+
     private static readonly TimeSpan CopiesKeptFor = TimeSpan.FromDays(1);
 
     /// <summary>The limits for the keys in the audit trail, whose records are all kept in memory.</summary>
     private const int MaxAuditedKeys = 8, MaxAuditedKeyLength = 60, MaxAuditedServices = 20;
 
-    /// <summary>The reasons why a protected stack refuses the change.</summary>
+    /// <summary>The reasons why the change is refused unless it is forced.</summary>
     internal List<Problem> CheckProtection()
     {
         if (consent.IsForced)
@@ -38,7 +41,11 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         [
             .. from loss in plan.Losses
                where LossPlan.IsProtected(state, loss.Stack)
-               select new Problem("", $"stack {loss.Stack} is protected, and after this change {loss.Message}"),
+               select new Problem("", $"stack {loss.Stack} is protected, and {Describe(loss)}"),
+            .. from loss in plan.Losses
+               where loss.Argument(Alternative) is not null && !LossPlan.IsProtected(state, loss.Stack)
+               where !consent.Asks && !consent.Covers(loss)
+               select new Problem("", Describe(loss)),
             .. from spec in removed
                let stack = StackNames.FromLabels(spec.Labels)
                where LossPlan.IsProtected(state, stack)
@@ -52,7 +59,7 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
     [
         .. from loss in plan.Losses
            where consent.Asks && !consent.Covers(loss)
-           select new Problem("", $"after this change {loss.Message}") { Member = ChangePlan.LossMember, Item = loss.Key },
+           select new Problem("", Describe(loss)) { Member = ChangePlan.LossMember, Item = loss.Key },
     ];
 
     /// <summary>Every client prints warnings, so the plan's losses, orphans and notices are among them.</summary>
@@ -86,6 +93,9 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
             ],
         };
     }
+
+    private static string Describe(ClusterProblem loss) =>
+        $"after this change {loss.Message}{(loss.Argument(Alternative) is { } advice ? $"; {advice}" : "")}";
 
     private bool IsRecorded => ClusterCapabilities.ChangePlans.IsAvailable(state.NodeIndex.Outdated.Values);
 

@@ -28,7 +28,7 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
             Changes = [.. ListStack(), .. others.Select(Describe), .. services, .. ListRestarted(services)],
             Losses = [.. losses.List().Select(loss => loss.Rendered())],
             Orphans = [.. ListOrphans(After, command).Select(service => service.Spec.Name)],
-            Notices = [.. losses.ListKeptVolumes(), .. ListKeptNetworks(), .. StackNotices.List(before, After, command)],
+            Notices = [.. losses.ListNotices(), .. ListKeptNetworks(), .. StackNotices.List(before, After, command)],
         };
     }
 

@@ -4,30 +4,51 @@ using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
-/// <summary>Finds the databases that a stack's rollback would give an earlier image.</summary>
-internal static class DowngradePlan
+/// <summary>Finds the services that a stack's rollback would give an earlier image on the same storage, other than the application.</summary>
+internal sealed class DowngradePlan(ClusterState before, ClusterState after)
 {
-    internal static IEnumerable<ClusterProblem> List(ClusterState before, ClusterState after) =>
-        from change in after.Services.ChangesSince(before.Services)
-        where change is { Before: { } old, After: { PendingDelete: false } service }
-            && ImageOf(old) != ImageOf(service) && IsDatabase(before, old)
-        let data = WrittenData.BySpec(change.After).Intersect(WrittenData.BySpec(change.Before), StringComparer.Ordinal).FirstOrDefault()
-        where data is not null
-        select ProblemTypes.DatabaseDowngraded.On(
-            ProblemSubject.For(change.After!), ("image", ImageNames.Shorten(ImageOf(change.After!))), ("data", WrittenData.Describe(data)));
+    internal IEnumerable<ClusterProblem> ListLosses() => List().Where(found => found.HasData).Select(found => found.Problem);
+
+    /// <summary>A program may write only when it stops, so a volume without data is still named.</summary>
+    internal IEnumerable<string> ListNotices() => List().Where(found => !found.HasData).Select(found =>
+        $"WARNING: service {found.Problem.Subject} gets an earlier image; it has written nothing in {found.Problem.Argument("data")} so far");
 
     private static string ImageOf(Service service) => ImageNames.For(service.Spec.TaskTemplate);
 
-    /// <summary>
-    /// Its present image serves, and is not the application's: the stack neither builds it, nor routes to it, nor runs it elsewhere.
-    /// </summary>
-    private static bool IsDatabase(ClusterState state, Service service) =>
-        !service.Spec.Labels.ContainsKey(StackSpec.BuildLabel) && !state.RouteIndex.Forwards(service.Id) && !service.Spec.Mode.IsJob
-        && state.Tasks.OfService(service.Id).Any(task => task.IsServing && ReferenceEquals(task.Spec, service.Spec.TaskTemplate))
-        && !state.ServiceIndex.InStack(StackNames.FromLabels(service.Spec.Labels) ?? "")
-            .Any(other => other.Id != service.Id && !other.Spec.Mode.IsJob && ImageOf(other) == ImageOf(service));
+    private IEnumerable<(ClusterProblem Problem, bool HasData)> List()
+    {
+        foreach (var (_, old, service) in after.Services.ChangesSince(before.Services))
+        {
+            if (old is null || service is not { PendingDelete: false })
+                continue;
+            if (ImageOf(old) == ImageOf(service) || !IsServing(old) || RunsApplication(old))
+                continue;
+            var records = StoredMounts.Read(before, StackNames.FromLabels(old.Spec.Labels) ?? "");
+            var unwritten = records.Where(record => record.IsWritten == false).Select(record => record.Volume ?? record.NodePath).ToList();
+            if (WrittenData.BySpec(service).Intersect(WrittenData.BySpec(old), StringComparer.Ordinal).MinBy(unwritten.Contains) is not { } data)
+                continue;
+            var problem = ProblemTypes.DatabaseDowngraded.On(
+                ProblemSubject.For(service), ("image", ImageNames.Shorten(ImageOf(service))), ("data", WrittenData.Describe(data)));
+            yield return (problem, !unwritten.Contains(data));
+        }
+    }
+
+    private bool IsServing(Service service) => !service.Spec.Mode.IsJob
+        && before.Tasks.OfService(service.Id).Any(task => task.IsServing && ReferenceEquals(task.Spec, service.Spec.TaskTemplate));
+
+    private bool RunsApplication(Service service)
+    {
+        var same = before.ServiceIndex.InStack(StackNames.FromLabels(service.Spec.Labels) ?? "")
+            .Where(other => !other.Spec.Mode.IsJob && ImageOf(other) == ImageOf(service)).ToList();
+        if (same.Exists(other => DataServices.IsApplication(other.Spec)))
+            return true;
+
+        // A database lets no second program write its files.
+        return same.Exists(other => other.Id != service.Id && WrittenData.BySpec(other).Intersect(WrittenData.BySpec(service)).Any());
+    }
 }

@@ -17,13 +17,17 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     internal IEnumerable<ClusterProblem> List() =>
     [
         .. IsRemoval ? [] : volumes.List(), .. RouteLossPlan.List(before, after), .. ListReplicas(),
-        .. command is RestoreStack ? DowngradePlan.List(before, after) : [],
+        .. command is RestoreStack ? new DowngradePlan(before, after).ListLosses() : [],
         .. command is DeployStack { Spec.IsProtected: not true, Name: var stack } && IsProtected(before, stack)
             ? [ProblemTypes.StackUnprotected.On(new(ProblemSubject.StackKind, stack, stack, stack))]
             : Array.Empty<ClusterProblem>(),
     ];
 
-    internal IEnumerable<string> ListKeptVolumes() => IsRemoval ? volumes.List().Select(loss => loss.Rendered().Message!) : [];
+    internal IEnumerable<string> ListNotices() =>
+    [
+        .. IsRemoval ? volumes.List().Select(loss => loss.Rendered().Message!) : [],
+        .. command is RestoreStack ? new DowngradePlan(before, after).ListNotices() : [],
+    ];
 
     internal static bool IsProtected(ClusterState state, string? stack) =>
         stack is not null && state.Deploys.GetValueOrDefault(stack)?.IsProtected == true;

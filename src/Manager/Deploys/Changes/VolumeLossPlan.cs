@@ -67,13 +67,12 @@ internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
         }
     }
 
-    /// <summary>A single file of the project is a setting, and a volume that no task has written holds nothing of the stack.</summary>
+    /// <summary>No node reports on a volume without a record, so there any task that could write counts.</summary>
     private bool MayHaveData(Service service, Mount mount)
     {
-        if (PathMounts.Label(mount, PathMounts.PathLabel) is { } path && ProjectPath.Parse(path).IsFile)
-            return false;
-        return VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly
-            && (before.Volumes.ContainsKey(mount.Source!) || before.Tasks.IndexFor(service.Id).Counts.All > 0));
+        if (MountRecords.From(service.Spec.Name, mount) is { } record && StoredMounts.VolumesOf(before, record) is [_, ..] volumes)
+            return (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount)) && !volumes.TrueForAll(volume => volume.IsUnwritten);
+        return VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly && before.Tasks.IndexFor(service.Id).Counts.All > 0);
     }
 
     /// <summary>The argument of the problem; null if the backups lose nothing.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
@@ -13,6 +14,12 @@ namespace Orchestrator.Manager.Deploys.State;
 internal sealed record AdvanceDeploy(string Name, ulong Id, int Step, DeployAction Action) : LeaderCommand
 {
     public DeployFailure? Failure { get; init; }
+
+    /// <summary>For a rollback: the volumes and paths that no task has written, as <see cref="WrittenData"/> names them.</summary>
+    public IReadOnlyList<string> UnwrittenData { get; init => field = value ?? []; } = [];
+
+    /// <summary>For a rollback: the services that have written a source which their former version does not mount there.</summary>
+    public IReadOnlyList<string> MovedWriters { get; init => field = value ?? []; } = [];
 
     /// <summary>The ids for the services that a rollback has to create again, by their names.</summary>
     public IReadOnlyDictionary<string, string> ServiceIds

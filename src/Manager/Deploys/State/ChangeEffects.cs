@@ -17,6 +17,12 @@ public sealed record ChangeEffects
     public IReadOnlyList<Alert> Alerts { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<KeptCopies> Copies { get; init => field = value ?? []; } = [];
+
+    /// <summary>The records that change. An empty one is removed.</summary>
+    public IReadOnlyList<StoredMounts> Mounts { get; init => field = value ?? []; } = [];
+
+    /// <summary>The volumes in which the plan has found a write that their nodes have not reported yet.</summary>
+    public IReadOnlyList<string> WrittenVolumes { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>A volume that gets fewer standby copies.</summary>

@@ -1,9 +1,11 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -86,6 +88,16 @@ internal static class ChangeSteps
         {
             At = draft.At, Added = [.. events.Select(loss => new ProblemRecord(loss.Key) { Problem = loss })], Events = effects.Alerts,
         });
+        foreach (var mounts in effects.Mounts)
+        {
+            if (mounts.IsEmpty)
+                draft.Remove(StoredKinds.Mounts, mounts.Stack);
+            else
+                draft.Put(StoredKinds.Mounts, mounts);
+        }
+
+        foreach (var volume in effects.WrittenVolumes.Select(draft.State.Volumes.GetValueOrDefault).OfType<OwnedVolume>())
+            VolumeSteps.Put(draft, volume with { Status = volume.Status with { IsWritten = true } });
         foreach (var (name, until) in effects.Copies)
         {
             if (draft.State.Volumes.GetValueOrDefault(name) is { } volume && volume.CopiesKeptUntil != until)

@@ -38,7 +38,7 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
             var required = next.SelectMany(m => Needs(m, need => !need.Optional || !hasMigrationRuns)).ToHashSet(StringComparer.Ordinal);
             var updatesFirst = hasMigrationRuns || first.Count == 0;
             var prepared = next.SelectMany(m => needs[m.Spec.Name]).Order(StringComparer.Ordinal)
-                .Select(name => after.ServiceIndex.Named(name)!)
+                .Where(name => !command.UpdatedLast.Contains(name)).Select(name => after.ServiceIndex.Named(name)!)
                 .Where(service => (updatesFirst && IsChanged(service)) || IsUnproven(service)
                     || (required.Contains(service.Spec.Name) && IsMissing(service)))
                 .Where(service => taken.Add(service.Spec.Name)).ToList();

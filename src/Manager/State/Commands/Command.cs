@@ -282,6 +282,9 @@ internal sealed record DeployStack(
     /// <summary>Replaces the monitor period of every service for the deploy's state.</summary>
     public TimeSpan? Monitor { get; init; }
 
+    /// <summary>The services on which a migration depends, and which it does not need at their new version.</summary>
+    public IReadOnlyList<string> UpdatedLast { get; init => field = value ?? []; } = [];
+
     /// <summary>The services of the file that the request leaves out. Only the plan reads them, so they are not stored.</summary>
     internal IReadOnlyList<string> Skipped { get; init => field = value ?? []; } = [];
 

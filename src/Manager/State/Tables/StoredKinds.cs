@@ -1,9 +1,9 @@
-using Orchestrator.Manager.State.Routes;
 using System.Collections.Immutable;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -127,6 +127,12 @@ internal static class StoredKinds
         Part = StateParts.Deploys | StateParts.Images | StateParts.Work,
     };
 
+    internal static readonly StoredKind<string, StoredMounts> Mounts = new()
+    {
+        Key = m => m.Stack, Get = state => state.Mounts, Set = (state, table) => state with { Mounts = table },
+        ToRecord = m => new() { StoredMounts = m }, FromRecord = record => record.StoredMounts,
+    };
+
     internal static readonly StoredKind<string, OwnedVolume> Volumes = new()
     {
         Key = v => v.Name, Get = state => state.Volumes, Set = (state, table) => state with { Volumes = table },
@@ -224,6 +230,6 @@ internal static class StoredKinds
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
         Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances, Owners,
-        UserUses, AddressRecords,
+        UserUses, AddressRecords, Mounts,
     ];
 }

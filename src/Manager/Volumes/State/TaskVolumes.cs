@@ -22,7 +22,7 @@ internal static class TaskVolumes
 
     /// <summary>A task with this template can write to storage that outlives it, whether that is an owned volume or not.</summary>
     internal static bool WritesStorage(TaskSpec template) =>
-        template.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false;
+        DataServices.MayWrite(template.ContainerSpec?.Mounts ?? []);
 
     /// <summary>The volumes that get a record when the task is placed.</summary>
     internal static IEnumerable<SlotVolume> Unrecorded(ClusterState state, ServiceTask task) =>

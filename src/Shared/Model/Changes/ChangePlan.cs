@@ -23,6 +23,9 @@ public sealed record ChangePlan
     /// <summary>Sentences about other things that stay as they are, although the request may suggest otherwise.</summary>
     public IReadOnlyList<string> Notices { get; init => field = value ?? []; } = [];
 
+    /// <summary>Sentences about what the new sources of a deploy's mounts become.</summary>
+    public IReadOnlyList<string> Mounts { get; init => field = value ?? []; } = [];
+
     /// <summary>The plan for output that others read later, such as the log of a CI job.</summary>
     public ChangePlan WithoutValues() => this with
     {

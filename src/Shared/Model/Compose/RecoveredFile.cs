@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -93,7 +94,8 @@ public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, str
             .Add("name", name == $"{stack}_{key}" ? null : name)
             .Add("driver", options!.DriverConfig?.Name is "local" ? null : options.DriverConfig?.Name)
             .Add("driver_opts", options.DriverConfig?.Options)
-            .Add("labels", Own(options.Labels).Where(label => extension.IsEmpty || !VolumeLabels.IsPolicy(label.Key)));
+            .Add("labels", Own(options.Labels).Where(label => label.Key != PathMounts.SharedLabel)
+                .Where(label => extension.IsEmpty || !VolumeLabels.IsPolicy(label.Key)));
         volumes[key] = volume.Add(ComposeNames.Extension, extension);
         return key;
     }

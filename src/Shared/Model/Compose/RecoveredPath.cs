@@ -8,7 +8,7 @@ internal static class RecoveredPath
     internal static ComposeNode Write(Mount mount, RecoveredFile file)
     {
         var source = PathMounts.Label(mount, PathMounts.PathLabel) is { } label ? Source(ProjectPath.Parse(label), mount) : null;
-        var settings = RecoveredSettings.Volume(mount, file);
+        var settings = RecoveredSettings.Volume(mount, file).Add("shared", PathMounts.IsShared(mount));
         if (source is not null && settings.IsEmpty && !$"{source}{mount.Target}".Contains(':', StringComparison.Ordinal))
             return YamlMap.Text($"{source}:{mount.Target}{(mount.ReadOnly ? ":ro" : "")}");
         return new YamlMap().Add("type", source is null ? "volume" : "bind").Add("source", source).Add("target", mount.Target)

@@ -179,12 +179,12 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
         var source = isNamed ? file.Volume(mount) : mount.Source;
         var (bind, volume, memory) = (mount.BindOptions, mount.VolumeOptions, mount.TmpfsOptions);
         var isPlain = mount.Type == "volume" && source is not null && volume is not { NoCopy: true } and not { Subpath.Length: > 0 }
-            && mount.Consistency is null
+            && mount.Consistency is null && !PathMounts.IsShared(mount)
             && !source.Contains(':', StringComparison.Ordinal) && !mount.Target.Contains(':', StringComparison.Ordinal);
         if (isPlain)
             return YamlMap.Text($"{source}:{mount.Target}{(mount.ReadOnly ? ":ro" : "")}");
         return new YamlMap().Add("type", mount.Type).Add("source", source).Add("target", mount.Target).Add("read_only", mount.ReadOnly)
-            .Add("consistency", mount.Consistency)
+            .Add("consistency", mount.Consistency).Add(ComposeNames.Extension, new YamlMap().Add("shared", PathMounts.IsShared(mount)))
             .Add("bind", new YamlMap().Add("propagation", bind?.Propagation).Add("create_host_path", bind?.CreateMountpoint == true)
                 .Add("recursive", BindRecursion.WordOf(bind)))
             .Add("volume", new YamlMap().Add("nocopy", volume?.NoCopy == true).Add("subpath", volume?.Subpath))

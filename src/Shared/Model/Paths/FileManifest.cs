@@ -107,11 +107,6 @@ public sealed record FileManifest
         ];
     }
 
-    /// <summary>The changes for a volume that has had its first files. Only those include what Git ignores.</summary>
-    /// <param name="applied">The files that the volume has got last; null if no node has their list any longer.</param>
-    public List<FileChange> ChangesForVolume(FileManifest? applied) =>
-        ChangesSince(applied ?? new()).FindAll(change => (change.After ?? change.Before)!.Origin != FileOrigin.Ignored);
-
     /// <summary>The directories above a name, up to the top folder.</summary>
     public static IEnumerable<string> Ancestors(string name)
     {

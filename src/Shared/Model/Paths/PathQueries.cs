@@ -11,6 +11,11 @@ public sealed record StackMounts
     /// <summary>The cluster's default for volumes is <c>follow</c>.</summary>
     public bool VolumesFollow { get; init; }
 
+    /// <summary>The manager takes <see cref="StackSpec.Paths"/>. For one of release 0.13.0, the client resolves the mounts.</summary>
+    public bool ResolvesMounts { get; init; }
+
+    public IReadOnlyList<MountRecord> Records { get; init => field = value ?? []; } = [];
+
     public IReadOnlyList<ServiceMounts> Services { get; init => field = value ?? []; } = [];
 
     /// <summary>The stack's owned volumes with their labels, as mounts without a target. They outlast the services.</summary>
@@ -24,6 +29,18 @@ public sealed record ServiceMounts(string Name, string Image)
 
     /// <summary>Its replicas run on several nodes already, each with its own volumes.</summary>
     public bool IsSpread { get; init; }
+
+    /// <summary>No deploy could read its image, so its nodes name the volumes that the image declares.</summary>
+    public bool HasUnreadImage { get; init; }
+
+    public static ServiceMounts From(ServiceSpec spec) => new(spec.Name, spec.TaskTemplate.ContainerSpec?.Image ?? "")
+    {
+        Mounts = spec.TaskTemplate.ContainerSpec?.Mounts ?? [],
+    };
+
+    /// <summary>Whether its mounts show the volumes of this image already.</summary>
+    public bool HasVolumesOf(string image) =>
+        !HasUnreadImage && (Image == image || Image.StartsWith(image + "@", StringComparison.Ordinal));
 }
 
 /// <summary>Body of <c>POST /orch/stacks/{name}/paths</c>, which a manager passes on to the nodes.</summary>

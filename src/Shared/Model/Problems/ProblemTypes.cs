@@ -139,6 +139,14 @@ public static partial class ProblemTypes
         "has left volume {name} behind",
         "no service mounts volume {name}: its data stays on its node[backup?, and gets no more scheduled backups]");
 
+    public static ProblemType DataLeftBehind { get; } = Loss(
+        "has taken its data from service {name}", "service {name} no longer has its data at {part}, which stays in {source}",
+        "if that was not meant, mount that source again");
+
+    public static ProblemType FilesNotRolledBack { get; } = Loss(
+        "has left files of a later version in volume {name}", "volume {name} keeps {files}, which the application may have written",
+        "copy the version's files over them with \"orch volume cp\"");
+
     public static ProblemType RouteUnprotected { get; } = Loss(
         "has opened route {name}{path}", "route {name}{path} is served without {protections}");
 

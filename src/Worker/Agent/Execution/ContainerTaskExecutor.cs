@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Volumes.Csi;
@@ -113,6 +114,15 @@ internal sealed class ContainerTaskExecutor(
     private ContainerCreateRequest RequestOf(TaskAssignment task) =>
         ClusterMountPlan.Resolve(TaskContainerPlan.Build(task, NodeHostname), task.Task, ClusterVolumes?.All);
 
+    private async Task<ContainerCreateRequest> WithImageVolumesAsync(
+        TaskAssignment task, ContainerCreateRequest request, CancellationToken stop)
+    {
+        if (!task.NamesImageVolumes || !task.ServiceLabels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
+            return request;
+        var named = AnonymousVolumePlan.ListForTask(task.Task, stack, await containers.ListImageVolumesAsync(request.Image!, stop));
+        return request with { HostConfig = request.HostConfig! with { Mounts = [.. request.HostConfig.Mounts, .. named] } };
+    }
+
     private async Task CreateAsync(TaskAssignment task, ContainerCreateRequest request, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
@@ -120,7 +130,7 @@ internal sealed class ContainerTaskExecutor(
         try
         {
             await Required.CreateMissingAsync(task.Task, stop);
-            await containers.CreateAsync(request, name, files, stop);
+            await containers.CreateAsync(await WithImageVolumesAsync(task, request, stop), name, files, stop);
 
             // The slot's old task is stopped on the report that this one is prepared.
             if (task.Task.Handover is not null && await containers.Content.FindStartProblemAsync(name, stop) is { } problem)

@@ -20,13 +20,17 @@ internal sealed class FolderArchive : HttpContent
     {
         this.files = files;
         var names = changes.Where(change => change.After is not null).Select(change => change.Name).Append("")
-            .SelectMany(name => ManifestMergePlan.Ancestors(name).Append(name)).Distinct(StringComparer.Ordinal);
+            .SelectMany(name => FileManifest.Ancestors(name).Append(name)).Distinct(StringComparer.Ordinal);
         sent = [.. names.Order(StringComparer.Ordinal).Select(name => scan.Found[name])];
+        var classified = changes.Select(change => change.After).OfType<FileEntry>().Concat(sent.Select(file => file.Entry))
+            .Concat(scan.Before.Values.Select(scan.Reclassify).Where(entry => entry != scan.Before[entry.Name]))
+            .DistinctBy(entry => entry.Name, StringComparer.Ordinal).ToList();
         upload = new()
         {
             Base = baseImage,
             Deleted = [.. changes.Where(change => change.After is null).Select(change => change.Name)],
-            Origins = sent.Select(file => file.Entry).Where(entry => entry.Origin != FileOrigin.Project)
+            Tracking = classified.ToDictionary(entry => entry.Name, entry => entry.Tracking),
+            Origins = classified.Where(entry => entry.Origin != FileOrigin.Project)
                 .ToDictionary(entry => entry.Name, entry => entry.Origin),
         };
         Headers.ContentType = new MediaTypeHeaderValue("application/x-tar");

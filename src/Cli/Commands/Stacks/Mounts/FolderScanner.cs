@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Commands.Images;
+using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
 using Orchestrator.Files;
@@ -14,111 +15,207 @@ internal sealed record ScannedFile(FileEntry Entry, ContextFile? File);
 
 /// <summary>Reads one path on the client's machine, and compares it with the files that the cluster has of it.</summary>
 /// <param name="deployed">Null for the first deploy, which reads no file before it sends it.</param>
-internal sealed class FolderScanner(ProjectFolder project, Folder folder, FileManifest? deployed)
+/// <param name="sync">See <see cref="ComposePath.Sync"/>.</param>
+internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder, FileManifest? deployed, IReadOnlyList<string>? sync)
 {
     private readonly Dictionary<string, FileEntry> before = (deployed ?? new()).ByName();
     private readonly Dictionary<string, ScannedFile> found = new(StringComparer.Ordinal);
-    private readonly HashSet<string> skipped = new(StringComparer.Ordinal);
+    private readonly HashSet<string> ignored = new(StringComparer.Ordinal);
+    private readonly string top = project.Locate(folder.Place);
     private GitIndex index = GitIndex.Empty;
-    private GitStatus git = GitStatus.None;
     private long bytes;
 
     internal IReadOnlyDictionary<string, ScannedFile> Found => found;
 
-    /// <summary>The path has files that its volume does not get, because the volume has had its first ones.</summary>
-    internal bool HoldsBack => folder.Path.IsFile ? skipped.Count > 0 : skipped.Count > 0 && before[""].Origin == FileOrigin.Ignored;
+    internal IReadOnlyDictionary<string, FileEntry> Before => before;
 
+    internal GitStatus Git => field ??= project.ReadGit(top, folder.Record.FileName);
+
+    /// <summary>The differences that Git's word alone keeps from the volume.</summary>
+    internal List<string> Held { get; } = [];
+
+    /// <summary>The mounted entries that now belong to another user than the project, and than when they were sent.</summary>
+    internal List<string> Chowned { get; } = [];
+
+    /// <summary>There is no data to protect, so the files become exactly those of the checkout.</summary>
+    internal bool IsMirrored => folder.Record.Volume is null || folder.IsNew;
+
+    /// <summary>Returns the changes in ordinal order, each with Git's present word.</summary>
     /// <exception cref="IOException">A file cannot be read or sent, or the path is too large.</exception>
-    internal FileManifest Scan(CancellationToken stop)
+    internal List<FileChange> Scan(CancellationToken stop)
     {
-        var kind = project.KindOf(folder.Path.Place);
-        if (kind is not null)
-            ScanPath(project.Locate(folder.Path.Place), stop);
-        foreach (var name in folder.Excluded.Append(""))
-            AddDirectory(name, name.Length == 0 && kind is null && folder.Volume is not null ? FileOrigin.Ignored : FileOrigin.Project);
-        return ManifestMergePlan.Plan(deployed, found.Values.Select(file => file.Entry), skipped);
+        if (project.KindOf(folder.Place) is not null)
+        {
+            index = project.ReadIndex(folder.Record.FileName is null ? top : Path.GetDirectoryName(top)!);
+            Visit(top, folder.Record.FileName ?? "", isInIgnored: false, stop);
+        }
+
+        var isAbsent = IsMirrored ? found.Count == 0 : ignored.Count == 0 && found.Keys.All(name => name.Length == 0);
+        foreach (var name in folder.Excluded.Append("").Where(name => !ignored.Contains(name) || !before.ContainsKey(name)))
+            AddDirectory(name);
+        var written = from file in found.Values.ToList()
+                      let old = before.GetValueOrDefault(file.Entry.Name)
+                      let entry = WithContent(file, stop)
+                      where !entry.IsSameAs(old) || (IsMirrored && Chowned.Contains(entry.Name))
+                      select new FileChange(entry.Name, old, entry);
+        var deleted = ListDeleted(isAbsent).Select(entry => new FileChange(entry.Name, entry, null));
+        return [.. written.Concat(deleted).OrderBy(change => change.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Git's present word on a file that stays as it is.</summary>
+    internal FileEntry Reclassify(FileEntry entry)
+    {
+        if (entry.Origin == FileOrigin.Application)
+            return entry;
+        if (found.GetValueOrDefault(entry.Name)?.Entry.Tracking == FileTracking.Tracked)
+            return entry with { Origin = FileOrigin.Project, Tracking = FileTracking.Tracked };
+        return IsIgnored(entry.Name) ? entry with { Origin = FileOrigin.Ignored, Tracking = FileTracking.Unknown } : entry;
     }
 
     private static bool IsValidUnicode(string name) => !name.EnumerateRunes().Contains(Rune.ReplacementChar);
 
-    private void ScanPath(string path, CancellationToken stop)
+    private static string Join(string directory, string leaf) => directory.Length == 0 ? leaf : $"{directory}/{leaf}";
+
+    private bool IsIgnored(string name) => FileManifest.Ancestors(name).Append(name).Any(ignored.Contains);
+
+    private bool IsSynced(string name) => sync?.Any(named => FileManifest.IsIn(named, name)) == true;
+
+    /// <param name="isAbsent">The checkout lacks the whole path, or has emptied it. That deletes only what a commit has deleted.</param>
+    private List<FileEntry> ListDeleted(bool isAbsent)
     {
-        (index, git) = project.ReadGit(path, folder.Path.IsFile);
-        if (folder.Path.IsFile)
-            Visit(path, folder.Path.FileName, isInIgnored: false, stop);
-        else
-            Visit(path, "", isInIgnored: folder.Volume is not null && deployed is null && !project.Files.ListNames(path).Any(), stop);
+        var missing = before.Values.Where(entry => !found.ContainsKey(entry.Name) && !IsIgnored(entry.Name)).ToList();
+        if (IsMirrored && !isAbsent)
+            return missing;
+        missing.RemoveAll(entry => entry.Origin == FileOrigin.Ignored && !IsSynced(entry.Name));
+        ignored.UnionWith(Git.ListIgnored(missing.Select(entry => entry.Name).Where(name => !IsSynced(name) && !Git.IsTracked(name))));
+        missing.RemoveAll(entry => ignored.Contains(entry.Name));
+        var former = new Lazy<HashSet<string>>(Git.ListFormer);
+        if (isAbsent)
+            missing.RemoveAll(entry => folder.Record.FileName is not null || Git.IsTracked(entry.Name) || !former.Value.Contains(entry.Name));
+        missing = missing.ConvertAll(entry => WasTracked(entry) ? entry with { Tracking = FileTracking.Tracked } : entry);
+
+        // No other checkout has what the first deploy has brought untracked, so its absence says nothing.
+        var unknown = missing.FindAll(entry => Git.IsCheckout && entry.Tracking == FileTracking.Unknown);
+        Held.AddRange(unknown.Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name));
+        return [.. missing.Except(unknown)];
+
+        bool WasTracked(FileEntry entry) =>
+            entry.Tracking == FileTracking.Tracked || IsSynced(entry.Name) || former.Value.Contains(entry.Name);
     }
 
-    private void AddDirectory(string name, FileOrigin origin)
+    private void AddDirectory(string name)
     {
-        var entry = before.GetValueOrDefault(name) ?? new(name, FileEntryKind.Directory) { Mode = FileModes.Executable, Origin = origin };
+        var entry = before.GetValueOrDefault(name) ?? new(name, FileEntryKind.Directory) { Mode = FileModes.Executable };
         if (found.TryAdd(name, new(entry, null)) && name.Length > 0)
-            AddDirectory(FileManifest.ParentOf(name), origin);
+            AddDirectory(FileManifest.ParentOf(name));
     }
 
+    private ContextFile? Find(string path, string name) =>
+        project.Files.Find(path) is { Kind: LocalFileKind.Regular or LocalFileKind.Directory or LocalFileKind.Symlink } status
+            ? new(path, name, status, index.Find(name))
+            : null;
+
+    private IEnumerable<string> ListLeaves(ContextFile file) => file.Status.Kind != LocalFileKind.Directory || folder.Excluded.Contains(file.Name)
+        ? []
+        : project.Files.ListNames(file.Path).Where(leaf => leaf != ".git");
+
+    /// <summary>A copy of the project without its repository goes by what the last checkout has said.</summary>
     private void Visit(string path, string name, bool isInIgnored, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        if (project.Files.Find(path) is not { Kind: LocalFileKind.Regular or LocalFileKind.Directory or LocalFileKind.Symlink } status)
+        if (Find(path, name) is not { } file)
             return;
-        var old = before.GetValueOrDefault(name);
-        var isIgnored = isInIgnored || git.IsIgnored(name) || old?.Origin == FileOrigin.Ignored;
-        var isOnlyOnce = isIgnored && (name.Length == 0 || !git.IsTracked(name));
-        var isHeldBack = isOnlyOnce && folder.Volume is not null && deployed is not null;
-        if (isHeldBack && name.Length > 0)
+        var last = Git.IsCheckout || name.Length == 0 ? null : before.GetValueOrDefault(name);
+        var isIgnored = isInIgnored || Git.IsIgnored(name) || last?.Origin == FileOrigin.Ignored;
+        var leadsToSynced = sync?.Any(named => FileManifest.IsIn(name, named)) == true;
+        var isTracked = Git.IsTracked(name) || IsSynced(name) || leadsToSynced || last?.Tracking == FileTracking.Tracked;
+        NoteOwner(file);
+        var isSentOnce = isIgnored && !isTracked;
+        if (isSentOnce && !IsMirrored)
         {
-            skipped.Add(name);
+            ignored.Add(name);
+            if (sync is not [] && Differs(file, stop))
+                Held.Add(name);
             return;
         }
 
-        var file = new ContextFile(path, name, status, index.Find(name));
-        found[name] = new(isHeldBack ? old! : Describe(file, FindOrigin(path, old, isOnlyOnce)), file);
-        DemandLimits(file);
-        if (status.Kind != LocalFileKind.Directory || folder.Excluded.Contains(name))
-            return;
-        foreach (var leaf in project.Files.ListNames(path).Where(leaf => leaf != ".git"))
-            Visit(Path.Combine(path, leaf), name.Length == 0 ? leaf : $"{name}/{leaf}", isIgnored, stop);
+        var untracked = IsMirrored ? FileTracking.Unknown : FileTracking.Untracked;
+        var entry = Describe(file) with
+        {
+            Origin = isSentOnce ? FileOrigin.Ignored : FileOrigin.Project, Tracking = isTracked ? FileTracking.Tracked : untracked,
+        };
+        found[name] = new(entry, file);
+        DemandLimits(entry);
+        foreach (var leaf in ListLeaves(file))
+            Visit(Path.Combine(path, leaf), Join(name, leaf), isIgnored, stop);
     }
 
-    private FileOrigin FindOrigin(string path, FileEntry? old, bool isOnlyOnce)
+    private void NoteOwner(ContextFile file)
     {
-        if (isOnlyOnce)
-            return FileOrigin.Ignored;
-        if (folder.Volume is null || old is { Origin: FileOrigin.Project })
-            return FileOrigin.Project;
-        return project.Files.FindOwner(path).Uid == project.Owner ? FileOrigin.Project : FileOrigin.Application;
+        var isCompared = folder.Record.Volume is null || folder.Record.Users.Any(user => user.Subpath == file.Name);
+        if (!isCompared || before.GetValueOrDefault(file.Name)?.Uid is not { } sent)
+            return;
+        var owner = project.Files.FindOwner(file.Path).Uid;
+        if (owner != sent && owner != project.Owner)
+            Chowned.Add(file.Name);
     }
 
-    private FileEntry Describe(ContextFile file, FileOrigin origin)
+    /// <summary>It stops at the first difference. The files of a local run often belong to a container's user, and cannot be read.</summary>
+    private bool Differs(ContextFile file, CancellationToken stop)
+    {
+        if (folder.Excluded.Contains(file.Name))
+            return false;
+        try
+        {
+            if (file.Status.Kind == LocalFileKind.Directory)
+            {
+                return ListLeaves(file).Select(leaf => Find(Path.Combine(file.Path, leaf), Join(file.Name, leaf))).OfType<ContextFile>()
+                    .Any(inner => Differs(inner, stop));
+            }
+
+            var (entry, old) = (Describe(file), before.GetValueOrDefault(file.Name));
+            return entry.Size != old?.Size || !WithContent(new(entry, file), stop).HasContentOf(old);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return true;
+        }
+    }
+
+    private FileEntry Describe(ContextFile file)
     {
         var (entry, content) = file.Open(project.Files, "");
-        using (content)
+        content?.Dispose();
+        var described = new FileEntry(file.Name, FileEntryKind.Directory) { Mode = entry.Mode };
+        return entry.Kind switch
         {
-            var described = new FileEntry(file.Name, FileEntryKind.Directory) { Mode = entry.Mode, Origin = origin };
-            return entry.Kind switch
-            {
-                TarKind.Symlink => described with { Kind = FileEntryKind.Link, Content = entry.LinkName },
-                TarKind.Regular => described with
-                {
-                    Kind = FileEntryKind.File, Size = entry.Size,
-                    Content = deployed is null ? null : ContentHash.Compute(content!),
-                },
-                _ => described,
-            };
-        }
+            TarKind.Symlink => described with { Kind = FileEntryKind.Link, Content = entry.LinkName },
+            TarKind.Regular => described with { Kind = FileEntryKind.File, Size = entry.Size },
+            _ => described,
+        };
     }
 
-    private void DemandLimits(ContextFile file)
+    /// <summary>Files are read only after the whole path has passed the limits.</summary>
+    private FileEntry WithContent(ScannedFile file, CancellationToken stop)
     {
-        bytes += found[file.Name].Entry.Size;
+        stop.ThrowIfCancellationRequested();
+        if (deployed is null || file is not { Entry.Kind: FileEntryKind.File, File: { } local })
+            return file.Entry;
+        var (_, content) = local.Open(project.Files, "");
+        using (content)
+            return file.Entry with { Content = ContentHash.Compute(content!) };
+    }
+
+    private void DemandLimits(FileEntry entry)
+    {
+        bytes += entry.Size;
         if (found.Count > FileManifest.MaxEntries || bytes > FileManifest.MaxBytes)
         {
             throw new IOException($"it has more than {FileManifest.MaxEntries} files or {Humanized.BinarySize(FileManifest.MaxBytes)}: "
                 + "mount a named volume there, and fill that with \"orch volume cp\"");
         }
 
-        if (!IsValidUnicode(file.Name) || Path.GetFileName(file.Name).StartsWith(Whiteouts.Prefix, StringComparison.Ordinal))
-            throw new IOException($"the name of {file.Name} is not UTF-8, or begins with {Whiteouts.Prefix}: rename the file");
+        if (!IsValidUnicode(entry.Name) || Path.GetFileName(entry.Name).StartsWith(Whiteouts.Prefix, StringComparison.Ordinal))
+            throw new IOException($"the name of {entry.Name} is not UTF-8, or begins with {Whiteouts.Prefix}: rename the file");
     }
 }

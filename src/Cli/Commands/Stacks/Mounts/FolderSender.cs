@@ -1,155 +1,175 @@
-using Orchestrator.Cli.Local;
-using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Compose;
 using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
-/// <summary>A path with the files that it needs sent.</summary>
-/// <param name="Scan">Null: it keeps its image.</param>
-/// <param name="Base">The image that the changes refer to.</param>
-internal sealed record PreparedFolder(Folder Folder, FolderScanner? Scan = null, string? Base = null)
-{
-    internal IReadOnlyList<FileChange> Changes { get; init; } = [];
-
-    /// <summary>The changes that the volume's node would make at the next start.</summary>
-    internal IReadOnlyList<FileChange> VolumeChanges { get; init; } = [];
-}
+/// <summary>A path with the changes that it needs sent.</summary>
+/// <param name="Folder">Its files are the version that the changes refer to.</param>
+internal sealed record PreparedFolder(PlannedFolder Folder, FolderScanner Scan, List<FileChange> Changes);
 
 /// <summary>Finds what has changed in the paths that travel, and sends it. Preparing changes nothing.</summary>
-/// <param name="project">Null: the client has no files, and every path keeps its image.</param>
-internal sealed class FolderSender(StackPathClient cluster, ProjectFolder? project, MountContext context)
+internal sealed class FolderSender(StackPathClient cluster, ProjectFolder project, ComposeFile file, string stack)
 {
-    /// <summary>Stands for a list of files that is lost. Everything that Git does not track then counts as the application's.</summary>
-    private static readonly FileManifest Lost = new()
-    {
-        Entries = [new("", FileEntryKind.Directory) { Mode = FileModes.Executable, Origin = FileOrigin.Ignored }],
-    };
+    internal List<string> Warnings { get; } = [];
 
-    internal async Task<List<PreparedFolder>> PrepareAsync(List<Folder> folders, CancellationToken stop)
+    /// <summary>Each refuses the deploy.</summary>
+    internal List<string> Problems { get; } = [];
+
+    internal async Task<List<PreparedFolder>> PrepareAsync(IReadOnlyList<PlannedFolder> planned, CancellationToken stop)
     {
-        var filled = folders.Where(folder => folder is { Volume: not null, Source: null } && IsHere(folder)).ToList();
-        var reports = await cluster.AskNodesAsync(new() { Volumes = [.. filled.Select(folder => new VolumeQuery(folder.Volume!))] }, stop);
+        var folders = planned.Where(folder => folder is not { IsNew: true, Record.NodePath: not null }).ToList();
+        var unrecorded = folders.Where(folder => folder is { IsNew: true, Record.IsWritten: not false });
+        var existing = await AskAsync(unrecorded.Select(folder => new VolumeQuery(folder.Record.Volume!)), stop);
         var prepared = new List<PreparedFolder>();
         foreach (var folder in folders)
         {
-            var status = reports.SelectMany(node => node.Volumes).Where(volume => volume.Name == folder.Volume).MaxBy(v => v.HasContent);
             try
             {
-                prepared.Add(await PrepareAsync(folder, status, stop));
+                prepared.Add(await ScanAsync(WithExisting(folder, existing[folder.Record.Volume]), stop));
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {
-                prepared.Add(new(folder));
-                var isNeeded = folder.Volume is null || folder.Recorded is null;
-                (isNeeded ? context.Problems : context.Warnings).Add(
-                    $"{folder.Bound?.Written.At}: {folder.Path.Place} cannot be sent: {unreadable.Message}");
+                Problems.Add($"{FindStated(folder)?.At}: {folder.Place} cannot be sent: {unreadable.Message}");
             }
         }
 
-        return await WithoutConflictsAsync(prepared, stop);
+        var queries = prepared.Where(one => one is { Scan.IsMirrored: false, Changes.Count: > 0 })
+            .Select(one => new VolumeQuery(one.Folder.Record.Volume!) { Changes = one.Changes, AsksForWrites = true });
+        var writes = await AskAsync(queries, stop);
+        return prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
     }
 
     /// <param name="isDryRun">Sends nothing, and gives a changed path a digest that stands for its next one.</param>
-    internal async Task<Folder> SendAsync(PreparedFolder prepared, bool isDryRun, CancellationToken stop)
+    /// <returns>Null if the path has no files in the cluster, and gets none.</returns>
+    internal async Task<SentFolder?> SendAsync(PreparedFolder prepared, bool isDryRun, CancellationToken stop)
     {
-        var folder = prepared.Folder;
-        if (prepared.Scan is null || prepared.Changes.Count == 0)
-            return folder;
-        context.Lines.Add(Describe(prepared));
-        if (isDryRun)
-            return folder with { Image = PathMounts.ImageName(context.Stack, "sha256:" + new string('0', 64)) };
-        using var archive = new FolderArchive(project!.Files, prepared.Scan, prepared.Changes, prepared.Base);
-        return folder with { Image = await cluster.UploadAsync(archive, stop) };
-    }
-
-    private static string Describe(PreparedFolder prepared)
-    {
-        var files = prepared.Changes.Where(change => (change.After ?? change.Before)!.Kind != FileEntryKind.Directory).ToList();
-        var deleted = files.Count(change => change.After is null);
-        var size = Humanized.Size(files.Sum(change => change.After?.Size ?? 0));
-        var sent = $"{Humanized.Count(files.Count - deleted, "file")} sent ({size}){(deleted > 0 ? $", {deleted} deleted" : "")}";
-        var kind = prepared.Folder.Volume is { } volume ? $"the volume {volume}" : "a part of the version";
-        return $"{prepared.Folder.Subject} is {kind}: {(files.Count == 0 && prepared.Base is null ? "it begins empty" : sent)}";
-    }
-
-    /// <summary>A recorded volume needs no question to its node if this checkout has nothing for it.</summary>
-    private bool IsHere(Folder folder) => folder.Recorded is null || (folder.Image is not null && HasFiles(folder));
-
-    /// <summary>An emptied folder deletes nothing in a volume: it is more likely a clean-up after the move to the cluster.</summary>
-    private bool HasFiles(Folder folder) => project?.KindOf(folder.Path.Place) is { } kind
-        && (kind != LocalFileKind.Directory || folder.Volume is null || !IsEmpty(project.Locate(folder.Path.Place)));
-
-    private bool IsEmpty(string path)
-    {
-        try
+        var record = prepared.Folder.Record;
+        var image = record.Files;
+        if (prepared.Changes.Count > 0)
         {
-            return !project!.Files.ListNames(path).Any();
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-        {
-            return false; // the scan reports it
-        }
-    }
-
-    private async Task<PreparedFolder> PrepareAsync(Folder folder, FolderVolumeStatus? status, CancellationToken stop)
-    {
-        if (folder is { Recorded: null, Source: { } source })
-            context.Lines.Add($"{folder.Subject} is the volume {folder.Volume}, filled once from {source.Path} of its node");
-        else if (folder.Recorded is null && status is { HasContent: true, Image: null })
-            context.Lines.Add($"{folder.Subject} is the volume {folder.Volume}, which has data already: nothing is sent");
-        else if (folder.Recorded is null || (folder.Image is not null && HasFiles(folder)))
-            return await ScanAsync(folder with { Image = folder.Image ?? status?.Image }, status, stop);
-        return new(folder);
-    }
-
-    private async Task<PreparedFolder> ScanAsync(Folder folder, FolderVolumeStatus? status, CancellationToken stop)
-    {
-        if (project is null)
-            return new(folder);
-        if (folder.Volume is null && !HasFiles(folder))
-            ReportMissing(folder);
-        var deployed = await cluster.GetManifestAsync(folder.Image, stop);
-        var scan = new FolderScanner(project, folder, deployed ?? (status is { HasContent: true } ? Lost : null));
-        var next = scan.Scan(stop);
-        if (scan.HoldsBack)
-        {
-            context.Lines.Add($"{folder.Subject} is not sent again, because Git ignores it or it was empty at first: "
-                + $"\"orch volume cp\" copies files to the volume {folder.Volume}");
+            using var archive = new FolderArchive(project.Files, prepared.Scan, prepared.Changes, image);
+            image = isDryRun ? PathMounts.ImageName(stack, "sha256:" + new string('0', 64)) : await cluster.UploadAsync(archive, stop);
         }
 
-        var applied = status?.Image is { } image && image != folder.Image ? await cluster.GetManifestAsync(image, stop) : deployed;
-        return new(folder, scan, deployed is null ? null : folder.Image)
+        return image is null ? null : new(record.Source, record.Volume, image) { Unaffected = await ListUnaffectedAsync(prepared, stop) };
+    }
+
+    /// <summary>A node can have the volume without a record: from a restore, from a copy by hand, or of a global service.</summary>
+    private static PlannedFolder WithExisting(PlannedFolder folder, IEnumerable<FolderVolumeStatus> statuses) =>
+        statuses.FirstOrDefault(status => status.HasContent) is { } filled
+            ? folder with { IsNew = false, Record = folder.Record with { Files = filled.Image } }
+            : folder;
+
+    /// <summary>Without any response every untracked file may be data. The node compares the others again before it changes one.</summary>
+    private static FolderWrites Join(List<FolderVolumeStatus> statuses, List<FileChange> changes)
+    {
+        if (statuses.Count == 0)
+            return new() { Beside = changes.ConvertAll(change => change.Name) };
+        var all = statuses.ConvertAll(status => status.Writes ?? new() { Conflicts = status.Conflicts });
+        return new()
         {
-            Changes = next.ChangesSince(deployed ?? new()),
-            VolumeChanges = status is { HasContent: true } ? next.ChangesForVolume(applied) : [],
+            Conflicts = [.. all.SelectMany(one => one.Conflicts)], Equal = [.. all.SelectMany(one => one.Equal)],
+            Beside = [.. all.SelectMany(one => one.Beside)], Below = [.. all.SelectMany(one => one.Below)],
         };
     }
 
-    private void ReportMissing(Folder folder)
+    /// <summary>A volume that no node has counts as an empty one, if every node that was asked has responded.</summary>
+    private async Task<ILookup<string?, FolderVolumeStatus>> AskAsync(IEnumerable<VolumeQuery> queries, CancellationToken stop)
     {
-        var missing = $"{folder.Bound!.Written.At}: {folder.Path.Place} exists neither here nor on a node";
-        if (folder.Bound.Written.MayCreate)
-            context.Warnings.Add($"{missing}, so an empty folder is mounted in its place");
-        else
-            context.Problems.Add($"{missing}: create it, or set bind.create_host_path");
+        var query = new PathQuery { Volumes = [.. queries] };
+        var reports = await cluster.AskNodesAsync(query, stop);
+        var empty = reports.All(node => node.Problem is null) ? query.Volumes.Select(asked => new FolderVolumeStatus(asked.Name)) : [];
+        return reports.SelectMany(node => node.Volumes).Concat(empty).ToLookup(volume => (string?)volume.Name, StringComparer.Ordinal);
     }
 
-    /// <summary>A node that does not respond compares the files again before it changes any.</summary>
-    private async Task<List<PreparedFolder>> WithoutConflictsAsync(List<PreparedFolder> prepared, CancellationToken stop)
+    private async Task<PreparedFolder> ScanAsync(PlannedFolder folder, CancellationToken stop)
     {
-        var queries = prepared.Where(one => one.VolumeChanges.Count > 0)
-            .Select(one => new VolumeQuery(one.Folder.Volume!) { Changes = one.VolumeChanges });
-        var conflicts = (await cluster.AskNodesAsync(new() { Volumes = [.. queries] }, stop)).SelectMany(node => node.Volumes)
-            .SelectMany(volume => volume.Conflicts, (volume, name) => (volume.Name, File: name)).Distinct()
-            .ToLookup(one => one.Name, one => one.File);
-        return prepared.ConvertAll(one =>
+        var deployed = await cluster.GetManifestAsync(folder.Record.Files, stop);
+        var isHere = project.KindOf(folder.Place) is not null;
+        if (folder.Record is { Volume: null, Files: null } && !isHere)
+            ReportMissing(folder);
+        var mayHaveData = folder is { IsNew: false, Record.Volume: not null };
+        var scan = new FolderScanner(project, folder, mayHaveData ? deployed ?? new() : deployed, ListSynced(folder));
+        var hasNothingToCompare = deployed is null && (mayHaveData || folder.Record.Files is not null);
+        if (hasNothingToCompare && !isHere)
+            return new(folder, scan, []);
+        return new(deployed is null ? folder with { Record = folder.Record with { Files = null } } : folder, scan, scan.Scan(stop));
+    }
+
+    /// <summary>Keeps the changes that may reach the volume, and reports the others.</summary>
+    private PreparedFolder Select(PreparedFolder prepared, List<FolderVolumeStatus> statuses)
+    {
+        var (folder, scan, changes) = prepared;
+        var (writes, text, at) = (Join(statuses, changes), new FolderText(folder), FindStated(folder)?.At);
+        var (actions, equal) = (new FileRules(writes).ForDeploy(changes), writes.Equal.ToHashSet(StringComparer.Ordinal));
+        foreach (var same in actions[FileAction.Conflict].GroupBy(change => change.After is null, change => change.Name))
+            Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : text.Conflict([.. same], project.Locate(folder.Place)))}");
+        var held = actions[FileAction.Hold].Where(change => !change.IsOfDirectory).Select(change => change.Name).Except(equal);
+        if (ListSynced(folder) is not [] && scan.Held.Concat(held).Order(StringComparer.Ordinal).ToList() is [_, ..] names)
+            Warnings.Add(text.Held(names));
+        if (scan.Chowned.Count > 0)
+            Warnings.Add(text.Chowned(scan.Chowned));
+
+        var deleted = actions[FileAction.Apply].Where(change => change.After is null).Select(change => change.Name);
+        var occupied = scan.Before.Keys.Except(deleted).SelectMany(FileManifest.Ancestors).ToHashSet(StringComparer.Ordinal);
+        var applied = actions[FileAction.Apply].Where(change => change.After?.Kind == FileEntryKind.Directory || !occupied.Contains(change.Name))
+            .Select(change => equal.Contains(change.Name) ? Adopt(change) : change).ToList();
+        if (folder.Record.Files is null && applied.TrueForAll(change => change.IsOfDirectory))
+            applied.Clear();
+        if (applied.Exists(change => !change.Has(FileTracking.Tracked)))
+            ReportUnknownGit(prepared);
+        return prepared with { Changes = applied };
+
+        static FileChange Adopt(FileChange change) => change with { After = change.After! with { Origin = FileOrigin.Application } };
+    }
+
+    private void ReportUnknownGit(PreparedFolder prepared)
+    {
+        var (at, place) = (FindStated(prepared.Folder)?.At, prepared.Folder.Place);
+        if (prepared.Scan.Git.HasFailed)
+            Problems.Add($"{at}: Git does not say which files of {place} it ignores: mend what \"git status\" reports there");
+        if (prepared.Scan.Git.IsMissing)
+            Warnings.Add($"Git is not installed, so the changes of {place} may include files that it ignores");
+    }
+
+    private async Task<List<string>> ListUnaffectedAsync(PreparedFolder prepared, CancellationToken stop)
+    {
+        var unaffected = new List<string>();
+        foreach (var users in prepared.Folder.Record.Users.GroupBy(user => user.Service, StringComparer.Ordinal))
         {
-            if (one.Folder.Volume is not { } volume || conflicts[volume].FirstOrDefault() is not { } first)
-                return one;
-            context.Warnings.Add($"nothing of {one.Folder.Path.Place} is sent, because the application has changed "
-                + $"{string.Join(", ", conflicts[volume])} in the volume {volume}. Make both the same with \"orch volume cp\", "
-                + $"from or to {volume}:/{first}, and deploy again");
-            return new(one.Folder);
-        });
+            if (users.First().Files is not { } own || Affects(prepared.Changes))
+                continue;
+            if (own == prepared.Folder.Record.Files || !await HasMissedChangesAsync(own))
+                unaffected.Add(users.Key);
+
+            bool Affects(List<FileChange> changes) => changes.Exists(change => users.Any(user => FileManifest.IsIn(user.Subpath, change.Name)));
+
+            async Task<bool> HasMissedChangesAsync(string image) => await cluster.GetManifestAsync(image, stop) is not { } former
+                || Affects(FileManifest.From(prepared.Scan.Before.Values).ChangesSince(former));
+        }
+
+        return unaffected;
+    }
+
+    private ComposePath? FindStated(PlannedFolder folder) => file.Paths.Values
+        .Where(path => path.Place is { } place && ProjectPath.Overlap(folder.Place, place)).MinBy(path => path.Place != folder.Place);
+
+    /// <summary>The names in the folder's manifest. Null if no mount of the folder or of a part has the key.</summary>
+    private List<string>? ListSynced(PlannedFolder folder)
+    {
+        var stated = file.Paths.Values.Where(path => path is { Sync: not null, Place: { } place } && ProjectPath.Overlap(folder.Place, place))
+            .ToList();
+        var named = stated.SelectMany(path => path.Sync!, (path, name) => $"{path.Place}/{name}".TrimEnd('/'))
+            .Where(place => ProjectPath.Overlap(folder.Place, place));
+        return stated.Count == 0 ? null : [.. named.Select(place => folder.Record.FileName ?? ProjectPath.Below(folder.Place, place) ?? "")];
+    }
+
+    private void ReportMissing(PlannedFolder folder)
+    {
+        var missing = $"{FindStated(folder)?.At}: {folder.Place} exists neither here nor on a node";
+        if (FindStated(folder) is { MayCreate: true })
+            Warnings.Add($"{missing}, so an empty folder is mounted in its place");
+        else
+            Problems.Add($"{missing}: create it, or set bind.create_host_path");
     }
 }

@@ -30,11 +30,41 @@ internal sealed class ProjectFolder(Shell shell, string top)
     /// <summary>Null if nothing is there. An absolute place is a path of a node.</summary>
     internal LocalFileKind? KindOf(string place) => place.StartsWith('/') ? null : Files.Find(Locate(place))?.Kind;
 
-    internal (GitIndex Index, GitStatus Status) ReadGit(string path, bool isFile)
+    /// <summary>Adds what this machine has at the source's place.</summary>
+    internal StatedSource Inspect(StatedSource source)
     {
-        var git = shell.FindProgram("git");
-        var index = GitIndex.Read(git, isFile ? Path.GetDirectoryName(path)! : path);
-        return (index, IsConfined ? GitStatus.AllTracked : GitStatus.Read(git, path, isFile));
+        if (source.Place is not { } place || place.Contains("{{", StringComparison.Ordinal))
+            return source;
+        try
+        {
+            var entry = KindOf(place) switch
+            {
+                null => CheckoutEntry.Missing,
+                LocalFileKind.Regular => CheckoutEntry.File,
+                LocalFileKind.Directory => CheckoutEntry.Folder,
+                _ => CheckoutEntry.Unsendable,
+            };
+            return source with { Entry = entry, Locations = [.. ListLocations(Locate(place)).Select(path => path.Replace('\\', '/'))] };
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return source with { Error = unreadable.Message };
+        }
+    }
+
+    internal GitIndex ReadIndex(string folder) =>
+        GitStatus.FindRepository(folder) is null ? GitIndex.Empty : GitIndex.Read(shell.FindProgram("git"), folder);
+
+    /// <param name="fileName">Null for a folder.</param>
+    internal GitStatus ReadGit(string path, string? fileName) =>
+        IsConfined ? GitStatus.AllTracked : new(shell.FindProgram("git"), path, fileName);
+
+    private IEnumerable<string> ListLocations(string path)
+    {
+        if (!IsConfined)
+            yield return path;
+        if ((IsConfined ? Resolve(shell.Folder) : GitStatus.FindRepository(Resolve(top))) is { } repository)
+            yield return Path.GetRelativePath(repository, path) is not "." and var inside ? $"git:/{inside}" : "git:";
     }
 
     private static string Resolve(string path, int links = 0)

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
 
@@ -14,6 +15,9 @@ internal sealed class StackPathClient(Invocation call, string stack)
 
     /// <summary>Null if the manager's release is older.</summary>
     internal Task<StackMounts?> GetMountsAsync(CancellationToken stop) => FindAsync<StackMounts>(MountsPath, stop);
+
+    internal Task<MountPreview> PreviewAsync(StackSpec spec, CancellationToken stop) =>
+        call.Client.SendAsync<StackSpec, MountPreview>(HttpMethod.Post, MountsPath, spec, stop);
 
     internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(PathQuery query, CancellationToken stop) =>
         query.Paths.Count + query.Volumes.Count == 0

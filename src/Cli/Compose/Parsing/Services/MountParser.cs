@@ -98,7 +98,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         var bind = map.Map("bind") is { } b ? Bind(b) : null;
         var tmpfs = map.Map("tmpfs") is { } t ? Tmpfs(t) : null;
         var volume = map.Map("volume") is { } v ? Volume(v) : null;
-        var path = new ComposePath(map.At) { Settings = VolumeExtensionParser.Read(map), MayCreate = bind is { CreateMountpoint: true } };
+        var path = Extension(map) with { MayCreate = bind is { CreateMountpoint: true } };
         map.Refuse("image", "does not work yet: an image cannot be mounted");
         map.Close();
         if (type is null || map.IsRefused("source", "src", "target", "dst", "destination"))
@@ -113,11 +113,9 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
                 context.Problems.Add(map.At, $"{subject} is of type {type}, so the key '{key}' has no effect");
         }
 
-        if ((type, source) is ("volume", null))
+        CheckExtension(path, type, source);
+        if (type == "volume")
             context.Paths.Add($"{body.Subject}:{target}", path);
-        else if (type != "bind" && path.Settings.Count > 0)
-            context.Problems.Add(map.At, $"{subject}: only a bind mount or an anonymous volume has an x-orch here; a named one has it in 'volumes'");
-
         var mount = new Mount { Type = type, Target = target, ReadOnly = readOnly };
         var isRelative = source is [not '/', ..] || (map.Take("source") ?? map.Take("src")) is ScalarNode { WasRelative: true };
         return (type, source) switch
@@ -132,6 +130,45 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
             (_, null) => Fail(map.At, $"{subject} needs a 'source', a path of the host"),
             _ => mount with { Source = context.Paths.AddBind(source, isRelative, path), BindOptions = bind },
         };
+    }
+
+    private ComposePath Extension(MapReader map)
+    {
+        if (map.Map(ComposeNames.Extension) is not { } keys)
+            return new(map.At);
+        return new(map.At)
+        {
+            Sync = keys.Take("sync") is null ? null : [.. keys.ScalarOrScalars("sync").Select(SyncedName)],
+            MovedFrom = keys.Text("moved_from") is [_, ..] former ? context.Paths.Normalize(former) : null,
+            IsShared = keys.Flag("shared") ?? false,
+            Settings = VolumeExtensionParser.ReadSettings(keys),
+        };
+    }
+
+    /// <summary>As a manifest names it. <c>.</c> stands for the whole source.</summary>
+    private string SyncedName(ScalarNode node)
+    {
+        var parts = node.Text.Split('/').Where(part => part is not ("" or ".")).ToList();
+        var isOutside = node.Text is "" or ['/', ..] || parts.Contains("..");
+        if (isOutside || node.Text.Contains('*', StringComparison.Ordinal))
+            context.Problems.Add(node.At, $"{subject}.x-orch.sync: expected a path inside the source, without '*', not '{node.Text}'");
+        return string.Join('/', parts);
+    }
+
+    private void CheckExtension(ComposePath path, string type, string? source)
+    {
+        var problem = (type, source, path) switch
+        {
+            ("bind", _, _) => null,
+            (_, _, { Sync: not null }) => "only a bind mount has x-orch.sync",
+            ("volume", null, { MovedFrom: not null }) => "x-orch.moved_from needs a source: give the volume a name",
+            ("volume", null, _) => null,
+            (_, _, { Settings.Count: > 0 }) => "only a bind mount or an anonymous volume has an x-orch here; a named one has it in 'volumes'",
+            (not "volume", _, { IsShared: true } or { MovedFrom: not null }) => $"a mount of type {type} has no x-orch",
+            _ => null,
+        };
+        if (problem is not null)
+            context.Problems.Add(path.At, $"{subject}: {problem}");
     }
 
     private static BindOptions? Bind(MapReader map)

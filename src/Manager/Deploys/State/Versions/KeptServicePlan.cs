@@ -12,14 +12,14 @@ namespace Orchestrator.Manager.Deploys.State.Versions;
 /// former version then cannot read them.
 /// </summary>
 /// <remarks>Apply depends on the results, so a change here needs a capability.</remarks>
-internal sealed class KeptServicePlan(ClusterState state, StoredDeploy deploy)
+internal sealed class KeptServicePlan(ClusterState state, StoredDeploy deploy, AdvanceDeploy rollback)
 {
     private readonly Dictionary<string, StackItem> former =
         deploy.Before.Where(item => item.Service is not null).ToDictionary(item => item.Name, StringComparer.Ordinal);
 
     /// <summary>The services whose new version has started on data of the former version, and has not failed.</summary>
     internal List<Service> Writers => field ??=
-        [.. state.ServiceIndex.InStack(deploy.Name).Where(service => ListFormerWriters(service).Any() && HasStarted(service))];
+        [.. state.ServiceIndex.InStack(deploy.Name).Where(HasDataOfNewVersion).Where(HasStarted)];
 
     /// <summary>The reason why the stack cannot go back at all; null if it can.</summary>
     internal string? FindBlocker() => (
@@ -39,6 +39,9 @@ internal sealed class KeptServicePlan(ClusterState state, StoredDeploy deploy)
         var items = kept.Select(service => StackItem.From(state, service)).ToList();
         return [.. deploy.Before.ExceptBy(items.Select(item => item.Key), item => item.Key, StringComparer.Ordinal), .. items];
     }
+
+    private bool HasDataOfNewVersion(Service service) =>
+        ListFormerWriters(service).Any() || rollback.MovedWriters.Contains(service.Spec.Name);
 
     private static IEnumerable<string> Written(StackItem item) => WrittenData.For(new(item.Id), item.Service!.Spec.TaskTemplate);
 
@@ -60,7 +63,7 @@ internal sealed class KeptServicePlan(ClusterState state, StoredDeploy deploy)
     /// <summary>The service's own former version, or else those of other services, that ran another program on its data.</summary>
     private IEnumerable<StackItem> ListFormerWriters(Service service)
     {
-        var data = WrittenData.BySpec(service).ToHashSet(StringComparer.Ordinal);
+        var data = WrittenData.BySpec(service).Except(rollback.UnwrittenData, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
         IEnumerable<StackItem> writers = former.GetValueOrDefault(service.Spec.Name) is { } own && data.IsSubsetOf(Written(own))
             ? [own]
             : former.Values.Where(item => item.Name == service.Spec.Name || HasCeased(item, data));

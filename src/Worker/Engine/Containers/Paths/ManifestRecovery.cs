@@ -22,7 +22,10 @@ internal static class ManifestRecovery
     {
         using var parent = status.Kind == FileKind.Regular ? volume.OpenDirectory(FileManifest.ParentOf(name)) : null;
         if (parent is not null && FolderMarks.ReadSent(FolderTree.PathIn(parent, name), name) is { } sent)
-            return candidates.FindLast(sent.HasContentOf) ?? sent with { Mode = status.Permissions };
+        {
+            var mayBeData = candidates.Count == 0 && sent.Tracking != FileTracking.Tracked;
+            return mayBeData ? null : candidates.FindLast(sent.HasContentOf) ?? sent with { Mode = status.Permissions };
+        }
 
         // If no candidate fits, the application has changed one of them.
         return candidates.Count > 1 ? candidates.FindLast(volume.Has) ?? candidates[0] : candidates.FirstOrDefault();

@@ -1,15 +1,13 @@
-using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>Gives the stack's settings to each of its volumes that has none, and names the data that they cannot cover.</summary>
 internal static class VolumeDefaultsPlan
 {
     internal static List<ServiceSpec> Plan(List<ServiceSpec> services, MountContext context)
     {
-        var defaults = context.Labels(context.File.VolumeDefaults).ToDictionary(label => label.Name, label => label.Value!);
+        var defaults = context.Paths.VolumeDefaults;
         if (defaults.Count == 0)
             return services;
         var tied = ServiceGroups.Connect(services, ServiceGroups.VolumesOf)

@@ -1,7 +1,6 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>Finds the services that run on one node because they share something.</summary>
 internal static class ServiceGroups

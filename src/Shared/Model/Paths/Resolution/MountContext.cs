@@ -1,23 +1,19 @@
 using System.Security.Cryptography;
 using System.Text;
-using Orchestrator.Cli.Compose;
-using Orchestrator.Cli.Compose.Conversion;
-using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>The inputs that all plans for the mounts of one deploy share, and the messages that they leave for the user.</summary>
-internal sealed class MountContext(string stack, ComposeFile file, StackMounts deployed)
+internal sealed class MountContext(string stack, StackPaths paths, StackMounts deployed)
 {
     private const int MaxSlugLength = 60;
 
     internal string Stack => stack;
 
-    internal ComposeFile File => file;
+    internal StackPaths Paths => paths;
 
     internal StackMounts Deployed => deployed;
 
@@ -28,9 +24,6 @@ internal sealed class MountContext(string stack, ComposeFile file, StackMounts d
 
     /// <summary>Each refuses the deploy.</summary>
     internal List<string> Problems { get; } = [];
-
-    /// <summary>The mounts of the deployed services, and then the volumes that outlast them.</summary>
-    internal IEnumerable<Mount> KnownMounts => deployed.Services.SelectMany(service => service.Mounts).Concat(deployed.Volumes);
 
     internal static IReadOnlyList<Mount> MountsOf(ServiceSpec service) => service.TaskTemplate.ContainerSpec?.Mounts ?? [];
 
@@ -60,18 +53,25 @@ internal sealed class MountContext(string stack, ComposeFile file, StackMounts d
     internal ServiceMounts? FindDeployed(ServiceSpec service) => deployed.Services.FirstOrDefault(known => known.Name == service.Name);
 
     /// <summary>The service's key in the file.</summary>
-    internal string KeyOf(ServiceSpec service) => service.Name[(stack.Length + 1)..];
+    internal string KeyOf(ServiceSpec service) => service.Name[Math.Min(service.Name.Length, stack.Length + 1)..];
 
-    /// <summary>The mount's settings in the file. They are empty if it has none.</summary>
-    internal ComposePath FindPath(ServiceSpec service, Mount mount) =>
-        file.Paths.GetValueOrDefault(ComposePath.KeyOf(KeyOf(service), mount.Target)) ?? new(default);
+    internal StatedSource? FindStated(string? key) => paths.Sources.FirstOrDefault(source => source.Key == key);
 
-    /// <summary>A volume of the stack. A label without a value is left out.</summary>
-    internal Mount Volume(string name, string target, params IEnumerable<(string Name, string? Value)> labels)
+    /// <summary>The settings of a volume's mount in the file. They are empty if it has none.</summary>
+    internal StatedSource FindPath(ServiceSpec service, Mount mount) =>
+        FindStated(StatedSource.KeyOf(KeyOf(service), mount.Target)) ?? new("");
+
+    /// <summary>A label without a value is left out.</summary>
+    internal static Mount WithLabels(Mount mount, params IEnumerable<(string Name, string? Value)> labels)
     {
-        var given = labels.Where(label => label.Value is not null).ToDictionary(label => label.Name, label => label.Value!);
-        return new() { Type = "volume", Source = name, Target = target, VolumeOptions = new() { Labels = StackConversion.Labelled(given, stack) } };
+        var all = new SortedDictionary<string, string>(VolumeMounts.Labels(mount).ToDictionary(), StringComparer.Ordinal);
+        foreach (var (name, value) in labels.Where(label => label.Value is not null))
+            all[name] = value!;
+        return all.Count == 0 ? mount : mount with { VolumeOptions = (mount.VolumeOptions ?? new()) with { Labels = all } };
     }
+
+    internal Mount Volume(string name, string target, params IEnumerable<(string Name, string? Value)> labels) =>
+        WithLabels(new() { Type = "volume", Source = name, Target = target }, labels.Append((StackSpec.NamespaceLabel, stack)));
 
     /// <summary>The mount of a volume that keeps its users on one node. It is read-only, so it changes no order of an update.</summary>
     internal Mount Placement(string name, string kind, string? path = null, string? node = null) => Volume(
@@ -79,9 +79,6 @@ internal sealed class MountContext(string stack, ComposeFile file, StackMounts d
         (VolumeLabels.Data, "follow"), (PathMounts.PlacementLabel, kind), (PathMounts.PathLabel, path), (PathMounts.NodeLabel, node))
         with { ReadOnly = true };
 
-    /// <summary>The settings as a volume's labels, with the full names of their secrets.</summary>
-    internal IEnumerable<(string Name, string? Value)> Labels(IReadOnlyDictionary<string, ComposeSetting> settings) =>
-        from setting in settings
-        let secret = VolumeLabels.NamesSecret(setting.Key) ? file.Secrets.FirstOrDefault(known => known.Key == setting.Value.Text) : null
-        select (setting.Key, (string?)(secret is null ? setting.Value.Text : StackConversion.Name(secret, stack)));
+    internal static IEnumerable<(string Name, string? Value)> Labels(StatedSource stated) => stated.Settings
+        .Select(setting => (setting.Key, (string?)setting.Value)).Append((PathMounts.SharedLabel, stated.IsShared ? "true" : null));
 }

@@ -1,8 +1,6 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Paths;
 
-namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>Keeps services on one node that need one host without sharing data: for a common network, or for one engine's socket.</summary>
 internal static class ColocationPlan
@@ -41,10 +39,10 @@ internal static class ColocationPlan
         var user = services.Find(service => MountContext.MountsOf(service).Any(IsSocket));
         if (user is null || services.Count == 1)
             return services;
-        var written = context.File.Paths.GetValueOrDefault(MountContext.MountsOf(user).First(IsSocket).Source!);
+        var written = context.FindStated(MountContext.MountsOf(user).First(IsSocket).Source!);
         var volume = $"{context.Stack}_engine-group";
         var isKept = context.Deployed.Services.Any(service => service.Mounts.Any(mount => mount.Source == volume));
-        var isForOneHost = context.File.Dialect?.Value == Dialect.Compose;
+        var isForOneHost = context.Paths.Dialect == Dialect.Compose.Name;
         if (written is { IsLocal: true })
             return services;
         if (!isKept && written is not { AsksForVolume: true } && !(isForOneHost && context.Deployed.Services.Count == 0))

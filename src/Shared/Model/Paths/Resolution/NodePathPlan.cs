@@ -1,8 +1,6 @@
-using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>
 /// Plans the bind mounts that stay paths of a node. The services that write one, or need one that only some nodes have, get a placement
@@ -28,11 +26,11 @@ internal static class NodePathPlan
     internal static Mount Convert(BoundPath path, PathUse use)
     {
         var isMissing = path.Holders.Count == 0
-            || (path.IsWritten && path.Holders.Count < path.Responses && !path.Holders[0].Status.IsFile);
+            || (path.IsWritable && path.Holders.Count < path.Responses && !path.Holders[0].Status.IsFile);
         var creates = use.Deployed is { } deployed
             ? deployed.BindOptions is { CreateMountpoint: true }
             : isMissing && !NodePaths.IsEngineSocket(path.Source);
-        var options = creates && path.Written.MayCreate
+        var options = creates && path.Stated.MayCreate
             ? (use.Mount.BindOptions ?? new()) with { CreateMountpoint = true }
             : use.Mount.BindOptions;
         return use.Mount with { Source = use.Deployed?.Source ?? path.NodeSource, BindOptions = options };
@@ -43,7 +41,7 @@ internal static class NodePathPlan
     /// </summary>
     internal static List<ServiceSpec> Tie(List<ServiceSpec> services, IReadOnlyList<BoundPath> paths, MountContext context)
     {
-        var data = paths.Where(path => !path.Written.IsLocal && !NodePaths.IsOfSystem(path.NodeSource)).ToList();
+        var data = paths.Where(path => !path.Stated.IsLocal && !NodePaths.IsOfSystem(path.NodeSource)).ToList();
         var placements = new Dictionary<string, Mount>(StringComparer.Ordinal);
         foreach (var group in ServiceGroups.Connect(services, service => Keys(service, data)))
         {
@@ -52,14 +50,17 @@ internal static class NodePathPlan
                 .ToList();
             if (uses.Count == 0)
                 continue;
-            var shared = group.Select(service => FindTie(service, context)).FirstOrDefault(tie => tie is not null)
-                ?? NewTie(group, [.. uses.Select(one => one.Path).Distinct()], context);
+
+            // A service whose paths are all new follows them, and does not stay on the node of its former ones.
+            var ties = uses.Where(one => one.Use.Deployed is not null).Select(one => one.Use.Service).DistinctBy(service => service.Name)
+                .ToDictionary(service => service.Name, service => FindTie(service, context)!, StringComparer.Ordinal);
+            var shared = ties.Values.FirstOrDefault() ?? NewTie(group, [.. uses.Select(one => one.Path).Distinct()], context);
             foreach (var service in uses.Select(one => one.Use.Service))
-                placements[service.Name] = FindTie(service, context) ?? shared;
+                placements[service.Name] = ties.GetValueOrDefault(service.Name, shared);
         }
 
-        foreach (var path in paths.Where(path => path is { IsOnNoNode: true, IsDeployedAsBind: false, Written.MayCreate: false }))
-            context.Problems.Add($"{path.Written.At}: no node has the path {path.NodeSource}: create it there, or set bind.create_host_path");
+        foreach (var path in paths.Where(path => path is { IsOnNoNode: true, IsDeployedAsBind: false, Stated.MayCreate: false }))
+            context.Problems.Add($"{path.Stated.At}: no node has the path {path.NodeSource}: create it there, or set bind.create_host_path");
         foreach (var path in paths.Where(path => !NodePaths.IsOfSystem(path.NodeSource)))
             Describe(path, placements, context);
         return services.ConvertAll(service => WithLocalPaths(service, paths)).ConvertAll(service =>
@@ -70,7 +71,7 @@ internal static class NodePathPlan
 
     private static ServiceSpec WithLocalPaths(ServiceSpec service, IReadOnlyList<BoundPath> paths)
     {
-        var local = paths.Where(path => path.Written.IsLocal).Select(path => path.NodeSource)
+        var local = paths.Where(path => path.Stated.IsLocal).Select(path => path.NodeSource)
             .Intersect(NodePaths.Written(service.TaskTemplate), StringComparer.Ordinal).ToList();
         if (local.Count == 0)
             return service;
@@ -87,7 +88,7 @@ internal static class NodePathPlan
     private static IEnumerable<string> Keys(ServiceSpec service, List<BoundPath> data) => !MountContext.CanStayOnOneNode(service)
         ? []
         : data.Where(path => path.Uses.Any(use => use.Service.Name == service.Name)).SelectMany(path => Overlapping(path, data))
-            .Where(path => path.IsWritten).Select(path => path.NodeSource).Concat(ServiceGroups.VolumesOf(service));
+            .Where(path => path.IsWritable).Select(path => path.NodeSource).Concat(ServiceGroups.VolumesOf(service));
 
     private static bool NeedsTie(BoundPath path, PathUse use, List<BoundPath> data, MountContext context)
     {
@@ -95,7 +96,7 @@ internal static class NodePathPlan
             return false;
         if (use.Deployed is not null)
             return FindTie(use.Service, context) is not null;
-        return Overlapping(path, data).Any(other => other.IsWritten) || (path.Holders.Count > 0 && path.Holders.Count < path.Responses);
+        return Overlapping(path, data).Any(other => other.IsWritable) || (path.Holders.Count > 0 && path.Holders.Count < path.Responses);
     }
 
     private static Mount? FindTie(ServiceSpec service, MountContext context) =>
@@ -109,7 +110,7 @@ internal static class NodePathPlan
 
     private static Mount NewTie(List<ServiceSpec> group, List<BoundPath> paths, MountContext context)
     {
-        var first = paths.Find(path => path.IsWritten) ?? paths[0];
+        var first = paths.Find(path => path.IsWritable) ?? paths[0];
         var name = $"{context.Stack}_path-{MountContext.Slug(first.NodeSource)}";
         var choices = paths.Select(path => (Path: path, Nodes: Best(path)))
             .Where(one => one.Nodes.Count > 0 && one.Nodes.Count < one.Path.Responses).ToList();
@@ -117,11 +118,11 @@ internal static class NodePathPlan
         if (choices.Count > 0 && node is null)
         {
             var holders = choices.Select(one => $"{one.Path.NodeSource} ({string.Join(", ", one.Nodes.Select(holder => holder.Hostname))})");
-            context.Problems.Add($"{first.Written.At}: services that run together need these paths, and no node has them all: "
+            context.Problems.Add($"{first.Stated.At}: services that run together need these paths, and no node has them all: "
                 + string.Join(", ", holders));
         }
 
-        var filled = choices.Where(one => node is not null && one.Path.IsWritten && Rank(one.Path).First().Status.HasContent);
+        var filled = choices.Where(one => node is not null && one.Path.IsWritable && Rank(one.Path).First().Status.HasContent);
         foreach (var (path, nodes) in filled)
             WarnOfSplit(path, [.. nodes.OrderBy(other => other != node)], context);
         return MayLeavePaths(group, paths)
@@ -151,16 +152,16 @@ internal static class NodePathPlan
         if (!path.IsDeployedAsBind)
         {
             var mayBeLeft = path.Uses.Any(use => placements.TryGetValue(use.Service.Name, out var tie) && !PathMounts.IsPathPlacement(tie));
-            var stay = path.IsWritten ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";
+            var stay = path.IsWritable ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";
             var owner = isTied && !mayBeLeft ? $"one node{stay}" : "each node that runs its users";
             context.Lines.Add($"Path {path.Place} is {path.NodeSource} of {owner}");
-            if (mayBeLeft && path is { IsWritten: true, Written.IsLocal: false })
+            if (mayBeLeft && path is { IsWritable: true, Stated.IsLocal: false })
             {
                 context.Warnings.Add($"the files in {path.NodeSource} stay behind when its users fail over or move with their volumes: give "
                     + "the mount \"x-orch: {data: follow, copies: 1}\" to take them along, or \"data: local\" to accept that");
             }
         }
-        else if (path.IsWritten && !isTied && !path.Written.IsLocal && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service)))
+        else if (path.IsWritable && !isTied && !path.Stated.IsLocal && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service)))
         {
             context.Lines.Add($"Path {path.Place} stays {path.NodeSource} of each node, so a task that moves leaves its data behind: give "
                 + "the mount \"x-orch: {data: follow}\" to make it a volume, or \"data: local\" if every node has the data");

@@ -1,8 +1,6 @@
-using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>Says what the replicas of a service do with a volume that all of them write.</summary>
 internal static class ReplicaVolumePlan
@@ -21,7 +19,8 @@ internal static class ReplicaVolumePlan
         }
         else if (shared.Count > 0)
         {
-            context.Lines.Add($"The replicas of {service.Name} run on one node, because they share the volume {Names(shared)}");
+            context.Lines.Add($"The replicas of {service.Name} run on one node, because they share the volume {Names(shared)}"
+                + (shared.Exists(mount => PathMounts.ImageOf(mount) is not null) ? "; a path that they only read needs \":ro\"" : ""));
         }
 
         var separate = VolumeMounts.All(service.TaskTemplate).Except(shared)

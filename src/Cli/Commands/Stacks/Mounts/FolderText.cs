@@ -1,0 +1,71 @@
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+
+/// <summary>The messages about the files of one path.</summary>
+internal sealed class FolderText(PlannedFolder folder)
+{
+    private string? Volume => folder.Record.Volume;
+
+    /// <summary>A dry run names every file that would be replaced or deleted. A deploy names those of which Git has no record.</summary>
+    internal IEnumerable<string> Describe(IReadOnlyList<FileChange> changes, bool isDryRun)
+    {
+        var files = changes.Where(change => !change.IsOfDirectory).ToList();
+        var deleted = files.Count(change => change.After is null);
+        var size = Humanized.Size(files.Sum(change => change.After?.Size ?? 0));
+        var sent = $"{Humanized.Count(files.Count - deleted, "file")} sent ({size}){(deleted > 0 ? $", {deleted} deleted" : "")}";
+        var kind = Volume is null ? "a part of the version" : $"the volume {Volume}";
+        yield return $"{folder.Subject} is {kind}: {(files.Count == 0 && folder.Record.Files is null ? "it begins empty" : sent)}";
+        if (isDryRun)
+        {
+            foreach (var change in files.Where(change => change.Before is not null))
+                yield return $"  would {(change.After is null ? "delete" : "replace")} {change.Name}";
+        }
+        else if (folder is { IsNew: false, Record: { Volume: not null, FileName: null } })
+        {
+            foreach (var same in files.Where(change => !change.Has(FileTracking.Tracked)).GroupBy(change => change.After is null))
+                yield return $"  {(same.Key ? "deleted" : "sent")}: {List(same.Select(change => change.Name))}";
+        }
+    }
+
+    internal string Held(IReadOnlyList<string> names)
+    {
+        var synced = folder.Record.FileName is null && names[0].Length > 0 ? names[0] : ".";
+        return $"the changes of {List(names.Select(PlaceOf))} are not sent, because they may be data. To send such files, give the mount of "
+            + $"{folder.Place} \"x-orch: {{sync: [{synced}]}}\"; \"sync: []\" ends this warning";
+    }
+
+    /// <param name="top">The path on this machine.</param>
+    internal string Conflict(IReadOnlyList<string> names, string top)
+    {
+        var local = ShellQuoting.Quote(folder.Record.FileName is null ? Path.Join(top, names[0]) : top);
+        var remote = ShellQuoting.Quote($"{Volume}:/{names[0]}");
+        return $"the application has changed {List(names)} in the volume {Volume}, and so has the project. Choose for each file, and "
+            + $"deploy again.\n  To keep the application's file: orch volume cp {remote} {local}"
+            + $"\n  To keep the project's file: orch volume cp {local} {remote}";
+    }
+
+    internal string DeletionConflict(IReadOnlyList<string> names)
+    {
+        var user = folder.Record.Users.FirstOrDefault(one => FileManifest.IsIn(one.Subpath, names[0])) ?? folder.Record.Users[0];
+        var path = ShellQuoting.Quote($"{user.Target}/{ProjectPath.Below(user.Subpath, names[0]) ?? names[0]}");
+        return $"the application has changed {List(names)} in the volume {Volume}, which the project has deleted. Choose for each file, "
+            + $"and deploy again.\n  To keep the file: add it to .gitignore\n  To delete it: orch exec {user.Service} rm {path}";
+    }
+
+    internal string Chowned(IEnumerable<string> names) =>
+        $"the new owner of {List(names.Select(PlaceOf))} is not sent: in the volume {Volume}, change it with \"orch exec -u root\" and chown";
+
+    private static string List(IEnumerable<string> names)
+    {
+        var all = names.ToList();
+        var shown = string.Join(", ", all.Take(VolumeFilesStatus.MaxNames));
+        return all.Count > VolumeFilesStatus.MaxNames ? $"{shown} and {all.Count - VolumeFilesStatus.MaxNames} more" : shown;
+    }
+
+    private string PlaceOf(string name) => folder.Record.FileName is null && name.Length > 0 ? $"{folder.Place}/{name}" : folder.Place;
+}

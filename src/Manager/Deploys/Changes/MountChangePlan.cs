@@ -1,0 +1,197 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>The part of a change's plan that needs the nodes' word on what tasks have written. It is made for one stack.</summary>
+internal sealed class MountChangePlan(ClusterState before, ClusterState after, Command command, string stack)
+{
+    /// <summary>The stack's services that get other tasks.</summary>
+    private readonly List<Service> changed =
+    [
+        .. from change in after.Services.ChangesSince(before.Services)
+           where change.After is { PendingDelete: false } service && (StackNames.FromLabels(service.Spec.Labels) ?? "") == stack
+           where !ReferenceEquals(change.Before?.Spec.TaskTemplate, change.After!.Spec.TaskTemplate)
+           select change.After,
+    ];
+
+    internal IReadOnlyList<PathReport> Reports { get; set; } = [];
+
+    private bool IsRollback => command is RestoreStack or RestoreService or UpdateService { Rollback: true };
+
+    /// <summary><c>service update</c> names the mount that it changes, and the stock client could not consent to a loss.</summary>
+    private List<SourceChange> Changes => field ??= changed.Count > 0 && (command is DeployStack || IsRollback)
+        ? new SourceChangePlan(before, [.. after.ServiceIndex.InStack(stack).Select(service => service.Spec)])
+            .List(StoredMounts.Read(before, stack)).FindAll(change => change.IsReplaced || !IsRollback)
+        : [];
+
+    private List<OwnedVolume> Used => field ??=
+    [
+        .. after.Services.ChangesSince(before.Services).Where(change => change.After is { PendingDelete: true }).Select(change => change.Key)
+            .Concat(changed.Select(service => service.Id)).SelectMany(before.VolumeIndex.UsedBy).Distinct(StringComparer.Ordinal)
+            .Select(name => before.Volumes[name]).Where(volume => volume is { IsGroupPlacement: false, NodePath: null }),
+    ];
+
+    /// <summary>Null if the nodes need not be asked.</summary>
+    internal PathQuery? BuildQuery()
+    {
+        var parts = Changes.SelectMany(change => StoredMounts.VolumesOf(before, change.Record), (change, volume) => (volume.Name, change.Part))
+            .Concat(Used.Where(volume => volume.IsUnwritten).Select(volume => (volume.Name, Part: "")))
+            .Distinct().ToLookup(one => one.Name, one => one.Part, StringComparer.Ordinal);
+        var names = parts.Select(same => same.Key).Union(Used.Where(volume => FindRollback(volume) is not null).Select(volume => volume.Name));
+        var paths = Changes.Where(change => change.Record.Kind == MountKind.NodePath).Select(change => change.Part)
+            .Union(Changes.Select(SuccessorPath).OfType<string>(), StringComparer.Ordinal);
+        var query = new PathQuery
+        {
+            Paths = [.. paths],
+            Volumes = [.. names.Select(name => new VolumeQuery(name) { Parts = [.. parts[name]], RollbackImage = FindRollback(before.Volumes[name]) })],
+        };
+        return query.Paths.Count + query.Volumes.Count > 0 ? query : null;
+    }
+
+    /// <summary>The volumes whose first write the record lacks.</summary>
+    internal List<OwnedVolume> ListNewlyWritten() => Used.FindAll(volume => volume.IsUnwritten && IsWritten(volume, ""));
+
+    /// <param name="stated">The sources of a deploy's file.</param>
+    internal ChangePlan AddTo(ChangePlan plan, IReadOnlyList<StatedSource> stated)
+    {
+        var judged = Changes.Select(change => change.Record.Volume).ToHashSet(StringComparer.Ordinal);
+        var others = plan.Losses.Where(loss => loss.Type != ProblemTypes.VolumeUnmounted || !IsJudged(loss.Subject));
+        return plan with
+        {
+            Losses = [.. ListLosses(stated).Select(loss => loss.Rendered()), .. others],
+            Notices = [.. plan.Notices, .. ListNotices()],
+        };
+
+        // The name of one slot's volume stands for a template after moved_from.
+        bool IsJudged(string volume) => VolumeMounts.Render(volume, new(""), "", 1) is { } name && before.Volumes.ContainsKey(name)
+            && (judged.Contains(volume) || after.ServiceIndex.References.Mounting(name).Any());
+    }
+
+    /// <summary>The one rule of loss: a service would not find at a target the data that it has written there.</summary>
+    private IEnumerable<ClusterProblem> ListLosses(IReadOnlyList<StatedSource> stated)
+    {
+        foreach (var change in Changes.Where(HasData))
+        {
+            var isPrepared = FindPath(SuccessorPath(change), node: null).Any(status => status.HasContent);
+            var isMeant = HasVanished(change) || stated.Any(source => source.MovedFrom is not null && source.Key == SuccessorPath(change));
+            if (isPrepared && isMeant)
+                continue;
+
+            // No node can tell who has written a path. One with files in its place, or a single file, is only warned of.
+            var isFile = FindPath(change.Part, change.Record.Node).Any(status => status.IsFile);
+            var isCertain = change.Record.Kind != MountKind.NodePath || !(isPrepared || isFile);
+            yield return ProblemTypes.DataLeftBehind.On(
+                ProblemSubject.For(after.ServiceIndex.Named(change.User.Service)!) with { Id = change.User.Service },
+                ("part", change.Target), ("source", NameOf(change.Record)),
+                (ConsentPlan.Alternative, isCertain ? Advise(change) : null));
+        }
+
+        foreach (var volume in Used)
+        {
+            if (StatusOf(volume) is not { Conflicts: [_, ..] names })
+                continue;
+            yield return ProblemTypes.FilesNotRolledBack.On(
+                VolumeReasons.Subject(volume), ("files", string.Join(", ", names)),
+                (ConsentPlan.Alternative, "to roll them back too, delete them in the volume first"));
+        }
+    }
+
+    private IEnumerable<string> ListNotices()
+    {
+        foreach (var volume in Used)
+        {
+            if (StatusOf(volume) is { Held: [_, ..] names })
+                yield return $"WARNING: volume {volume.Name} keeps {string.Join(", ", names)}, which may be the application's data";
+            if (!IsWritten(volume, ""))
+                continue;
+            foreach (var service in changed.Where(service => volume.Users.Any(user => user.ServiceId == service.Id)))
+            {
+                if (FindNotice(service, volume) is { } notice)
+                    yield return notice;
+            }
+        }
+    }
+
+    private string? FindNotice(Service service, OwnedVolume volume)
+    {
+        var slot = volume.Users.First(user => user.ServiceId == service.Id).Slot;
+        var mounts = SlotVolumes.For(service, service.Spec.TaskTemplate, slot).Where(mounted => mounted.Name == volume.Name).ToList();
+        var isExclusive = mounts.Exists(mounted => mounted.NeedsOneWriter) && !mounts.Exists(mounted => PathMounts.IsShared(mounted.Mount));
+        if (isExclusive && (IsRollback ? service.Spec.RollbackConfig : service.Spec.UpdateConfig)?.Order == "start-first")
+        {
+            return $"WARNING: {service.Spec.Name} stops first in spite of \"order: start-first\", because it has data in volume "
+                + $"{volume.Name}. If two tasks may write that at once, give its mount \"x-orch: {{shared: true}}\"";
+        }
+
+        var isTrial = Migrations.Includes(after, service) || CanaryOptions.Effective(service.Spec) is not null;
+        var hasNewFiles = volume.Files is { } files && mounts.Exists(mounted => !files.Versions.Contains(PathMounts.ImageOf(mounted.Mount)));
+        return isTrial && hasNewFiles
+            ? $"volume {volume.Name} has data, so all its tasks see the new files as soon as {service.Spec.Name} starts with them"
+            : null;
+    }
+
+    private static string? SuccessorPath(SourceChange change) => change.Successor is { Kind: MountKind.NodePath } next ? next.NodePath : null;
+
+    /// <summary>As <c>moved_from</c> takes it.</summary>
+    private string NameOf(MountRecord record) => record.Kind switch
+    {
+        MountKind.Anonymous => StoredMounts.VolumesOf(before, record)[0].Name,
+        MountKind.Volume when record.Source.StartsWith($"{stack}_", StringComparison.Ordinal) => record.Source[(stack.Length + 1)..],
+        _ => record.Source,
+    };
+
+    private string Advise(SourceChange change)
+    {
+        if (IsRollback)
+            return "to keep the data, deploy the earlier version's file with the present mount";
+        if (HasVanished(change))
+            return "the path is gone from its node, so give it its name again, or deploy in the renamed folder";
+        var key = $"\"x-orch: {{moved_from: {NameOf(change.Record)}}}\"";
+        var isPart = change.Inside.Length > 0 || change.User.Subpath != (change.Record.FileName ?? "");
+        return change.Successor?.Kind switch
+        {
+            null => "to keep the data, mount it again",
+            MountKind.NodePath => $"to keep the data, copy it to {change.Successor.NodePath}, and give that mount {key}",
+            _ when isPart => "it is only a part of its source, so stop the stack, and take it along with \"orch volume cp\"",
+            MountKind.Anonymous => $"to keep the data, mount a named volume there with {key}",
+            _ => $"to keep the data, give the new mount {key}",
+        };
+    }
+
+    /// <summary>The version to which the volume's files go back; null if they stay.</summary>
+    private string? FindRollback(OwnedVolume volume) =>
+        IsRollback && volume.Files is { } files && new VolumeFilesPlan(after, volume).Wanted is { } wanted && wanted != files.Image ? wanted : null;
+
+    /// <summary>Data that each node has of its own stays behind at every move already, so it has no record that could be lost.</summary>
+    private bool HasData(SourceChange change)
+    {
+        if (change.Record.Kind != MountKind.NodePath)
+            return StoredMounts.VolumesOf(before, change.Record).Exists(volume => IsWritten(volume, change.Part));
+        var spec = before.ServiceIndex.Named(change.User.Service)?.Spec;
+        if (spec is not null && (spec.Mode.IsGlobal || NodePaths.ListLocal(spec.Labels).Contains(change.Record.NodePath)))
+            return false;
+        var isUnknown = Reports.Any(node => node.NodeId == change.Record.Node && node.Problem is not null);
+        return isUnknown || HasVanished(change) || FindPath(change.Part, change.Record.Node).Any(status => status.HasContent);
+    }
+
+    private bool HasVanished(SourceChange change) => Reports.Any(node => node.Vanished.Contains(change.Part));
+
+    private IEnumerable<PathStatus> FindPath(string? path, string? node) =>
+        Reports.Where(report => report.NodeId == (node ?? report.NodeId)).SelectMany(report => report.Paths).Where(one => one.Path == path);
+
+    /// <summary>The node's response counts, and without one the record.</summary>
+    private bool IsWritten(OwnedVolume volume, string part) =>
+        StatusOf(volume) is { } status ? !status.UnwrittenParts.Contains(part) : !volume.IsUnwritten;
+
+    private FolderVolumeStatus? StatusOf(OwnedVolume volume) => Reports.Where(node => node.NodeId == volume.Primary.Value)
+        .SelectMany(node => node.Volumes).FirstOrDefault(status => status.Name == volume.Name);
+}

@@ -1,0 +1,173 @@
+using Orchestrator.Shared.Model.Engine;
+
+namespace Orchestrator.Shared.Model.Paths.Resolution;
+
+/// <summary>A deploy's request with the mounts that its services get.</summary>
+/// <param name="Records">The sources whose records have something that no mount shows.</param>
+public sealed record MountResolution(StackSpec Spec, MountPreview Preview, IReadOnlyList<MountRecord> Records)
+{
+    /// <summary>Each says what a source or a service has become.</summary>
+    public required IReadOnlyList<string> Lines { get; init; }
+
+    public required IReadOnlyList<string> Warnings { get; init; }
+    public required IReadOnlyList<StatedSource> Sources { get; init; }
+
+    /// <summary>The services with <see cref="ServiceMounts.HasUnreadImage"/>.</summary>
+    public required IReadOnlyList<string> UnreadImages { get; init; }
+}
+
+/// <summary>
+/// Gives the services of a request the mounts that <see cref="SourcePlan"/> decides on. A manager runs it. A client does so only for a
+/// manager of an older release.
+/// </summary>
+public sealed class MountResolver
+{
+    private readonly StackSpec spec;
+    private readonly MountContext context;
+    private readonly List<ServiceSpec> stated;
+    private readonly SourcePlan sources;
+
+    public MountResolver(string stack, StackSpec spec, StackMounts deployed)
+    {
+        (this.spec, context) = (spec, new(stack, spec.Paths ?? new(), deployed));
+        stated = [.. spec.Services.Concat(context.Paths.Skipped)];
+        sources = new(stated, context);
+    }
+
+    /// <summary>The question to the nodes; null if there is none.</summary>
+    public PathQuery? Query => HasPaths && sources.Query is not { Paths.Count: 0, Volumes.Count: 0 } ? sources.Query : null;
+
+    /// <summary>While a node runs a release before 0.13.0, every path is one of a node.</summary>
+    private bool HasPaths => context.Deployed.OutdatedNodes is null;
+
+    public MountResolution Resolve(IReadOnlyList<PathReport> reports)
+    {
+        var services = VolumeDefaultsPlan.Plan(HasPaths ? ResolvePaths(reports) : stated, context).GetRange(0, spec.Services.Count);
+        services.ForEach(service => ReplicaVolumePlan.Describe(service, context));
+        var folders = sources.Folders.Select(folder => Complete(folder, services)).Where(folder => folder.Record.Users.Count > 0)
+            .OrderBy(folder => folder.Place, StringComparer.Ordinal).ToList();
+        var ofNodes = sources.OfNodes.Select(path =>
+            new MountRecord(MountKind.NodePath, path.Place) { NodePath = path.NodeSource, Locations = path.Stated.Locations });
+        var sent = folders.Select(folder => folder.Record with { Files = FindSent(folder)?.Image ?? folder.Record.Files, Users = [] });
+        return new(
+            spec with { Services = services, Paths = null },
+            new() { Folders = folders, Problems = [.. context.Problems.Distinct(StringComparer.Ordinal)] },
+            [.. sent, .. ofNodes, .. sources.Aliases])
+        {
+            Lines = context.Lines, Sources = context.Paths.Sources,
+            Warnings = [.. context.Warnings.Distinct(StringComparer.Ordinal).Select(warning => $"WARNING: {warning}")],
+            UnreadImages = [.. services.Where(one => HasPaths && AnonymousVolumePlan.IsLeftToNodes(one, context)).Select(one => one.Name)],
+        };
+    }
+
+    private List<ServiceSpec> ResolvePaths(IReadOnlyList<PathReport> reports)
+    {
+        sources.Decide(reports);
+        var asked = sources.OfNodes.Concat(sources.Travelling).Where(path => sources.Query.Paths.Contains(path.NodeSource));
+        if (asked.Any(path => path is { IsDeployedAsBind: false, IsWritable: true }))
+        {
+            context.Warnings.AddRange(reports.Where(node => node.Problem is not null)
+                .Select(node => $"node {node.Hostname} may have files in the stack's new paths, which are then not used: {node.Problem}"));
+        }
+
+        var services = stated.ConvertAll(service => AnonymousVolumePlan.Plan(
+            MountContext.WithMounts(service, MountContext.MountsOf(service).SelectMany(mount => Convert(service, mount))), context));
+        return NodePathPlan.Tie(ColocationPlan.Plan(services, context), sources.OfNodes, context);
+    }
+
+    /// <summary>The mount of a folder also gets the volumes below it. So all services see the same files, as on one host.</summary>
+    private IEnumerable<Mount> Convert(ServiceSpec service, Mount mount)
+    {
+        if (mount is { Type: "volume", Source.Length: > 0 })
+            return [ToNamed(service, mount)];
+        if (mount.Type != "bind")
+            return [mount];
+        if (sources.OfNodes.Find(known => known.Source == mount.Source) is { } ofNode)
+            return [NodePathPlan.Convert(ofNode, ofNode.Uses.First(use => use.Service.Name == service.Name && use.Mount == mount))];
+        if (sources.Travelling.Find(known => known.Source == mount.Source) is not { } path)
+            return [mount];
+        var own = sources.FindVolume(path.Place) ?? sources.Folders.First(folder => folder.Place == path.Place);
+        var inner = from below in Below(path.Place)
+                    let target = $"{mount.Target.TrimEnd('/')}/{below.Inside}"
+                    where !MountContext.MountsOf(service).Any(other => other.Target.TrimEnd('/') == target)
+                    select ToMount(below.Volume, "", new(service, mount with { Target = target }), path.Stated);
+        return inner.Prepend(ToMount(own, ProjectPath.Below(own.Place, path.Place)!, new(service, mount), path.Stated));
+    }
+
+    private Mount ToNamed(ServiceSpec service, Mount mount)
+    {
+        var alias = sources.Aliases.Find(record => record.Source == mount.Source);
+        var isNewName = alias is not null && alias.Volume != mount.Source;
+        if (isNewName && !context.Deployed.Records.Any(record => (record.Source, record.Volume) == (alias!.Source, alias.Volume)))
+            context.Lines.Add($"Volume {mount.Source} of {service.Name} has the name {alias!.Volume} in this cluster");
+        if (alias?.NodePath is not null)
+            mount = mount with { VolumeOptions = (mount.VolumeOptions ?? new()) with { NoCopy = true } };
+        return MountContext.WithLabels(
+            mount with { Source = alias?.Volume ?? mount.Source },
+            [.. MountContext.Labels(context.FindPath(service, mount)), .. FillLabels(alias)]);
+    }
+
+    private Mount ToMount(PlannedFolder folder, string inside, PathUse use, StatedSource source)
+    {
+        var (record, sent) = (folder.Record, FindSent(folder));
+        var kept = sent?.Unaffected.Contains(use.Service.Name) == false ? null : FormerVersion(record, use.Service.Name);
+        var image = kept ?? sent?.Image ?? record.Files;
+        (string, string?) place = (PathMounts.PathLabel, new ProjectPath(record.Source, record.FileName is not null).ToString());
+        var mount = record.Volume is { } name
+            ? context.Volume(
+                name, use.Mount.Target,
+                [place, (PathMounts.FilesLabel, image), .. FillLabels(record), .. MountContext.Labels(WithSettingsOf(folder, source))])
+            : context.Volume(image ?? "", use.Mount.Target, place) with { Type = PathMounts.FilesType };
+
+        // A bind mount hides the image's files, so they do not fill the volume.
+        var options = mount.VolumeOptions! with { NoCopy = true, Subpath = record.FileName ?? (inside.Length > 0 ? inside : null) };
+        return mount with { ReadOnly = use.Mount.ReadOnly, VolumeOptions = options };
+    }
+
+    /// <summary>A volume has one set of settings, so those of a part hold for all of it.</summary>
+    private StatedSource WithSettingsOf(PlannedFolder folder, StatedSource source)
+    {
+        var asking = sources.Travelling.Where(path => path.Stated.AsksForVolume && ReferenceEquals(sources.FindVolume(path.Place), folder))
+            .OrderBy(path => path.Place.Length).ToList();
+        if (asking is not [var first, ..])
+            return source with { Settings = Empty.Map };
+        var reason = $"its data is in the volume {folder.Record.Volume} of {folder.Place}";
+        if (first.Place != folder.Place)
+            context.Warnings.Add($"the x-orch of {first.Place} holds for more than that path, because {reason}");
+        foreach (var other in asking.Where(path => path.Stated.Settings.Except(first.Stated.Settings).Any()))
+            context.Problems.Add($"{other.Stated.At}: {other.Place} needs the same x-orch as {first.Place}, because {reason}");
+        return source with { Settings = first.Stated.Settings };
+    }
+
+    private PlannedFolder Complete(PlannedFolder folder, List<ServiceSpec> services)
+    {
+        var users = from service in services
+                    from mount in MountContext.MountsOf(service)
+                    where PathMounts.Label(mount, PathMounts.PathLabel)?.TrimEnd('/') == folder.Place && !PathMounts.IsPlacement(mount)
+                    select new MountUser(service.Name, mount.Target)
+                    {
+                        Subpath = mount.VolumeOptions?.Subpath ?? "", Files = FormerVersion(folder.Record, service.Name),
+                    };
+        var locations = sources.Travelling.Find(path => path.Place == folder.Place)?.Stated.Locations;
+        return folder with
+        {
+            Record = folder.Record with { Users = [.. users], Locations = locations is [_, ..] ? locations : folder.Record.Locations },
+            Excluded = [.. Below(folder.Place).Select(inner => inner.Inside)],
+        };
+    }
+
+    private static string? FormerVersion(MountRecord record, string service) =>
+        record.Users.FirstOrDefault(user => user.Service == service && user.Subpath.Length > 0)?.Files;
+
+    private static IEnumerable<(string, string?)> FillLabels(MountRecord? record) =>
+        [(PathMounts.SourceLabel, record?.NodePath), (PathMounts.NodeLabel, record?.Node)];
+
+    private SentFolder? FindSent(PlannedFolder folder) =>
+        context.Paths.Sent.FirstOrDefault(sent => (sent.Place, sent.Volume) == (folder.Place, folder.Record.Volume));
+
+    private IEnumerable<(PlannedFolder Volume, string Inside)> Below(string place) =>
+        from folder in sources.Folders.OrderBy(folder => folder.Place, StringComparer.Ordinal)
+        let inside = ProjectPath.Below(place, folder.Place)
+        where folder.Record.Volume is not null && inside is { Length: > 0 }
+        select (folder, inside);
+}

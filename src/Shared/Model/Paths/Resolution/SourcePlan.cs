@@ -1,0 +1,302 @@
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Shared.Model.Paths.Resolution;
+
+/// <summary>
+/// Decides what each source of a stack file is, from the file, the stack's records and the nodes' reports. The rules, in order:
+/// 1. A record follows its source to another name: by <c>moved_from</c>, or when the file has moved and the folder has not.
+/// 2. A bind mount is a path of a node, or travels with the stack.
+/// 3. A path that travels is in a volume if a task may write it or has written it. Otherwise it is a part of the version.
+/// 4. Two sources never get one volume because their names look alike.
+/// </summary>
+internal sealed class SourcePlan
+{
+    private readonly MountContext context;
+    private readonly IReadOnlyList<ServiceSpec> services;
+    private readonly List<BoundPath> paths;
+    private readonly List<MountRecord> records;
+    private IReadOnlyList<PathReport> reports = [];
+
+    internal SourcePlan(IReadOnlyList<ServiceSpec> services, MountContext context)
+    {
+        (this.services, this.context, paths) = (services, context, BoundPath.List(services, context));
+        records = [.. context.Deployed.Records.Select(FollowMovedFile)];
+        paths.ForEach(FollowMovedFrom);
+        Query = new()
+        {
+            Paths = [.. paths.SelectMany(ListQuestions).Distinct(StringComparer.Ordinal)],
+            Volumes = [.. records.Where(MayBeGivenUp).Select(record => new VolumeQuery(record.Volume!) { Parts = [""] })],
+        };
+    }
+
+    /// <summary>The facts that <see cref="Decide"/> needs from the nodes.</summary>
+    internal PathQuery Query { get; }
+
+    internal List<BoundPath> OfNodes { get; } = [];
+
+    internal List<BoundPath> Travelling { get; } = [];
+
+    /// <summary>The volumes and the files of the paths that travel.</summary>
+    internal List<PlannedFolder> Folders { get; } = [];
+
+    /// <summary>The named volumes whose data is under another name, or comes from a node's path.</summary>
+    internal List<MountRecord> Aliases { get; } = [];
+
+    internal void Decide(IReadOnlyList<PathReport> responses)
+    {
+        reports = responses;
+        foreach (var path in paths.Select(Locate))
+            (Travels(path) ? Travelling : OfNodes).Add(path);
+        AddRecordedVolumes();
+        foreach (var path in Travelling.Where(NeedsVolume).OrderBy(path => path.Place.Length))
+            AddVolume(path);
+        foreach (var path in Travelling.Where(path => FindVolume(path.Place) is null))
+            AddFiles(path);
+        var named = from service in services
+                    from mount in VolumeMounts.All(service.TaskTemplate).Where(VolumeMounts.IsOwnable)
+                    group new PathUse(service, mount) by mount.Source!;
+        foreach (var uses in named)
+            AddAlias(uses.Key, [.. uses]);
+    }
+
+    /// <summary>The innermost volume that has the place.</summary>
+    internal PlannedFolder? FindVolume(string place) =>
+        Folders.Where(folder => Contains(folder.Record, place)).MaxBy(folder => folder.Place.Length);
+
+    // Rule 1.
+    private MountRecord FollowMovedFile(MountRecord record)
+    {
+        var candidates =
+            from path in paths
+            from inside in path.Stated.Locations.SelectMany(_ => record.Locations, (own, known) => ProjectPath.Below(known, own))
+            where inside is "" || (inside is not null && path.Place.EndsWith($"/{inside}", StringComparison.Ordinal))
+            select (Place: inside is "" ? path.Place : path.Place[..^(inside!.Length + 1)], IsExact: inside is "");
+        var isStillNamed = paths.Exists(path => ProjectPath.Below(record.Source, path.Place) is not null);
+        return record with { Source = candidates.FirstOrDefault(one => one.IsExact || !isStillNamed).Place ?? record.Source };
+    }
+
+    private void FollowMovedFrom(BoundPath path)
+    {
+        if (FindFormer(path.Stated, path.Place) is not { } former || StaysOnNode(path))
+            return;
+        var isFile = path.IsInCheckout ? path.Stated.Entry == CheckoutEntry.File : former.FileName is not null;
+        var moved = former with { Source = path.Place, FileName = isFile ? former.FileName ?? NameOf(path.Place) : null };
+        records.Remove(former);
+        records.RemoveAll(record => record.Source == path.Place);
+        records.Insert(0, former.Volume is null ? moved : moved with { Kind = MountKind.Folder });
+    }
+
+    /// <summary>Null if the key has done its work, or this cluster has never had that source. So the key can stay in the file.</summary>
+    private MountRecord? FindFormer(StatedSource stated, string source)
+    {
+        if (stated.MovedFrom is not { } name || name == source)
+            return null;
+        var own = records.Find(record => record.Source == source);
+        var former = records.Find(record => record.Kind != MountKind.Files && IsCalled(record, name));
+        if (former is null || former == own)
+            return null;
+        if (former.Kind == MountKind.NodePath && own is { Volume: not null, Users.Count: > 0 })
+            return null;
+        var isStillMounted = paths.Exists(path => path.Place == former.Source)
+            || services.SelectMany(MountContext.MountsOf).Any(mount => mount.Source == former.Source);
+        if (isStillMounted && own is null)
+            context.Problems.Add($"{stated.At}: moved_from names {name}, which the file still mounts: give all its mounts the new source");
+        if (isStillMounted)
+            return null;
+        return former.Kind == MountKind.Anonymous ? former with { Volume = FirstSlotOf(former) } : former;
+    }
+
+    private bool IsCalled(MountRecord record, string name) => record.Kind == MountKind.Anonymous
+        ? FirstSlotOf(record) == name
+        : record.Source.TrimEnd('/') == name || record.Source == $"{context.Stack}_{name}";
+
+    // Rule 2.
+    /// <summary>The nodes are asked only about a path whose record leaves something open.</summary>
+    private IEnumerable<string> ListQuestions(BoundPath path)
+    {
+        if (NodePaths.IsEngineSocket(path.Source) || (IsRecordedAsTravelling(path) && !path.Stated.IsLocal))
+            return [];
+        var recorded = FindNodeRecord(path)?.NodePath ?? path.Source;
+        var hasNewUser = path.At(recorded, [], context).Uses.Any(use => use.Deployed is null);
+        var mayTravel = path.Stated is { Place: not null } or { AsksForVolume: true };
+        return hasNewUser || mayTravel ? [recorded, path.Source] : [];
+    }
+
+    /// <summary>Data stays at its recorded path, whichever checkout deploys. Files that nobody writes come from the checkout.</summary>
+    private BoundPath Locate(BoundPath path)
+    {
+        var own = At(path, path.Source);
+        if (FindNodeRecord(path) is not { NodePath: { } nodePath } record || nodePath.TrimEnd('/') == path.Source.TrimEnd('/'))
+            return own;
+        var recorded = At(path, nodePath);
+        if (recorded.IsOnNoNode)
+            return own;
+        if (!path.IsInCheckout || path.Stated is { Settings.Count: > 0 } or { MovedFrom: not null })
+            return recorded;
+        var mayHaveData = record.Users.Any(user => !user.ReadOnly) || Overlapping(path.Place).Any(other => other.IsWritable);
+        if (!mayHaveData)
+            return own;
+        context.Warnings.Add($"nothing of {path.Place} is sent, because its data is in {nodePath} of a node: "
+            + "\"x-orch: {data: follow}\" on its mount makes it a volume that gets your edits");
+        return recorded;
+    }
+
+    private bool Travels(BoundPath path)
+    {
+        if (path.Stated.IsLocal || NodePaths.IsEngineSocket(path.Source))
+            return false;
+        if (IsRecordedAsTravelling(path) || path.Stated.AsksForVolume)
+            return true;
+        if (path.Stated.Error is { } error && path.Holders.Count == 0)
+            context.Problems.Add($"{path.Stated.At}: {path.Place} cannot be sent: {error}");
+        if (path.Stated is { Place: null } or { Entry: CheckoutEntry.Unsendable })
+            return false;
+        if (path.Uses.Any(use => use.Mount.BindOptions?.Propagation is not (null or "private" or "rprivate")))
+            return false;
+        var isRecordedPath = path.IsDeployedAsBind || path.NodeSource != path.Source;
+        return isRecordedPath ? path.IsOnNoNode : path.Holders.Count == 0;
+    }
+
+    private bool IsRecordedAsTravelling(BoundPath path) =>
+        FindNodeRecord(path) is null && (FindFiles(path.Place) is not null || records.Exists(record => Contains(record, path.Place)));
+
+    /// <summary>Release 0.13.0 has not recorded the place of a node's path. Its end and its target stand for that once.</summary>
+    private MountRecord? FindNodeRecord(BoundPath path)
+    {
+        var ofNodes = records.FindAll(record => record.Kind == MountKind.NodePath);
+        var end = string.Concat(path.Place.Split('/').SkipWhile(part => part is "." or ".." or "~").Select(part => $"/{part}"));
+        var unplaced = ofNodes.Where(record => path.Stated.Place is not null && record.Source == record.NodePath);
+        var found = ofNodes.Find(record => record.Source == path.Place)
+            ?? ofNodes.Find(record => record.NodePath!.TrimEnd('/') == path.Source.TrimEnd('/'))
+            ?? unplaced.FirstOrDefault(record => record.Source.EndsWith(end, StringComparison.Ordinal) && HasUserOf(record, path.Uses));
+
+        // A service that has left the file may still have the path after the others have got a volume for it.
+        var hasVolume = records.Exists(record => Contains(record, path.Place) && HasUserOf(record, path.Uses));
+        return hasVolume ? null : found;
+    }
+
+    // Rule 3.
+    private void AddRecordedVolumes()
+    {
+        foreach (var record in records.Where(record => record.Kind == MountKind.Folder && IsCurrent(record)).DistinctBy(one => one.Source))
+        {
+            var isUnwritten = IsUnwritten(record);
+            if (isUnwritten && !Overlapping(record.Source).Any(NeedsVolume))
+                continue;
+            var files = isUnwritten ? FindFiles(record.Source)?.Files : null;
+            Folders.Add(new(record with { Files = files ?? record.Files }) { IsNew = isUnwritten });
+        }
+    }
+
+    private bool IsCurrent(MountRecord volume)
+    {
+        if (!Travelling.Exists(path => ProjectPath.Overlap(volume.Source, path.Place)))
+            return false;
+        if (Travelling.Find(path => path.Place == volume.Source) is not { } own)
+            return true;
+        var isOlderThanPath = FindNodeRecord(own) is not null; // a rollback has returned to the node's path
+        return !isOlderThanPath && HasSameKind(volume, own);
+    }
+
+    /// <summary>Its mounts have become read-only, or it comes back after a time without users.</summary>
+    private bool MayBeGivenUp(MountRecord record)
+    {
+        if (record is not { Kind: MountKind.Folder, NodePath: null, IsWritten: not true } || !Overlapping(record.Source).Any())
+            return false;
+        return record.Users.Count == 0 || !Overlapping(record.Source).Any(NeedsVolume);
+    }
+
+    private bool IsUnwritten(MountRecord record)
+    {
+        var found = reports.SelectMany(node => node.Volumes).Where(volume => volume.Name == record.Volume).ToList();
+        return found.Count > 0 && found.TrueForAll(volume => volume.UnwrittenParts.Contains(""));
+    }
+
+    /// <summary>A path inside a volume is a part of it. With settings it gets a volume of its own, unless its data is there already.</summary>
+    private void AddVolume(BoundPath path)
+    {
+        if (FindVolume(path.Place) is { } above && !(path.Stated.AsksForVolume && above.IsNew && above.Place != path.Place))
+            return;
+        var (name, files) = (NewName($"{context.Stack}_{MountContext.Slug(path.Place)}", path.Place, path.Uses), FindFiles(path.Place));
+        var record = Describe(MountKind.Folder, path, files) with { Volume = name };
+        if (NodePathPlan.Rank(path).Where(holder => holder.Status.HasContent).ToList() is [var (node, status), ..] holders)
+        {
+            NodePathPlan.WarnOfSplit(path, [.. holders.Select(holder => holder.Node)], context);
+            var fileName = status.IsFile ? NameOf(path.NodeSource) : null;
+            record = record with { NodePath = path.NodeSource, Node = node.NodeId, FileName = fileName, Files = null };
+            context.Lines.Add($"{new PlannedFolder(record).Subject} is the volume {name}, filled once from {path.NodeSource} of its node");
+        }
+
+        Folders.Add(new(record) { IsNew = true });
+    }
+
+    private void AddFiles(BoundPath path) =>
+        Folders.Add(new(Describe(MountKind.Files, path, FindFiles(path.Place) ?? records.Find(record => record.Source == path.Place))));
+
+    /// <param name="earlier">Its files stay if the checkout lacks the path.</param>
+    private static MountRecord Describe(MountKind kind, BoundPath path, MountRecord? earlier) =>
+        earlier is { Files: not null } && HasSameKind(earlier, path)
+            ? new(kind, path.Place) { FileName = earlier.FileName, Files = earlier.Files }
+            : new(kind, path.Place) { FileName = path.Stated.Entry == CheckoutEntry.File ? NameOf(path.Place) : null };
+
+    // Rule 4.
+    private void AddAlias(string name, List<PathUse> uses)
+    {
+        var stated = uses.Select(use => context.FindPath(use.Service, use.Mount)).FirstOrDefault(one => one.MovedFrom is not null);
+        var known = FindFormer(stated ?? new(""), name) ?? records.Find(record => record.Kind == MountKind.Volume && record.Source == name);
+        var alias = new MountRecord(MountKind.Volume, name) { Volume = known?.Volume, NodePath = known?.NodePath, Node = known?.Node };
+        if (known is { Kind: MountKind.NodePath, Node: null })
+            context.Problems.Add($"{stated!.At}: {known.Source} is a path of each node: give its mount \"x-orch: {{data: follow}}\" first");
+        else if (known is not null || !context.Paths.FixedVolumes.Contains(name))
+            Aliases.Add(alias with { Volume = alias.Volume ?? NewName(name, name, uses) });
+    }
+
+    /// <summary>A source takes over the volume with its name only if the same service has had that volume at the same target.</summary>
+    private string NewName(string wanted, string source, IReadOnlyList<PathUse> uses)
+    {
+        var name = wanted;
+        for (var attempt = ""; IsTaken(); attempt += "+")
+            name = wanted + MountContext.Suffix(source + attempt);
+        return name;
+
+        bool IsTaken()
+        {
+            if (Folders.Select(folder => folder.Record).Concat(Aliases).Any(record => record.Volume == name))
+                return true;
+            if (name != source && context.Paths.Volumes.Contains(name))
+                return true;
+            var kind = wanted == source ? MountKind.Volume : MountKind.Folder;
+            return context.Deployed.Records.Where(record => record.Volume == name).Any(record => !MayTakeOver(record, kind, uses));
+        }
+    }
+
+    private static bool MayTakeOver(MountRecord record, MountKind kind, IReadOnlyList<PathUse> uses)
+    {
+        var isOtherFolder = kind == MountKind.Folder && record.Kind == MountKind.Folder;
+        var isOfOneSlot = record.Kind == MountKind.Anonymous; // only a user who means it writes such a name
+        return !isOtherFolder && (isOfOneSlot || HasUserOf(record, uses));
+    }
+
+    private BoundPath At(BoundPath path, string nodePath) => path.At(nodePath, Query.Paths.Contains(nodePath) ? reports : [], context);
+
+    private IEnumerable<BoundPath> Overlapping(string place) => paths.Where(path => ProjectPath.Overlap(place, path.Place));
+
+    private MountRecord? FindFiles(string place) => records.Find(record => record.Kind == MountKind.Files && record.Source == place);
+
+    private static bool NeedsVolume(BoundPath path) => path.IsWritable || path.Stated.AsksForVolume;
+
+    private static bool StaysOnNode(BoundPath path) => path.Stated is { IsLocal: true } or { Place: null, AsksForVolume: false };
+
+    private static bool Contains(MountRecord record, string place) =>
+        record.Kind == MountKind.Folder && ProjectPath.Below(record.Source, place) is not null;
+
+    private static bool HasSameKind(MountRecord record, BoundPath path) =>
+        !path.IsInCheckout || (record.FileName is null) == (path.Stated.Entry == CheckoutEntry.Folder);
+
+    private static bool HasUserOf(MountRecord record, IEnumerable<PathUse> uses) =>
+        uses.Any(use => record.Users.Any(user => (user.Service, user.Target) == (use.Service.Name, use.Mount.Target.TrimEnd('/'))));
+
+    private static string? FirstSlotOf(MountRecord record) => VolumeMounts.Render(record.Volume!, new(""), "", 1);
+
+    private static string NameOf(string path) => new ProjectPath(path, IsFile: true).FileName;
+}
