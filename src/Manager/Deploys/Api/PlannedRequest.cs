@@ -126,7 +126,8 @@ internal sealed class PlannedRequest
         if (newlyWritten.Count > 0)
         {
             var volumes = newlyWritten.Aggregate(
-                Before.Volumes, (all, volume) => all.SetItem(volume.Name, volume with { Status = volume.Status with { IsWritten = true } }));
+                Before.Volumes,
+                (all, volume) => all.SetItem(volume.Name, volume with { Status = volume.Status with { IsWritten = true } }));
             Plan = new DifferencePlan(Before with { Volumes = volumes }, dryRun, command).Build();
         }
 

@@ -70,7 +70,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         warnings.AddRange(RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name)));
         await request.ReplyAsync(new StackPreview
         {
-            Changes = dryRun.Outcome.Stack?.Changes ?? [], Plan = planned.Plan with { Mounts = mounts?.Lines ?? [] }, Warnings = [.. warnings, .. planned.Warnings],
+            Changes = dryRun.Outcome.Stack?.Changes ?? [], Plan = planned.Plan with { Mounts = mounts?.Lines ?? [] },
+            Warnings = [.. warnings, .. planned.Warnings],
             Before = StackApi.Find(planned.Before, deploy.Name),
             After = StackApi.Find(dryRun.State, deploy.Name) is { } after
                 ? after with { OnFailure = deploy.Spec.OnFailure, IsProtected = deploy.Spec.IsProtected }
@@ -107,8 +108,9 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var mounts = spec.Paths is null ? null : await ResolveAsync(request, spec);
         if (mounts is { Preview.Problems: [_, ..] problems })
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems.Select(problem => new Problem("", problem))]));
+        warnings.AddRange(mounts?.Warnings ?? []);
         if (mounts is not null)
-            warnings.AddRange(mounts.Warnings.Concat(MountRecordPlan.WarnOfOtherStacks(access.State, name, mounts, request.Deployer?.Spec)));
+            warnings.AddRange(MountRecordPlan.WarnOfOtherStacks(access.State, name, mounts, request.Deployer?.Spec));
         var deploy = CreateCommand(request, name, Complete(request, name, mounts?.Spec ?? spec, warnings)) with
         {
             UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, spec, spec.Paths?.ImpliedDependencies ?? []),

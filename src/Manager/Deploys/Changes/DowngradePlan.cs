@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
-/// <summary>Finds the services that a stack's rollback would give an earlier image on the same storage, other than the application.</summary>
+/// <summary>Finds the services beside the application that a stack's rollback would give an earlier image on their data.</summary>
 internal sealed class DowngradePlan(ClusterState before, ClusterState after)
 {
     internal IEnumerable<ClusterProblem> ListLosses() => List().Where(found => found.HasData).Select(found => found.Problem);
@@ -30,7 +30,8 @@ internal sealed class DowngradePlan(ClusterState before, ClusterState after)
                 continue;
             var records = StoredMounts.Read(before, StackNames.FromLabels(old.Spec.Labels) ?? "");
             var unwritten = records.Where(record => record.IsWritten == false).Select(record => record.Volume ?? record.NodePath).ToList();
-            if (WrittenData.BySpec(service).Intersect(WrittenData.BySpec(old), StringComparer.Ordinal).MinBy(unwritten.Contains) is not { } data)
+            var common = WrittenData.BySpec(service).Intersect(WrittenData.BySpec(old), StringComparer.Ordinal);
+            if (common.MinBy(unwritten.Contains) is not { } data)
                 continue;
             var problem = ProblemTypes.DatabaseDowngraded.On(
                 ProblemSubject.For(service), ("image", ImageNames.Shorten(ImageOf(service))), ("data", WrittenData.Describe(data)));

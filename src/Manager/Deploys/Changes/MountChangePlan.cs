@@ -35,24 +35,31 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
 
     private List<OwnedVolume> Used => field ??=
     [
-        .. after.Services.ChangesSince(before.Services).Where(change => change.After is { PendingDelete: true }).Select(change => change.Key)
-            .Concat(changed.Select(service => service.Id)).SelectMany(before.VolumeIndex.UsedBy).Distinct(StringComparer.Ordinal)
+        .. after.Services.ChangesSince(before.Services).Where(change => change.After is { PendingDelete: true })
+            .Select(change => change.Key).Concat(changed.Select(service => service.Id))
+            .SelectMany(before.VolumeIndex.UsedBy).Distinct(StringComparer.Ordinal)
             .Select(name => before.Volumes[name]).Where(volume => volume is { IsGroupPlacement: false, NodePath: null }),
     ];
 
     /// <summary>Null if the nodes need not be asked.</summary>
     internal PathQuery? BuildQuery()
     {
-        var parts = Changes.SelectMany(change => StoredMounts.VolumesOf(before, change.Record), (change, volume) => (volume.Name, change.Part))
+        var parts = Changes
+            .SelectMany(change => StoredMounts.VolumesOf(before, change.Record), (change, volume) => (volume.Name, change.Part))
             .Concat(Used.Where(volume => volume.IsUnwritten).Select(volume => (volume.Name, Part: "")))
             .Distinct().ToLookup(one => one.Name, one => one.Part, StringComparer.Ordinal);
-        var names = parts.Select(same => same.Key).Union(Used.Where(volume => FindRollback(volume) is not null).Select(volume => volume.Name));
+        var names = parts.Select(same => same.Key)
+            .Union(Used.Where(volume => FindRollback(volume) is not null).Select(volume => volume.Name));
         var paths = Changes.Where(change => change.Record.Kind == MountKind.NodePath).Select(change => change.Part)
             .Union(Changes.Select(SuccessorPath).OfType<string>(), StringComparer.Ordinal);
         var query = new PathQuery
         {
             Paths = [.. paths],
-            Volumes = [.. names.Select(name => new VolumeQuery(name) { Parts = [.. parts[name]], RollbackImage = FindRollback(before.Volumes[name]) })],
+            Volumes =
+            [
+                .. from name in names
+                   select new VolumeQuery(name) { Parts = [.. parts[name]], RollbackImage = FindRollback(before.Volumes[name]) },
+            ],
         };
         return query.Paths.Count + query.Volumes.Count > 0 ? query : null;
     }
@@ -133,13 +140,15 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         }
 
         var isTrial = Migrations.Includes(after, service) || CanaryOptions.Effective(service.Spec) is not null;
-        var hasNewFiles = volume.Files is { } files && mounts.Exists(mounted => !files.Versions.Contains(PathMounts.ImageOf(mounted.Mount)));
+        var hasNewFiles = volume.Files is { } files
+            && mounts.Exists(mounted => !files.Versions.Contains(PathMounts.ImageOf(mounted.Mount)));
         return isTrial && hasNewFiles
             ? $"volume {volume.Name} has data, so all its tasks see the new files as soon as {service.Spec.Name} starts with them"
             : null;
     }
 
-    private static string? SuccessorPath(SourceChange change) => change.Successor is { Kind: MountKind.NodePath } next ? next.NodePath : null;
+    private static string? SuccessorPath(SourceChange change) =>
+        change.Successor is { Kind: MountKind.NodePath } next ? next.NodePath : null;
 
     /// <summary>As <c>moved_from</c> takes it.</summary>
     private string NameOf(MountRecord record) => record.Kind switch
@@ -168,8 +177,13 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
     }
 
     /// <summary>The version to which the volume's files go back; null if they stay.</summary>
-    private string? FindRollback(OwnedVolume volume) =>
-        IsRollback && volume.Files is { } files && new VolumeFilesPlan(after, volume).Wanted is { } wanted && wanted != files.Image ? wanted : null;
+    private string? FindRollback(OwnedVolume volume)
+    {
+        if (!IsRollback || volume.Files is not { } files)
+            return null;
+        var wanted = new VolumeFilesPlan(after, volume).Wanted;
+        return wanted == files.Image ? null : wanted;
+    }
 
     /// <summary>Data that each node has of its own stays behind at every move already, so it has no record that could be lost.</summary>
     private bool HasData(SourceChange change)

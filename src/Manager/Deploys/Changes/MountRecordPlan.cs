@@ -21,7 +21,8 @@ internal static class MountRecordPlan
         var stored = before.Mounts.GetValueOrDefault(stack) ?? new(stack);
         var services = after.ServiceIndex.InStack(stack).Select(service => ServiceMounts.From(service.Spec)).ToList();
         var former = StoredMounts.Read(before, stack);
-        var stated = (resolved?.Records ?? []).Select(record => record with { Users = former.Find(old => old.Key == record.Key)?.Users ?? [] });
+        var stated = (resolved?.Records ?? [])
+            .Select(record => record with { Users = former.Find(old => old.Key == record.Key)?.Users ?? [] });
         var deployed = resolved?.Spec.Services.Select(spec => spec.Name) ?? [];
         var unread = stored.UnreadImages.Except(deployed).Union(resolved?.UnreadImages ?? []).Intersect(services.Select(one => one.Name));
         var next = new StoredMounts(stack)
@@ -30,7 +31,8 @@ internal static class MountRecordPlan
                 .ConvertAll(record => record with { IsWritten = null }),
             UnreadImages = [.. unread.Order(StringComparer.Ordinal)],
         };
-        var isSame = next.UnreadImages.SequenceEqual(stored.UnreadImages) && ModelJson.Digest(next.Records) == ModelJson.Digest(stored.Records);
+        var isSame = next.UnreadImages.SequenceEqual(stored.UnreadImages)
+            && ModelJson.Digest(next.Records) == ModelJson.Digest(stored.Records);
 
         // The volumes of a removed stack are deleted later, so each removal passes over the records of the earlier ones.
         var ended = services.Count > 0 ? [] : before.Mounts.Keys.Where(other => other != stack && HasEnded(before, other));
@@ -59,7 +61,8 @@ internal static class MountRecordPlan
             return [];
         var withData = StoredMounts.Read(state, stack).Where(record => record.IsWritten != false).SelectMany(record => record.Users)
             .Where(user => !user.ReadOnly).Select(user => user.Service).ToHashSet(StringComparer.Ordinal);
-        var ofMigrations = spec.Services.Where(job => job.Orch is { RunsBeforeDeploy: true }).Select(job => ImageNames.For(job.TaskTemplate));
+        var ofMigrations = spec.Services.Where(job => job.Orch is { RunsBeforeDeploy: true })
+            .Select(job => ImageNames.For(job.TaskTemplate));
         return
         [
             .. from service in spec.Services

@@ -74,5 +74,6 @@ internal static class MountPolicy
         || (label.StartsWith(VolumeLabels.Prefix, StringComparison.Ordinal) && !VolumeLabels.IsPolicy(label) && !IsOfPath(scope, label));
 
     private static bool IsOfPath(DeployerScope scope, string label) => !scope.IsInApply && label
-        is PathMounts.PathLabel or PathMounts.FilesLabel or PathMounts.NodeLabel or PathMounts.AnonymousLabel or PathMounts.PlacementLabel or PathMounts.SharedLabel;
+        is PathMounts.PathLabel or PathMounts.FilesLabel or PathMounts.NodeLabel or PathMounts.AnonymousLabel or PathMounts.PlacementLabel
+        or PathMounts.SharedLabel;
 }

@@ -32,7 +32,8 @@ internal sealed class VolumeFilesPlan
         (this.state, this.volume) = (state, volume);
         uses =
         [
-            .. from id in state.ServiceIndex.References.Mounting(volume.Name).Select(use => use.Service).Union(state.ServiceIndex.Global.Keys)
+            .. from id in state.ServiceIndex.References.Mounting(volume.Name).Select(use => use.Service)
+                   .Union(state.ServiceIndex.Global.Keys)
                let service = state.Services[id]
                let image = ImageOf(service.Spec.TaskTemplate)
                where image is not null && service is { PendingDelete: false, IsPruned: false }

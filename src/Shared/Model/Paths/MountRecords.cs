@@ -80,7 +80,7 @@ public static class MountRecords
         var users = mounts.SelectMany(one => one.Users).Concat(stored?.Users ?? []);
         return record with
         {
-            Files = mounts.Exists(one => one.Files == stored?.Files) ? stored?.Files ?? record.Files : record.Files,
+            Files = (mounts.Find(one => one.Files == stored?.Files) ?? mounts.MinBy(one => one.Users[0].Subpath.Length)!).Files,
             Locations = stored?.Source == record.Source ? stored.Locations : [],
             Users = [.. users.OrderBy(user => user.Service, StringComparer.Ordinal)],
         };

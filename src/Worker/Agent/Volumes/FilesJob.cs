@@ -29,7 +29,7 @@ internal sealed class FilesJob(ActiveVolume volume)
 
     /// <summary>The data must not change during the final copy of a move.</summary>
     internal static string? KeyOf(VolumeRole role) =>
-        role.Record.Move is { IsFinal: true } ? null : $"{role.Record.Files?.Number} {role.Record.Users.Count > 0}";
+        role.Record.Move is { IsFinal: true } ? null : $"{role.Record.Files?.Number} {role.Record.Files?.Image} {role.Record.Users.Count > 0}";
 
     internal static string StackOf(OwnedVolume record) =>
         record.Files?.Stack ?? record.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) ?? "";

@@ -90,8 +90,10 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         ignored.UnionWith(Git.ListIgnored(missing.Select(entry => entry.Name).Where(name => !IsSynced(name) && !Git.IsTracked(name))));
         missing.RemoveAll(entry => ignored.Contains(entry.Name));
         var former = new Lazy<HashSet<string>>(Git.ListFormer);
+        if (isAbsent && folder.Record.FileName is not null)
+            return [];
         if (isAbsent)
-            missing.RemoveAll(entry => folder.Record.FileName is not null || Git.IsTracked(entry.Name) || !former.Value.Contains(entry.Name));
+            missing.RemoveAll(entry => Git.IsTracked(entry.Name) || !former.Value.Contains(entry.Name));
         missing = missing.ConvertAll(entry => WasTracked(entry) ? entry with { Tracking = FileTracking.Tracked } : entry);
 
         // No other checkout has what the first deploy has brought untracked, so its absence says nothing.
@@ -115,9 +117,10 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             ? new(path, name, status, index.Find(name))
             : null;
 
-    private IEnumerable<string> ListLeaves(ContextFile file) => file.Status.Kind != LocalFileKind.Directory || folder.Excluded.Contains(file.Name)
-        ? []
-        : project.Files.ListNames(file.Path).Where(leaf => leaf != ".git");
+    private IEnumerable<string> ListLeaves(ContextFile file) =>
+        file.Status.Kind != LocalFileKind.Directory || folder.Excluded.Contains(file.Name)
+            ? []
+            : project.Files.ListNames(file.Path).Where(leaf => leaf != ".git");
 
     /// <summary>A copy of the project without its repository goes by what the last checkout has said.</summary>
     private void Visit(string path, string name, bool isInIgnored, CancellationToken stop)
@@ -160,7 +163,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             Chowned.Add(file.Name);
     }
 
-    /// <summary>It stops at the first difference. The files of a local run often belong to a container's user, and cannot be read.</summary>
+    /// <summary>It stops at the first difference. The files of a local run often cannot be read.</summary>
     private bool Differs(ContextFile file, CancellationToken stop)
     {
         if (folder.Excluded.Contains(file.Name))

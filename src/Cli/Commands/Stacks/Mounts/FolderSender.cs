@@ -112,7 +112,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
 
         var deleted = actions[FileAction.Apply].Where(change => change.After is null).Select(change => change.Name);
         var occupied = scan.Before.Keys.Except(deleted).SelectMany(FileManifest.Ancestors).ToHashSet(StringComparer.Ordinal);
-        var applied = actions[FileAction.Apply].Where(change => change.After?.Kind == FileEntryKind.Directory || !occupied.Contains(change.Name))
+        var applied = actions[FileAction.Apply]
+            .Where(change => change.After?.Kind == FileEntryKind.Directory || !occupied.Contains(change.Name))
             .Select(change => equal.Contains(change.Name) ? Adopt(change) : change).ToList();
         if (folder.Record.Files is null && applied.TrueForAll(change => change.IsOfDirectory))
             applied.Clear();
@@ -142,7 +143,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             if (own == prepared.Folder.Record.Files || !await HasMissedChangesAsync(own))
                 unaffected.Add(users.Key);
 
-            bool Affects(List<FileChange> changes) => changes.Exists(change => users.Any(user => FileManifest.IsIn(user.Subpath, change.Name)));
+            bool Affects(List<FileChange> changes) =>
+                changes.Exists(change => users.Any(user => FileManifest.IsIn(user.Subpath, change.Name)));
 
             async Task<bool> HasMissedChangesAsync(string image) => await cluster.GetManifestAsync(image, stop) is not { } former
                 || Affects(FileManifest.From(prepared.Scan.Before.Values).ChangesSince(former));
@@ -157,8 +159,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     /// <summary>The names in the folder's manifest. Null if no mount of the folder or of a part has the key.</summary>
     private List<string>? ListSynced(PlannedFolder folder)
     {
-        var stated = file.Paths.Values.Where(path => path is { Sync: not null, Place: { } place } && ProjectPath.Overlap(folder.Place, place))
-            .ToList();
+        var stated = file.Paths.Values.Where(path => path is { Sync: not null, Place: not null })
+            .Where(path => ProjectPath.Overlap(folder.Place, path.Place!)).ToList();
         var named = stated.SelectMany(path => path.Sync!, (path, name) => $"{path.Place}/{name}".TrimEnd('/'))
             .Where(place => ProjectPath.Overlap(folder.Place, place));
         return stated.Count == 0 ? null : [.. named.Select(place => folder.Record.FileName ?? ProjectPath.Below(folder.Place, place) ?? "")];

@@ -105,7 +105,8 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
 
     private async Task<MountResolution> ResolveForOlderManagerAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
     {
-        var resolver = new MountResolver(stack, spec, deployed with { Records = MountRecords.Merge([], deployed.Services, deployed.Volumes) });
+        var records = MountRecords.Merge([], deployed.Services, deployed.Volumes);
+        var resolver = new MountResolver(stack, spec, deployed with { Records = records });
         return resolver.Resolve(await cluster.AskNodesAsync(resolver.Query ?? new(), stop));
     }
 

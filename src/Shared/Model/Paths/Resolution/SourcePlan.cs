@@ -212,7 +212,7 @@ internal sealed class SourcePlan
         return found.Count > 0 && found.TrueForAll(volume => volume.UnwrittenParts.Contains(""));
     }
 
-    /// <summary>A path inside a volume is a part of it. With settings it gets a volume of its own, unless its data is there already.</summary>
+    /// <summary>A path inside a volume is a part of it. With settings it gets its own, unless its data is there already.</summary>
     private void AddVolume(BoundPath path)
     {
         if (FindVolume(path.Place) is { } above && !(path.Stated.AsksForVolume && above.IsNew && above.Place != path.Place))

@@ -9,7 +9,7 @@ using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 
-/// <summary>The project's files in one volume of this node. Its methods run one at a time, so no scan takes an update for a write.</summary>
+/// <summary>The project's files in one volume. Its methods run one at a time, so no scan takes an update for a write.</summary>
 internal sealed class FolderVolume(string name, VolumeStore store, FileImages images, TimeProvider time, ILogger log)
 {
     private readonly AsyncLock busy = new();
@@ -98,7 +98,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
             Image = FolderMarks.ReadImage(top) is [_, ..] image ? image : null,
         };
         if (query is { AsksForWrites: false, RollbackImage: null, Parts.Count: 0 })
-            return status with { Conflicts = [.. new FolderUpdate(new(top), query.Changes).FindConflicts().Take(VolumeFilesStatus.MaxNames)] };
+            return status with { Conflicts = ListConflicts(new(new(top), query.Changes)) };
         var isKnown = status.Image is not null || query is { AsksForWrites: false, RollbackImage: null };
         var scanner = (isKnown ? await FindScannerAsync(stack, stop) : null) ?? await RecoverAsync(stack, [], stop);
         status = status with
@@ -111,6 +111,8 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         var actions = PlanRollback(scanner, ListChanges(scanner, target));
         return status with { Conflicts = NamesOf(actions[FileAction.Conflict]), Held = NamesOf(actions[FileAction.Hold]) };
     }
+
+    private static List<string> ListConflicts(FolderUpdate update) => [.. update.FindConflicts().Take(VolumeFilesStatus.MaxNames)];
 
     private static List<string> NamesOf(IEnumerable<FileChange> changes) =>
         [.. changes.Where(change => !change.IsOfDirectory).Select(change => change.Name).Take(VolumeFilesStatus.MaxNames)];
@@ -188,7 +190,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
 
     private void Commit(FolderUpdate update, FileImage image)
     {
-        if (update.FindConflicts().Take(VolumeFilesStatus.MaxNames).ToList() is [_, ..] conflicts)
+        if (ListConflicts(update) is [_, ..] conflicts)
             throw new IOException($"the application has changed {string.Join(", ", conflicts)}");
         update.Stage(image.Folder, Staging);
         var wasUnfinished = FolderMarks.IsUnfinished(top);

@@ -57,18 +57,98 @@ public sealed class FolderTests : MountScene
 
         Write("site/b", "22");
         File.Delete(At("site/c"));
-        Assert.Equal("Folder ./site is the volume app_site: 1 file sent (2B), 1 deleted\n", await DeployAsync(Site));
+        Assert.Equal("Folder ./site is the volume app_site: 1 file sent (2B), 1 deleted\n  sent: b\n  deleted: c\n", await DeployAsync(Site));
         Assert.Equal(["a=1", "b=22"], await FilesOfAsync(MountsOf("web")[0]));
     }
 
     [Fact]
-    public async Task A_folder_that_was_missing_at_first_never_gets_a_laptop_s_data()
+    public async Task A_folder_that_was_missing_at_first_gets_files_until_the_application_writes_there()
     {
         await DeployAsync(Site);
+        Write("site/a", "1");
+        await DeployAsync(Site);
+
+        Nodes[0] = Nodes[0] with { Volumes = [new("app_site") { HasContent = true, Writes = new() { Beside = ["db"] } }] };
         Write("site/db", "test data");
-        Assert.Contains("./site is not sent again", await DeployAsync(Site), StringComparison.Ordinal);
-        Assert.Empty(await FilesOfAsync(MountsOf("web")[0]));
+        Assert.Contains("the changes of ./site/db are not sent", await DeployAsync(Site), StringComparison.Ordinal);
+        Assert.Equal(["a=1"], await FilesOfAsync(MountsOf("web")[0]));
     }
+
+    [Theory]
+    [InlineData("{}", "1", true)]
+    [InlineData("{sync: []}", "1", false)]
+    [InlineData("{sync: [lib/vendor]}", "2", false)]
+    [InlineData("{sync: [.]}", "2", false)]
+    public async Task An_edit_that_Git_ignores_is_sent_or_named_unless_the_file_says_otherwise(string keys, string content, bool warns)
+    {
+        var compose = $"services: {{web: {{image: web, volumes: [{{type: bind, source: ./site, target: /site, x-orch: {keys}}}]}}}}";
+        Write(".gitignore", "lib\n");
+        Write("site/page", "1");
+        Write("site/lib/vendor/a", "1");
+        await CommitAsync();
+        await DeployAsync(compose);
+        Assert.Equal("", await DeployAsync(compose));
+
+        Write("site/lib/vendor/a", "2");
+        Assert.Equal(warns, (await DeployAsync(compose)).Contains("WARNING: the changes of ./site/lib are", StringComparison.Ordinal));
+        Assert.Equal([$"lib/vendor/a={content}", "page=1"], await FilesOfAsync(MountsOf("web")[0]));
+    }
+
+    [Theory]
+    [InlineData("", "tracked untracked", "untracked=1")]
+    [InlineData("site/*", "tracked untracked", "tracked=1 untracked=1")]
+    [InlineData("", "untracked", "tracked=1 untracked=1")]
+    public async Task A_checkout_deletes_only_what_Git_has_tracked_and_does_not_ignore(string ignored, string deleted, string left)
+    {
+        Write("site/tracked", "1");
+        await CommitAsync();
+        Write("site/untracked", "1");
+        await DeployAsync(Site);
+
+        Array.ForEach(deleted.Split(' '), name => File.Delete(At($"site/{name}")));
+        Write(".gitignore", ignored);
+        await CommitAsync();
+        await DeployAsync(Site);
+        Assert.Equal(left, string.Join(' ', await FilesOfAsync(MountsOf("web")[0])));
+    }
+
+    [Fact]
+    public async Task A_repository_that_Git_refuses_sends_no_untracked_file()
+    {
+        Write("site/a", "1");
+        await DeployAsync(Site);
+        Write(".git", "gitdir: nowhere");
+        Write("site/db", "test data");
+        Assert.Contains("Git does not say which files of ./site it ignores", (await TryAsync(Site)).Error, StringComparison.Ordinal);
+        Assert.Equal(1, Uploads);
+    }
+
+    [Fact]
+    public async Task An_edit_updates_only_the_services_that_mount_its_part()
+    {
+        const string Compose = "services: {web: {image: web, volumes: ['./site:/site']}, db: {image: web, volumes: ['./site/db:/db']}}";
+        Write("site/db/conf", "1");
+        await DeployAsync(Compose);
+        var first = PathMounts.ImageOf(MountsOf("db")[0]);
+        foreach (var text in new[] { "1", "2", "2" })
+        {
+            Write("site/readme", text);
+            await DeployAsync(Compose);
+            Assert.Equal(first, PathMounts.ImageOf(MountsOf("db")[0]));
+        }
+
+        Write("site/db/conf", "2");
+        await DeployAsync(Compose);
+        Assert.Equal(["db/conf=2", "readme=2"], await FilesOfAsync(MountsOf("db")[0]));
+    }
+
+    [Theory]
+    [InlineData("type: bind, source: ./a, x-orch: {sync: [../b]}", "expected a path inside the source")]
+    [InlineData("type: volume, x-orch: {sync: []}", "only a bind mount has x-orch.sync")]
+    [InlineData("type: volume, x-orch: {moved_from: ./a}", "give the volume a name")]
+    [InlineData("type: tmpfs, x-orch: {shared: true}", "a mount of type tmpfs has no x-orch")]
+    public async Task A_key_that_cannot_work_on_its_mount_is_refused(string mount, string words) => Assert.Matches(
+        $"compose.yml:1:.*{words}", (await TryAsync($"services: {{web: {{image: web, volumes: [{{target: /a, {mount}}}]}}}}")).Error);
 
     [Fact]
     public async Task What_Git_ignores_is_sent_once_and_a_checkout_without_it_deletes_nothing()
@@ -76,8 +156,7 @@ public sealed class FolderTests : MountScene
         Write(".gitignore", "*.db\n");
         Write("site/page", "1");
         Write("site/site.db", "rows");
-        using (var git = Process.Start("git", ["init", "--quiet", At("")]))
-            await git.WaitForExitAsync(TestContext.Current.CancellationToken);
+        await CommitAsync();
         await DeployAsync(Site);
         Write("site/page", "2");
         Write("site/site.db", "test data");
@@ -89,14 +168,17 @@ public sealed class FolderTests : MountScene
     }
 
     [Fact]
-    public async Task Nothing_of_a_folder_is_sent_if_the_application_has_changed_an_edited_file()
+    public async Task The_deploy_fails_with_both_choices_if_the_application_has_changed_an_edited_file()
     {
         Write("site/a", "1");
+        await CommitAsync();
         await DeployAsync(Site);
         var image = PathMounts.ImageOf(MountsOf("web")[0]);
         Nodes[0] = Nodes[0] with { Volumes = [new("app_site") { HasContent = true, Image = image, Conflicts = ["a"] }] };
         Write("site/a", "2");
-        Assert.Contains("the application has changed a in the volume app_site", await DeployAsync(Site), StringComparison.Ordinal);
+        var ran = await TryAsync(Site);
+        Assert.Equal(1, ran.Code);
+        Assert.Matches(@"has changed a in the volume app_site.*\n.*volume cp app_site:/a \S+/site/a\n.*/site/a app_site:/a", ran.Error);
         Assert.Equal((image, 1), (PathMounts.ImageOf(MountsOf("web")[0]), Uploads));
     }
 
@@ -136,5 +218,13 @@ public sealed class FolderTests : MountScene
         OutdatedNodes = "host-b";
         Assert.Contains("needs orch 0.13.0 on every node: upgrade host-b first", await DeployAsync(Site), StringComparison.Ordinal);
         Assert.Equal([$"/site=bind:{At("site")}"], Describe("web"));
+    }
+
+    private async Task CommitAsync()
+    {
+        const string Script = "git init -q; git add -A; git -c user.name=test -c user.email=test@example.invalid commit -qm change";
+        using var git = Process.Start("env", ["-C", At(""), "GIT_CONFIG_GLOBAL=/dev/null", "sh", "-ec", Script]);
+        await git.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(0, git.ExitCode);
     }
 }

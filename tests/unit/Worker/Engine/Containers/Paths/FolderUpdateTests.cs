@@ -10,6 +10,10 @@ public sealed class FolderUpdateTests : IDisposable
 {
     private readonly TemporaryDirectory work = new();
 
+    private string Volume => string.Join(' ', List("volume").Skip(1).Select(entry => Describe("volume", entry)));
+
+    private WriteScanner Scanner => new(new(work["volume"]), Manifest("before"), TimeProvider.System);
+
     [Theory]
     [InlineData("a=1 b=1 c=1", "a=2 c=1 d/ d/e=1", "a=1 b=1 c=1", "a=2 c=1 d/ d/e=1")]
     [InlineData("a=1 b=1", "a=2 b=1", "a=1 b=own own=1", "a=2 b=own own=1")]
@@ -19,13 +23,80 @@ public sealed class FolderUpdateTests : IDisposable
     [InlineData("d=1", "d/ d/a=1", "d=1", "d/ d/a=1")]
     [InlineData("a>b", "a>c", "a>b", "a>c")]
     [InlineData("d/ d/a=1", "d/ d/a=2", "", "d/ d/a=2")]
-    [InlineData("a=1 b=1", "a=2 b=2", ".orch-unfinished=half a=2 b=1", "a=2 b=2")]
+    [InlineData("a=1 b=1", "a=2 b=2", "a=2 b=1", "a=2 b=2")]
     public void Edits_arrive_and_the_application_s_files_stay(string before, string after, string volume, string expected)
     {
         var update = Prepare(before, after, volume);
         Assert.Empty(update.FindConflicts());
-        update.Apply(work["after"]);
-        Assert.Equal(expected, string.Join(' ', List("volume").Skip(1).Select(entry => Describe("volume", entry))));
+        Stage(update);
+        Assert.Equal(volume, Volume);
+        update.Commit(work["staging"]);
+        Assert.Equal(expected, Volume);
+    }
+
+    [Fact]
+    public void A_write_during_the_update_fails_it_and_the_other_files_go_back()
+    {
+        var update = Prepare("a=1 d/ d/b=1 z=1", "a=2 e/ e/c=2 z=2", "a=1 d/ d/b=1 z=1");
+        Stage(update);
+        Make("volume", "z=own");
+        Assert.Contains("has just changed z", Assert.Throws<IOException>(() => update.Commit(work["staging"])).Message, StringComparison.Ordinal);
+        update.Undo();
+        Assert.Equal("a=1 d/ d/b=1 z=own", Volume);
+    }
+
+    [Theory]
+    [InlineData("a=1 d/ d/b=1", "", false)]
+    [InlineData("a=1 d/ d/b=1 mountpoint/", "", false)]
+    [InlineData("a=2 d/ d/b=1", "", true)]
+    [InlineData("a=2 d/ d/b=1", "d", false)]
+    [InlineData("a=1 d/", "d", true)]
+    [InlineData("a=1 d/ d/b=1 d/e/ d/e/new=", "d", true)]
+    [InlineData("a>1 d/ d/b=1", "a", true)]
+    public void A_part_is_written_if_a_file_in_it_is_new_changed_or_gone(string volume, string part, bool isWritten)
+    {
+        Prepare("a=1 d/ d/b=1", "", volume);
+        Assert.Equal(isWritten, Scanner.IsWritten(part));
+    }
+
+    [Theory]
+    [InlineData("a=2 d/ d/b=2", "a=1 d/ d/b=1 own=1", FileTracking.Tracked, "a:Apply d/b:Apply")]
+    [InlineData("a=2 d/ d/b=2", "a=3 d/ d/b=1", FileTracking.Tracked, "a:Conflict d/b:Apply")]
+    [InlineData("a=2 d/ d/b=2", "a=1 d/ d/b=1 own=1", FileTracking.Untracked, "a:Hold d/b:Apply")]
+    [InlineData("a=2 d/ d/b=2", "a=3 d/ d/b=1", FileTracking.Untracked, "a:Hold d/b:Hold")]
+    [InlineData("a=1 d/ d/b=1 n/ n/c=1", "a=1 d/ d/b=1 own=1", FileTracking.Untracked, "n/c:Hold n:Hold")]
+    [InlineData("a=1 d/", "a=1 d/ d/b=1", FileTracking.Unknown, "d/b:Apply")]
+    [InlineData("a=1 d/", "a=1 d/ d/b=1 e/ e/own=1", FileTracking.Unknown, "d/b:Hold")]
+    [InlineData("a=1 d/", "a=1 d/ d/b=1 e/ e/own=1", FileTracking.Untracked, "d/b:Apply")]
+    public void A_deploy_changes_an_untracked_file_only_away_from_writes(string after, string volume, FileTracking tracking, string actions)
+    {
+        Prepare("a=1 d/ d/b=1", after, volume);
+        var changes = Manifest("after", tracking).ChangesSince(Manifest("before", tracking));
+        var decided = new FileRules(Scanner.Compare(changes)).ForDeploy(changes).SelectMany(same => same, (same, one) => $"{one.Name}:{same.Key}");
+        Assert.Equal(actions, string.Join(' ', decided.Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public void Without_any_version_the_marks_tell_the_project_s_files_from_copies_and_renamed_ones()
+    {
+        Prepare("", "code=1 moved=1", "");
+        var update = new FolderUpdate(new(work["volume"]), Manifest("after", FileTracking.Tracked).ChangesSince(Manifest("before")));
+        Stage(update);
+        update.Commit(work["staging"]);
+        Make("volume", "copy=1");
+        File.Move(work["volume/moved"], work["volume/upload"]);
+        Assert.Equal(["code"], ManifestRecovery.Recover(new(work["volume"]), []).Entries.Select(entry => entry.Name));
+    }
+
+    [Fact]
+    public void The_writes_of_a_trial_pass_to_the_volume_and_replace_none_of_its_own()
+    {
+        Prepare("a=1 b=1", "a=trial b=1 both=trial d/ d/new=trial", "a=1 b=own both=own");
+        Make("staging", "");
+        var ofCopy = new WriteScanner(new(work["after"]), Manifest("before"), TimeProvider.System);
+        for (var attempt = 0; attempt < 2; attempt++)
+            Assert.Equal(["both.orch-trial"], new TrialCopies(work["volume"]).Merge(work["after"], ofCopy, Scanner, work["staging"]));
+        Assert.Equal("a=trial b=own both=own both.orch-trial=trial d/ d/new=trial", Volume);
     }
 
     [Theory]
@@ -46,7 +117,17 @@ public sealed class FolderUpdateTests : IDisposable
         Make("before", before);
         Make("after", after);
         Make("volume", volume);
-        return new(new(work["volume"]), FileManifest.From(List("after")).ChangesSince(FileManifest.From(List("before"))));
+        return new(new(work["volume"]), Manifest("after").ChangesSince(Manifest("before")));
+    }
+
+    private FileManifest Manifest(string tree, FileTracking tracking = default) =>
+        FileManifest.From(List(tree).Select(entry => entry with { Tracking = tracking }));
+
+    private void Stage(FolderUpdate update)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for the marks of sent files");
+        Make("staging", "");
+        update.Stage(work["after"], work["staging"]);
     }
 
     private void Make(string tree, string entries)
