@@ -8,6 +8,8 @@ internal sealed class AppFolder : IDisposable
     /// <summary>The keys of a service that runs until it is stopped.</summary>
     internal const string Idle = "image: busybox:latest, init: true, command: [sleep, 1d]";
 
+    internal const string Deploy = "stack deploy --resolve-image never -c compose.yml app";
+
     private readonly string top = Directory.CreateDirectory($"/run/orch-test-{Guid.NewGuid():N}").FullName;
 
     internal AppFolder(LabCluster lab, string compose)
@@ -30,7 +32,12 @@ internal sealed class AppFolder : IDisposable
         File.WriteAllText(At(name), text);
     }
 
-    internal Task DeployAsync(string pattern = "") => Orch.ShowsAsync("stack deploy --resolve-image never -c compose.yml app", pattern);
+    internal Task DeployAsync(string pattern = "") => Orch.ShowsAsync(Deploy, pattern);
+
+    internal Task RefusedAsync(string pattern) => Orch.RefusedAsync(Deploy, pattern);
+
+    internal void Edit(string old, string text) =>
+        Write("compose.yml", File.ReadAllText(At("compose.yml")).Replace(old, text, StringComparison.Ordinal));
 
     internal Task<string> ExecAsync(string service, string script) => Orch.RunAsync($"exec app_{service} sh -ec '{script}'");
 

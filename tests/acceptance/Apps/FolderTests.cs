@@ -7,7 +7,8 @@ public sealed class FolderTests
         services:
           web:
             {{{AppFolder.Idle}}, user: "33", deploy: {replicas: 2},
-             volumes: ["./web.conf:/etc/web.conf:ro", "./bin:/app:ro", "./site:/site", "./uploads:/uploads"]}
+             volumes: ["./web.conf:/etc/web.conf:ro", "./bin:/app:ro", "./uploads:/uploads",
+                          {type: bind, source: ./site, target: /site, x-orch: {sync: [.]} }]}
         """;
 
     [Fact]
@@ -34,18 +35,19 @@ public sealed class FolderTests
         const string Show = "cat /etc/web.conf /site/index /uploads/a; ls /site";
         Assert.Equal("two\nnew\nphoto\ncache\nindex", await app.ExecAsync("web.1", Show));
         await app.ExecAsync("web.1", "echo edited online >/site/index");
+        await app.Orch.RefusedAsync("stack rollback app", "volume app_site keeps index.*delete them in the volume first");
+        await app.ExecAsync("web.1", "rm /site/index");
         await app.Orch.RunAsync("stack rollback app");
-        await Wait.UntilAsync(() => app.Orch.RefusedAsync("problems", "app_site keeps its files, because the application has changed index"));
-        await second.Orch.RunAsync("volume cp site/index app_site:/index");
-        await app.Orch.RunAsync("service update --force app_web");
         await app.Orch.EventuallyAsync("problems");
         Assert.Equal("one\nhome\nphoto\ncache\nindex\nold", await app.ExecAsync("web.1", Show));
 
         await app.ExecAsync("web.1", "echo edited online >/site/index");
-        await second.DeployAsync("nothing of ./site is sent, because the application has changed index");
+        await second.RefusedAsync(@"the application has changed index.*orch volume cp app_site:/index \S+/site/index");
+        await second.Orch.RunAsync("volume cp app_site:/index site/index");
+        await second.DeployAsync();
         await app.Orch.RunAsync($"node update --availability drain {first}");
         await lab.OneHostAsync(2, except: first);
-        Assert.Equal("two\nedited online\nphoto\ncache\nindex\nold", await app.ExecAsync("web.1", Show));
+        Assert.Equal("two\nedited online\nphoto\ncache\nindex", await app.ExecAsync("web.1", Show));
     }
 
     [Fact]
