@@ -14,7 +14,7 @@ internal static class AllowedCalls
         "GET /api/orch/watch", "GET /api/orch/problems", "GET /api/orch/health", "GET /api/orch/audit", "GET /api/orch/storage",
         "GET /api/orch/usage", "GET /api/orch/usage/history",
         "GET /api/orch/stacks", "GET /api/orch/stacks/{name}", "GET /api/orch/stacks/{name}/history",
-        "GET /api/orch/stacks/{name}/deploys", "GET /api/orch/stacks/{name}/env",
+        "GET /api/orch/stacks/{name}/deploys", "GET /api/orch/stacks/{name}/env", "GET /api/orch/stacks/{name}/sources",
         "GET /api/services", "GET /api/services/{id}", "GET /api/services/{id}/logs", "GET /api/orch/services/{id}/history",
         "GET /api/tasks", "GET /api/tasks/{id}", "GET /api/tasks/{id}/logs",
         "GET /api/nodes", "GET /api/nodes/{id}",

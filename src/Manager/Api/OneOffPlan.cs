@@ -100,11 +100,11 @@ internal static class OneOffPlan
         foreach (var volume in owned)
         {
             var reason = volume.PrimaryIfUp(state) is null ? $"is on node {VolumeReasons.Hostname(state, volume.Primary)}, which is down"
-                : volume.Primary != owned[0].Primary ? $"is on another node than volume {owned[0].Name}"
+                : volume.Primary != owned[0].Primary ? $"is on another node than {owned[0].Title}"
                 : volume.IsMountableOn(state, volume.Primary) ? null
                 : "is being moved, restored or put in place";
             if (reason is not null)
-                throw Refuse(service, $"volume {volume.Name} {reason}. See \"orch volume ls\"");
+                throw Refuse(service, $"{volume.Title} {reason}. See \"orch {(volume.IsPlacement ? "problems" : "volume ls")}\"");
         }
 
         return state.Nodes[owned[0].Primary];

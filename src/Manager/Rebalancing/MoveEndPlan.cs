@@ -37,9 +37,9 @@ internal static class MoveEndPlan
     private static Result JudgeCopy(ClusterState state, List<OwnedVolume> volumes)
     {
         if (volumes.Find(volume => volume.PrimaryIfUp(state) is null) is { } lost)
-            return new(RebalanceMoveState.Skipped, VolumeReasons.FindLoss(state, lost)?.Line);
+            return new(RebalanceMoveState.Skipped, VolumeReasons.FindLoss(state, lost)?.Line ?? $"the node of {lost.Title} is down");
         return volumes.Find(volume => volume is { Move.StalledUntil: not null } or { Progress.IsBlocked: true }) is { } stuck
-            ? new(RebalanceMoveState.Failed, $"volume {stuck.Name} was not moved: {stuck.Progress?.Error ?? "its target has failed"}")
+            ? new(RebalanceMoveState.Failed, $"{stuck.Title} was not moved: {stuck.Progress?.Error ?? "its target has failed"}")
             : new(RebalanceMoveState.Moving);
     }
 

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Rebalancing;
 
@@ -65,6 +66,10 @@ internal static class MoveRules
         var owned = TaskVolumes.Used(context.State, task).ToList();
         if (owned.Count == 0)
             return null;
+        if (owned.Find(volume => volume.NodePath is not null) is { } tie)
+            return new($"it stays with {tie.Title}");
+        if (owned.Find(volume => volume is { IsGroupPlacement: true, Users.Count: > 1 }) is { } group)
+            return new($"it belongs to {group.Title}; \"orch volume move {group.Name} NODE\" moves them together");
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)
             return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together");
         if (!withData)

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Manager.Volumes.State.UnwrittenVolumeRules;
 
 namespace Orchestrator.Manager.Volumes;
 
@@ -29,20 +30,5 @@ internal static class UnwrittenVolumePlan
         return needsTarget && new NodeChoice(group).FindTarget([]) is null
             ? VolumeDecision.WaitFor(VolumeWaits.Capacity)
             : VolumeDecision.Edit(lost.Select(volume => VolumeEdits.Abandon(state, volume)));
-    }
-
-    private static bool HasFailedOver(VolumeGroup group, OwnedVolume volume) =>
-        group.Volumes.Any(other => other.HasFailedOverFrom(volume.Primary));
-
-    /// <summary>As for a standby, a planned stop is no loss. Many programs write when they stop, which no report may cover.</summary>
-    private static bool MayBeginAgain(VolumeGroup group, OwnedVolume volume)
-    {
-        if (!volume.IsReplaceable)
-            return false;
-        if (volume.IsGroupPlacement || HasFailedOver(group, volume))
-            return true;
-        var isManual = volume.Policy.Copies > 0 && FailoverPolicy.MaxAge(volume) is null;
-        var status = group.State.Nodes.GetValueOrDefault(volume.Primary)?.Status;
-        return !isManual && status is { SilentSince: not null, ShutdownAt: null, Stop: null or { FailoverSuspendedAt: null } };
     }
 }

@@ -17,7 +17,7 @@ internal static class DataOutcomePlan
             from node in run.Scenario.Nodes
             from name in run.Before.VolumeIndex.OnNode(node)
             let volume = run.Before.Volumes[name]
-            where volume.Primary == node
+            where volume.Primary == node && !volume.IsGroupPlacement
             select Judge(run, volume, serving);
         return [.. owned.OfType<DataOutcome>(), .. slots.SelectMany(slot => Unowned(run, slot)).Distinct()];
     }
@@ -29,10 +29,23 @@ internal static class DataOutcomePlan
         var user = volume.Users.Select(u => run.Before.Services.GetValueOrDefault(u.ServiceId)).FirstOrDefault(found => found is not null);
         var (from, to) = (run.Hostname(volume.Primary), run.Hostname(after.Primary));
 
+        if (volume.IsReplaceable && run.Scenario.Lost.Contains(volume.Primary))
+        {
+            var next = after.Primary == volume.Primary ? "" : $", and would begin again on {to}";
+            var note = new WhatIfFinding(WhatIfVerdict.Survives, $"{volume.Title} has no data{next}");
+            return new(null, note with { Service = user?.Spec.Name, Volume = volume.Name });
+        }
+
         // The other members of a set have the data too.
         var withoutData = user is null || (ServiceOutcomePlan.Majority(run, user) is { } needed && serving(user.Id) >= needed)
             ? WhatIfVerdict.Degraded
             : WhatIfVerdict.Fails;
+        if (volume.IsPlacement)
+        {
+            var away = new WhatIfFinding(withoutData, $"{volume.Title} would be away with {from}: it has no standby copy and no backup");
+            return run.Scenario.Lost.Contains(volume.Primary) ? new(null, away with { Service = user?.Spec.Name }) : null;
+        }
+
         if (after.Primary == volume.Primary)
         {
             var backup = volume.Status.Backup?.SnapshotTime;

@@ -23,7 +23,7 @@ internal static class ImageOutcomePlan
             select new WhatIfFinding(
                 isPresent ? WhatIfVerdict.Fails : WhatIfVerdict.Degraded,
                 $"{service.Spec.Name} could not {(isPresent ? "start a task" : "go back to an earlier version")}: "
-                + $"the image {ImageNames.Shorten(image)} is only on {nodes}, and in no registry") { Service = service.Spec.Name };
+                + ImageNames.DescribeOnlyOn(state, image, nodes)) { Service = service.Spec.Name };
     }
 
     private static bool RunsElsewhere(WhatIfRun run, Service service, string image) => run.Before.Tasks.OfService(service.Id).Any(
@@ -43,5 +43,5 @@ internal static class ImageOutcomePlan
         select new WhatIfFinding(
             WhatIfVerdict.Fails,
             $"{use.Service.Spec.Name} would be down: {run.Hostname(standby)} has the standby copy of volume {name}, "
-            + $"but cannot get the image {ImageNames.Shorten(use.Image)} ({reason})") { Service = use.Service.Spec.Name, Volume = name };
+            + $"but cannot get {ImageNames.Describe(run.Before, use.Image)} ({reason})") { Service = use.Service.Spec.Name, Volume = name };
 }

@@ -57,10 +57,18 @@ internal static class ServiceOutcomePlan
     }
 
     /// <summary>The scheduler's words for a lost volume advise giving it up, which is wrong while its node is in fact up.</summary>
-    private static string? Explain(WhatIfRun run, SlotOutcome slot) => run.Quorum.Holds && slot.Old is { } old
-        && TaskVolumes.Used(run.After, old).FirstOrDefault(v => v.PinsTasks(run.After) && run.Scenario.Lost.Contains(v.Primary)) is { } away
-            ? $"its volume {away.Name} would be away"
-            : slot.Task.Reason;
+    private static string? Explain(WhatIfRun run, SlotOutcome slot)
+    {
+        if (!run.Quorum.Holds || slot.Old is not { } old)
+            return slot.Task.Reason;
+        var away = TaskVolumes.Used(run.After, old).Where(v => v.PinsTasks(run.After) && run.Scenario.Lost.Contains(v.Primary));
+        return away.FirstOrDefault(volume => !UnwrittenVolumeRules.BeginsAgain(run.After, volume)) switch
+        {
+            null => slot.Task.Reason,
+            { NodePath: { } path } => $"its path {path} would be away",
+            { Name: var name } => $"its volume {name} would be away",
+        };
+    }
 
     private static string Tasks(int count) => count == 1 ? "1 task" : $"{count} tasks";
 

@@ -50,6 +50,8 @@ public static class WireNames
 
     public static string ToWireName(this VolumeScope scope) => scope == VolumeScope.OneNode ? "single" : "multi";
 
+    public static string ToWireName(this Paths.MountKind kind) => kind == Paths.MountKind.NodePath ? "path" : SnakeCase(kind.ToString());
+
     public static string ToWireName(this VolumeSharing sharing) => sharing.ToString().ToLowerInvariant();
 
     public static string ToWireName(this VolumeAvailability availability) => SnakeCase(availability.ToString());

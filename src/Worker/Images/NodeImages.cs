@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Content;
@@ -40,7 +41,7 @@ public sealed class NodeImages(
         }
         catch (Exception failure) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(failure))
         {
-            throw new RpcException(RpcStatus.FailedPrecondition, failure.Message, failure);
+            throw new RpcException(RpcStatus.FailedPrecondition, Explain(failure, request.Image), failure);
         }
     }, stop);
 
@@ -58,7 +59,12 @@ public sealed class NodeImages(
         }
         catch (ImageException first)
         {
-            if (await locate(image, stop) is not { Peers.Count: > 0 } from)
+            // No registry has a stack's files, so its error would only mislead.
+            var isFiles = PathMounts.IsImageName(image);
+            var from = await locate(image, stop);
+            if (from.Peers.Count == 0 && isFiles)
+                throw new ImageException(first.Fault, "no node has sent the files: bring their node back, or deploy again", first);
+            if (from.Peers.Count == 0)
                 throw;
             try
             {
@@ -66,13 +72,17 @@ public sealed class NodeImages(
             }
             catch (ImageException second)
             {
-                throw new ImageException(first.Fault, $"{first.Message}; {second.Message}", first) { RetryAfter = first.RetryAfter };
+                var message = isFiles ? Explain(second, image) : $"{first.Message}; {second.Message}";
+                throw new ImageException(first.Fault, message, first) { RetryAfter = first.RetryAfter };
             }
         }
 
         if (store.Content.Find(image) is { } pulled && IsBuilt(pulled))
             store.Content.Deployed.MarkUsed(pulled.Id);
     }
+
+    private static string Explain(Exception failure, string image) =>
+        PathMounts.IsImageName(image) ? failure.Message.Replace(image, "the files", StringComparison.Ordinal) : failure.Message;
 
     /// <summary>orch's builder names its steps in the image's history, and stores layers as no registry sends them.</summary>
     private static bool IsBuilt(StoredImage image) =>

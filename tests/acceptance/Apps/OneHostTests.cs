@@ -13,6 +13,8 @@ public sealed class OneHostTests
         Assert.Equal("host3", await lab.OneHostAsync(2));
         await app.Orch.RunAsync("node update --availability drain host3");
         await Wait.UntilAsync(() => app.Orch.RefusedAsync("problems", "the path /run/appdata is on node host3"));
+        Assert.Matches("/run/appdata +path +app_path-run-appdata +host3 +unknown ", await app.Orch.RunAsync("stack mounts app"));
+        Assert.Empty(await lab.Orch("host3").RunAsync("volume ls --quiet"));
 
         await app.Orch.RunAsync("node update --availability active host3");
         app.Write("compose.yml", Compose("{type: bind, source: /run/appdata, target: /data, x-orch: {data: follow}}"));

@@ -32,6 +32,7 @@ public sealed class MoveTests
         await using var lab = await VolumeLab.UpAsync();
         var first = await lab.RunningAsync();
         await lab.ExecAsync(first, "echo precious >/data/row");
+        await lab.UntilAsync("the write is reported", volume => volume.Status.IsWritten == true);
 
         await lab.Hosts.PowerOffAsync(first.Host);
         await Shell.EventuallyAsync(

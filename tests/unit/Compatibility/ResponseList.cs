@@ -52,6 +52,7 @@ internal static class ResponseList
         ["PUT /orch/stacks/{name}"] = typeof(StackReply),
         ["DELETE /orch/stacks/{name}"] = typeof(StackReply),
         ["GET /orch/stacks/{name}/mounts"] = typeof(StackMounts),
+        ["GET /orch/stacks/{name}/sources"] = typeof(IReadOnlyList<MountOverview>),
         ["POST /orch/stacks/{name}/paths"] = typeof(IReadOnlyList<PathReport>),
         ["GET /orch/stacks/{name}/files"] = typeof(FileManifest),
         ["POST /orch/stacks/{name}/files"] = typeof(FileUploadReply),

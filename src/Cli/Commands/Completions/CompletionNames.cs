@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Contexts;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Completions;
 
@@ -34,7 +35,8 @@ internal static class CompletionNames
                 "CONTEXT" => [Client.Contexts.SelectedContext.Default, .. call.Contexts().List().Select(c => c.Name)],
                 "VOLUME" => [.. ((await call.Client.GetJsonAsync("/volumes", deadline.Token)).TryGetProperty("Volumes", out var volumes)
                     ? volumes.EnumerateArray().Select(v => v.GetProperty("Name").GetString()!) : [])
-                    .Union((await call.Client.OwnedVolumesAsync(deadline.Token)).Select(v => v.Volume.Name), StringComparer.Ordinal)],
+                    .Union((await call.Client.OwnedVolumesAsync(deadline.Token)).Where(v => !v.Volume.IsPlacement)
+                        .Select(v => v.Volume.Name), StringComparer.Ordinal)],
                 "REPOSITORY" when !noun.Contains('[') =>
                     [.. (await ListAsync("/orch/registry/images"))
                         .Select(i => i.GetProperty("Repository").GetString()

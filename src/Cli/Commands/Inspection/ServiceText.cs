@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
@@ -171,11 +172,14 @@ internal sealed class ServiceText
             Line($" Drop: {string.Join(", ", container.CapabilityDrop)}");
         Block("SysCtls:", container.Sysctls.OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => $" {s.Key}: {s.Value}"));
         Block("Ulimits:", container.Ulimits.Select(u => $" {u.Name}: {u.Soft}:{u.Hard}"));
-        Block("Mounts:", container.Mounts.Select(
-            m => $" Target:\t{m.Target}\n  Source:\t{m.Source}\n  ReadOnly:\t{(m.ReadOnly ? "true" : "false")}\n  Type:\t\t{m.Type}"));
+        Block("Mounts:", container.Mounts.Where(m => !PathMounts.IsPlacement(m)).Select(
+            m => $" Target:\t{m.Target}\n  Source:\t{SourceOf(m)}\n  ReadOnly:\t{(m.ReadOnly ? "true" : "false")}\n  Type:\t\t{m.Type}"));
         Block("Configs:", container.Configs.Select(c => $" Target:\t{c.File?.Name}\n  Source:\t{c.ConfigName}"));
         Block("Secrets:", container.Secrets.Select(s => $" Target:\t{s.File?.Name}\n  Source:\t{s.SecretName}"));
     }
+
+    private static string? SourceOf(Mount mount) =>
+        mount.Type == PathMounts.FilesType ? PathMounts.Label(mount, PathMounts.PathLabel) : mount.Source;
 
     private void Health(string title, HealthConfig? health)
     {

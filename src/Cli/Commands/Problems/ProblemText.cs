@@ -14,6 +14,7 @@ internal static class ProblemText
     /// <summary>The node, volume, route or service; or the service's one task that fails.</summary>
     internal static string Name(ClusterProblem problem) => problem switch
     {
+        _ when problem.Argument("title") is { } title => title,
         { Kind: ProblemSubject.Volume or ProblemSubject.StackKind } => $"{problem.Kind} {problem.Subject}",
         { Kind: ProblemSubject.Route } => problem.Subject + problem.Argument("path"),
         { Tasks.Count: > 1 } =>

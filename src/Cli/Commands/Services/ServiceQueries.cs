@@ -53,7 +53,8 @@ internal static class ServiceQueries
                 .Concat(QuorumWaitPlan.Explain(services[own.Key], own, nodes)))
             .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes, proxy))
             .Concat(DescribeRuns(tasks.Select(t => t.ServiceId.Value).Union(named, StringComparer.Ordinal), services))
-            .Concat(volumes.Where(v => VolumeText.Progress(v) is not null).Select(v => $"Volume {v.Volume.Name}: {VolumeText.Progress(v)}"))
+            .Concat(volumes.Where(v => VolumeText.Progress(v) is not null)
+                .Select(v => $"{VolumeText.Subject(v.Volume)}: {VolumeText.Progress(v)}"))
             .Concat(VolumeText.Warnings(volumes));
 
         // On a terminal the table has each error in full.

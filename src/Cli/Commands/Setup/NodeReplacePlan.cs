@@ -14,6 +14,9 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
     /// <summary>The volumes of a running node that no task takes along to another one.</summary>
     internal IReadOnlyList<string> Unmounted { get; private init; } = [];
 
+    /// <summary>The paths of the old node with which services stay.</summary>
+    internal IReadOnlyList<string> Paths { get; private init; } = [];
+
     internal string Name => SurveyedNode.NameOf(Old);
 
     internal string Steps => (IsAlive, Old.Spec.Role) switch
@@ -25,6 +28,7 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
 
     internal IEnumerable<string> Warnings => Stranded
         .Select(service => $"service {service} may run only on {Name}: change its constraint, or it stays down")
+        .Concat(Paths.Select(path => $"the path {path} has its files only on {Name}, so that node is removed only with --force"))
         .Concat(Unmounted.Select(volume => $"volume {volume} is only on {Name}, and no service mounts it: "
             + "move it (orch volume move) or remove it (orch volume rm)"))
         .Concat(OnlyCopies.Select(volume => $"volume {volume} has its data only on {Name}, so that node is removed only with --force. "
@@ -38,8 +42,9 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
             lost.Add($"node.hostname=={old.Description?.Hostname}");
         var stranded = services.Where(service => (service.Spec.TaskTemplate.Placement?.Constraints ?? [])
             .Any(constraint => lost.Contains(constraint.Replace(" ", "", StringComparison.Ordinal), StringComparer.OrdinalIgnoreCase)));
-        var only = volumes.Where(volume => old.Status.State != NodeState.Ready && volume.Standbys.Count == 0);
-        var unmounted = from volume in volumes
+        var data = volumes.Where(volume => !volume.IsPlacement).ToList();
+        var only = data.Where(volume => old.Status.State != NodeState.Ready && volume.Standbys.Count == 0);
+        var unmounted = from volume in data
                         where old.Status.State == NodeState.Ready && volume.Move is null
                         from name in volume.OnlyOn(old.Id)
                         where name != volume.Name || volume.Users.Count == 0
@@ -47,6 +52,7 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
         return new(old, [.. stranded.Select(service => service.Spec.Name)], [.. only.SelectMany(volume => volume.OnlyOn(old.Id))])
         {
             Unmounted = [.. unmounted],
+            Paths = [.. volumes.Where(volume => volume.Primary == old.Id).Select(volume => volume.NodePath).OfType<string>()],
         };
     }
 }

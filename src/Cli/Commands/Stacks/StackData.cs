@@ -13,11 +13,14 @@ internal sealed class StackData(Invocation call, string stack)
     /// <summary>Nodes remove a task's container, and retire the copies of a volume, a moment after the cluster has told them.</summary>
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(60), PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private HashSet<string> names = [];
+    private HashSet<string> names = [], placements = [];
     private List<VolumeOnNode> stored = [];
     private List<string> clusterVolumes = [], variables = [], warnings = [];
 
     internal bool IsEmpty => names.Count + clusterVolumes.Count + variables.Count == 0;
+
+    /// <summary>Placement volumes are deleted too, but hold nothing to ask about.</summary>
+    internal bool HasContent => names.Except(placements).Concat(clusterVolumes).Concat(variables).Any();
 
     /// <exception cref="CommandException">The user is no admin, or a node does not list its volumes.</exception>
     internal static async Task<StackData> ReadAsync(Invocation call, string stack, CancellationToken stop)
@@ -25,6 +28,7 @@ internal sealed class StackData(Invocation call, string stack)
         var data = new StackData(call, stack);
         var (nodes, owned) = (await data.ListNodesAsync(stop), await call.Client.OwnedVolumesAsync(stop));
         data.names = StackDataPlan.ListNames(stack, nodes, owned);
+        data.placements = StackDataPlan.ListPlacements(nodes, owned);
         var listed = (await call.Client.GetAsync<VolumeListReply>("/volumes", stop)).Volumes;
         HashSet<string> ofCluster =
             [.. listed.Where(v => v.ClusterVolume is not null && StackDataPlan.IsOf(stack, v.Labels)).Select(v => v.Name)];
@@ -46,8 +50,9 @@ internal sealed class StackData(Invocation call, string stack)
     internal IEnumerable<string> Describe() =>
     [
         $"WARNING! This removes stack {stack}, and deletes for good:",
-        .. stored.Select(volume => $"  volume {volume.Name} on {volume.Hostname}"),
-        .. names.Except(stored.Select(volume => volume.Original)).Concat(clusterVolumes).Select(name => $"  volume {name}"),
+        .. stored.Where(volume => !placements.Contains(volume.Original)).Select(volume => $"  volume {volume.Name} on {volume.Hostname}"),
+        .. names.Except(stored.Select(volume => volume.Original)).Except(placements).Concat(clusterVolumes)
+            .Select(name => $"  volume {name}"),
         .. variables.Count == 0 ? [] : new[] { $"  the stored variables {string.Join(", ", variables)}" },
         .. warnings,
     ];
@@ -80,14 +85,14 @@ internal sealed class StackData(Invocation call, string stack)
         foreach (var volume in left)
         {
             var path = $"/orch/nodes/{EngineClient.Name(volume.Node.Value)}/volumes/{EngineClient.Name(volume.Name)}";
-            blocker = await TryDeleteAsync(path, $"{volume.Name} on {volume.Hostname}", stop) ?? blocker;
+            blocker = await TryDeleteAsync(path, volume.Original, $"{volume.Name} on {volume.Hostname}", stop) ?? blocker;
         }
 
         // The record of a volume whose node was removed has no data left, and ends by its name.
         var recorded = (await call.Client.OwnedVolumesAsync(stop)).Select(overview => overview.Volume.Name).Where(names.Contains).ToList();
         foreach (var name in clusterVolumes.Concat(left.Count == 0 ? recorded : []).ToList())
         {
-            var refusal = await TryDeleteAsync($"/volumes/{EngineClient.Name(name)}", name, stop);
+            var refusal = await TryDeleteAsync($"/volumes/{EngineClient.Name(name)}", name, name, stop);
             clusterVolumes.RemoveAll(other => other == name && refusal is null);
             blocker = refusal ?? blocker;
         }
@@ -95,12 +100,13 @@ internal sealed class StackData(Invocation call, string stack)
         return blocker ?? (left.Count + recorded.Count > 0 ? "the nodes still list volumes of the stack: wait for them" : null);
     }
 
-    private async Task<string?> TryDeleteAsync(string path, string subject, CancellationToken stop)
+    private async Task<string?> TryDeleteAsync(string path, string volume, string subject, CancellationToken stop)
     {
         try
         {
             await call.Client.SendAsync(HttpMethod.Delete, path, stop);
-            await call.Shell.Out.WriteLineAsync($"Removing volume {subject}");
+            if (!placements.Contains(volume))
+                await call.Shell.Out.WriteLineAsync($"Removing volume {subject}");
             await call.Shell.Out.FlushAsync(stop);
             return null;
         }

@@ -62,7 +62,7 @@ internal static class StackRemoveCommand
     {
         var data = await StackData.ReadAsync(call, name, stop);
         var question = ControlCharacters.EscapeKeepingLines(string.Join('\n', data.Describe()));
-        if (!data.IsEmpty && !isForced && !await Confirmation.ConfirmAsync(call, question, stop))
+        if (data.HasContent && !isForced && !await Confirmation.ConfirmAsync(call, question, stop))
             throw new CommandException("nothing was changed. A script gives its consent with --force");
         try
         {

@@ -73,6 +73,9 @@ internal static class DiskUsage
                 Share(usage.Volumes.Where(v => v.UsageData is { RefCount: 0, Size: > 0 }).Sum(v => v.UsageData!.Size), volumes)),
             new("Build Cache", usage.BuildCache.Count, usage.BuildCache.Count(c => c.InUse), Humanized.Size4(cache),
                 Humanized.Size4(usage.BuildCache.Where(c => !c.InUse).Sum(c => c.Size))),
+            .. usage.StackFiles is { } files
+                ? [new("Stack Files", files.Count, files.Count, Humanized.Size4(files.Size), Share(0, 0))]
+                : (UsageRow[])[],
             .. usage.TaskLogs is { } logs ? [new("Task Logs", logs.Count, 0, Humanized.Size4(logs.Size), Share(0, 0))] : (UsageRow[])[],
         ];
     }

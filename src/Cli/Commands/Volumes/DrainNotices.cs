@@ -39,11 +39,13 @@ internal static class DrainNotices
 
         // The leader may have begun the next epoch already.
         var wasLeft = !volume.IsActive && volume.FormerCopies.Any(copy => copy.Node == node && copy.Epoch == volume.Epoch - 1);
-        if (volume.Primary != node && !wasLeft)
+        if (volume.IsGroupPlacement || (volume.Primary != node && !wasLeft))
             return null;
         var host = overview.NameOf(node);
         if (volume.Users.Count == 0)
-            return $"Volume {volume.Name} stays on {host}, because no service uses it.";
+            return $"{VolumeText.Subject(volume)} stays on {host}, because no service uses it.";
+        if (volume.IsPlacement)
+            return $"WARNING: {volume.Title} cannot move, and keeps {VolumeText.Users(overview)} from leaving {host}. See: orch problems";
         return volume.Policy.Follows(cluster)
             ? $"Volume {volume.Name} follows {VolumeText.Users(overview)}. Keep {host} running until \"orch volume ls\" shows it elsewhere."
             : $"WARNING: volume {volume.Name} stays on {host}, and {VolumeText.Users(overview)} starts on an EMPTY volume elsewhere. "

@@ -26,7 +26,7 @@ internal static class VolumeAbandonCommand
             if (after.Volume.Reset is null && after.Volume.Epoch == before.Volume.Epoch)
                 await shell.Out.WriteLineAsync($"Volume {volume} goes on with its data on {node}. The data that was left behind is not deleted.");
             else
-                await shell.Out.WriteLineAsync($"Abandoned the data of volume {volume} on {node}.");
+                await shell.Out.WriteLineAsync($"Abandoned the data of {before.Volume.Title} on {node}.");
             return 0;
         });
     }
@@ -34,6 +34,8 @@ internal static class VolumeAbandonCommand
     internal static string Describe(VolumeOverview overview, DateTimeOffset now)
     {
         var (volume, node) = (overview.Volume, overview.NameOf(overview.Volume.Primary));
+        if (volume.NodePath is { } path)
+            return ControlCharacters.Escape($"WARNING! The users of {path} may start WITHOUT its files on {node}. No file is deleted.");
         var size = VolumeText.Size(volume) is { Length: > 0 } known ? $" ({known})" : "";
         List<string> lines = [$"WARNING! This gives up all data of volume {volume.Name} on {node}{size}."];
         if (volume.FormerCopies.Where(copy => copy.KeptAs == volume.Name).Select(copy => overview.NameOf(copy.Node)).ToList()

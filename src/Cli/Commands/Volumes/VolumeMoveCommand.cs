@@ -85,8 +85,9 @@ internal static class VolumeMoveCommand
 
         // A failover can end on the move's target too, but without the last writes.
         var hasMoved = seen.Volume.Primary == target && seen.Volume.Origin.Kind == VolumeOriginKind.Move;
+        var kept = begun.Volume.IsPlacement ? "" : $"; {begun.NameOf(begun.Volume.Primary)} keeps the former copy for 24 hours";
         var result = hasMoved
-            ? $"moved to {begun.NameOf(target)}; {begun.NameOf(begun.Volume.Primary)} keeps the former copy for 24 hours"
+            ? $"moved to {begun.NameOf(target)}{kept}"
             : $"the move to {begun.NameOf(target)} has ended early; the volume is on {VolumeText.Node(seen)}";
         await lines.ShowAsync([new(name, hasMoved ? VerdictState.Running : VerdictState.Failed, result)]);
         await call.WarnAsync(VolumeText.Warnings([seen]).Where(warned.Add));

@@ -12,11 +12,11 @@ internal static class VolumeProgress
     {
         foreach (var overview in volumes.Where(overview => overview.Volume.Users.Any(user => user.ServiceId == service)))
         {
-            var name = overview.Volume.Name;
+            var title = overview.Volume.Title;
             if (line.State == VerdictState.Progressing && VolumeText.Progress(overview) is { } step)
-                return line with { Text = $"{line.Text}; volume {name}: {step}" };
+                return line with { Text = $"{line.Text}; {title}: {step}" };
             if (line.State == VerdictState.Running && HasLostItsData(overview))
-                return line with { Text = $"{line.Text}, but volume {name} began EMPTY", HasCaveat = true };
+                return line with { Text = $"{line.Text}, but {title} began EMPTY", HasCaveat = true };
         }
 
         return line;
@@ -24,5 +24,6 @@ internal static class VolumeProgress
 
     /// <summary>The first epoch of every new volume begins empty.</summary>
     private static bool HasLostItsData(VolumeOverview overview) =>
-        overview is { Volume: { Epoch: > 1, IsActive: true, Status.BeganEmpty: true }, Problems.Count: > 0 };
+        overview is { Volume: { Epoch: > 1, IsActive: true, Status.BeganEmpty: true }, Problems.Count: > 0 }
+        && overview.Volume is { IsPlacement: false, Origin.WasUnwritten: false };
 }

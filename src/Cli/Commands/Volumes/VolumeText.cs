@@ -11,6 +11,9 @@ internal static class VolumeText
 
     internal static string NameOf(this VolumeOverview overview, NodeId node) => overview.Names.GetValueOrDefault(node.Value, node.Value);
 
+    /// <summary>The volume's title at the start of a sentence.</summary>
+    internal static string Subject(OwnedVolume volume) => char.ToUpperInvariant(volume.Title[0]) + volume.Title[1..];
+
     internal static string Node(VolumeOverview overview) => overview.Volume.Move is { IsCancelled: false } move
         ? $"{overview.NameOf(overview.Volume.Primary)} -> {overview.NameOf(move.Target)}"
         : overview.NameOf(overview.Volume.Primary);

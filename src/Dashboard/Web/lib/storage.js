@@ -1,6 +1,9 @@
 // What nodes hold on their disks, and who uses it.
 import { get } from './api.js';
 
+/** A placement volume only records the node of a path or of a group of services. Only the mounts of its stack list it. */
+export const isPlacement = options => 'orch.placement' in (options?.Labels ?? {});
+
 /** The node that the dashboard speaks to, with everything that is known of it. */
 export async function readStorage(signal) {
     const [usage, info, volumes] = await Promise.all(

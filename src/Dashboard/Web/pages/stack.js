@@ -1,4 +1,4 @@
-// A stack: its services, history, logs, deploys, variables and file.
+// A stack: its services, mounts, history, logs, deploys, variables and file.
 import { rollBackStack } from '../actions/rollback.js';
 import { remove } from '../lib/api.js';
 import { go } from '../lib/navigation.js';
@@ -6,9 +6,9 @@ import { stackPath } from '../lib/paths.js';
 import { mayDeploy } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { stackLog } from '../lib/stacklog.js';
-import { stacks } from '../lib/stacks.js';
+import { stackOf, stacks } from '../lib/stacks.js';
 import { replicasOf, stackState } from '../lib/states.js';
-import { problems, serviceStates } from '../lib/status.js';
+import { problems, serviceStates, status } from '../lib/status.js';
 import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
@@ -18,6 +18,7 @@ import { ask } from '../parts/dialog.js';
 import { followHistory } from '../parts/history.js';
 import { button, dotted, head, tabs } from '../parts/layout.js';
 import { log } from '../parts/log.js';
+import { followMounts } from '../parts/mounts.js';
 import { problemList } from '../parts/problems.js';
 import { serviceTable } from '../parts/services.js';
 import { stackFile } from '../parts/stackfile.js';
@@ -35,10 +36,14 @@ export function open(view) {
     const [usage, deploys, file] = [followUsage(view), followDeploys(view, name), stackFile(view, name)];
     const [versions, variables] = [followVersions(view, 'stack', name, deploys), followVariables(view, name)];
     const history = followHistory(view, () => ({ service: stacks().get(name)?.map(service => service.Spec.Name).sort() }));
+    const hasVolumes = () => status.volumes.value?.some(row => stackOf(row.Volume.Options?.Labels) === name);
+    const mounts = followMounts(view, name, () => stacks().has(name) ? view.query.get('show') === 'mounts' : hasVolumes());
     view.show(() => {
         const services = stacks().get(name);
         if (!services)
-            return waiting() ?? head({ parents, title: name, about: 'This stack has no services. It may have been removed.' });
+            return waiting() ?? [
+                head({ parents, title: name, about: 'This stack has no services. It may have been removed.' }), hasVolumes() && mounts(),
+            ];
         const stateOf = serviceStates();
         const [running, wanted] = replicasOf(services);
         return [
@@ -56,6 +61,7 @@ export function open(view) {
                     deploys.current(),
                     serviceTable(`stack ${name}`, services, { stateOf, usage, stack: name }), usageNote(usage),
                 ]],
+                ['mounts', 'Mounts', mounts],
                 ['history', 'History', history],
                 ['logs', 'Logs', () => log(stackLog(name, services), { range: view.query })],
                 ['versions', 'Deploys', () => versions(mayDeploy(name))],

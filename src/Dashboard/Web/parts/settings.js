@@ -5,6 +5,7 @@ import { maskVariable } from '../lib/masking.js';
 import { volumePath } from '../lib/paths.js';
 import { mayChange } from '../lib/session.js';
 import { joinWords } from '../lib/shell.js';
+import { isPlacement } from '../lib/storage.js';
 import { shortDigest } from '../lib/versions.js';
 import { h, unmasked } from '../lib/view.js';
 import { count, duration, memory } from '../lib/words.js';
@@ -28,7 +29,8 @@ export function settings(service, { revealed, networkName }) {
             card('Container', edit('Change command', setCommand), facts([
                 ['Image', code(shortDigest(container.Image ?? ''))], ['Entrypoint', code(joinWords(container.Command ?? []))],
                 ['Command', code(joinWords(container.Args ?? [])) || 'That of the image'], ['User', container.User],
-                ['Mounts', list(container.Mounts, mount)], ['Networks', list(task.Networks, network => networkName(network.Target))],
+                ['Mounts', list(container.Mounts?.filter(one => !isPlacement(one.VolumeOptions)), mount)],
+                ['Networks', list(task.Networks, network => networkName(network.Target))],
                 ['Secrets', list(container.Secrets, secret => secret.SecretName)],
                 ['Configs', list(container.Configs, config => config.ConfigName)],
             ])),
@@ -52,8 +54,9 @@ export function settings(service, { revealed, networkName }) {
             ]))));
 }
 
-const mount = ({ Type: type, Source: source, Target: target, ReadOnly: isReadOnly }) => [
-    type === 'volume' && source && !source.includes('{{') ? h('a', { href: volumePath(source) }, source) : source || type,
+const mount = ({ Type: type, Source: source, Target: target, ReadOnly: isReadOnly, VolumeOptions: options }) => [
+    type === 'volume' && source && !source.includes('{{') ? h('a', { href: volumePath(source) }, source)
+        : type === 'files' && options?.Labels?.['orch.path'] || source || type,
     ' → ', h('code', target), isReadOnly && ' (read-only)',
 ];
 

@@ -48,7 +48,10 @@ internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
 
     private IEnumerable<ClusterProblem> List(Service service, Mount mount)
     {
-        var subject = new ProblemSubject(ProblemSubject.Volume, mount.Source!, mount.Source!, StackNames.FromLabels(service.Spec.Labels));
+        var subject = new ProblemSubject(ProblemSubject.Volume, mount.Source!, mount.Source!, StackNames.FromLabels(service.Spec.Labels))
+        {
+            Title = NameSlotVolumes(service, mount),
+        };
         var (former, present) = (VolumeSettings.ListWithRecord(before, service, mount), VolumeSettings.ListMounts(after, service, mount));
         var (old, policy) = (VolumeSettings.PolicyOf(former), VolumeSettings.PolicyOf(present));
         if (present.Count == 0)
@@ -65,6 +68,15 @@ internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
             yield return ProblemTypes.StandbysRemoved.On(
                 subject, ("copies", policy.Copies), ("former", old.Copies), ("service", service.Spec.Name));
         }
+    }
+
+    /// <summary>Null unless the mount's name is a template.</summary>
+    private string? NameSlotVolumes(Service service, Mount mount)
+    {
+        var names = before.Tasks.OfService(service.Id).Select(task => task.Slot).DefaultIfEmpty(1).Order()
+            .Select(slot => VolumeMounts.Render(mount.Source!, service.Id, service.Spec.Name, slot)).OfType<string>()
+            .Except([mount.Source!], StringComparer.Ordinal).ToList();
+        return names.Count == 0 ? null : $"volume {OnlyCopyText.Join(names)}";
     }
 
     /// <summary>No node reports on a volume without a record, so there any task that could write counts.</summary>

@@ -40,12 +40,13 @@ internal static class NodeSteps
         {
             draft.Refuse(RefusalKind.Conflict, $"node {command.Id} is not down and can't be removed");
         }
-        else if (!command.Force && VolumeRequestSteps.DescribeOnlyCopies(draft.State, command.Id) is { } reason)
+        else if (!command.Force && VolumeRequestSteps.DescribeOnlyCopies(draft, command.Id) is { } reason)
         {
             draft.Refuse(RefusalKind.Conflict, reason);
         }
         else
         {
+            VolumeRequestSteps.AbandonUnwritten(draft, command.Id);
             draft.Remove(StoredKinds.Nodes, command.Id);
             AttachmentSteps.DetachAll(draft, command.Id);
             draft.Revoke(command.Id, RevocationKind.Removed);

@@ -52,6 +52,27 @@ internal static class ImageNames
     internal static string Shorten(string image) =>
         image.IndexOf('@', StringComparison.Ordinal) is >= 0 and var at ? image[..Math.Min(image.Length, at + ShortDigestLength)] : image;
 
+    /// <summary>The words for an image in a sentence. Users know one with a stack's files by its path.</summary>
+    internal static string Describe(ClusterState state, string image)
+    {
+        if (FindStack(state, image) is not { } stack)
+            return $"the image {Shorten(image)}";
+        var path = state.ServiceIndex.InStack(stack).SelectMany(service => service.Spec.TaskTemplate.ContainerSpec?.Mounts ?? [])
+            .Where(mount => PathMounts.ImageOf(mount) == image).Select(mount => PathMounts.Label(mount, PathMounts.PathLabel))
+            .FirstOrDefault();
+        return path is null ? $"files of stack {stack}" : $"the files of {ProjectPath.Parse(path).Place} in stack {stack}";
+    }
+
+    internal static string DescribeOnlyOn(ClusterState state, string image, string nodes) => PathMounts.IsImageName(image)
+        ? $"{Describe(state, image)} are only on {nodes}"
+        : $"{Describe(state, image)} is only on {nodes}, and in no registry";
+
+    /// <summary>Null unless the image holds a stack's files. Its name is simplified, so this passes over the stacks.</summary>
+    internal static string? FindStack(ClusterState state, string image) =>
+        PathMounts.IsImageName(image) && image.Split('/', '@') is [_, var repository, var digest]
+            ? state.Deploys.Keys.Concat(state.Mounts.Keys).FirstOrDefault(stack => PathMounts.ImageName(stack, digest) == image, repository)
+            : null;
+
     /// <summary>A volume outlasts its stack, and the next deploy compares its folder with these files.</summary>
     private static IEnumerable<string?> FilesOf(OwnedVolume volume) =>
         [volume.Options?.Labels.GetValueOrDefault(PathMounts.FilesLabel), volume.Files?.Image, volume.Status.Files?.Image];

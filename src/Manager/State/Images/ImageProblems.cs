@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -12,11 +13,12 @@ internal static class ImageProblems
     internal static IEnumerable<(string Subject, string Message)> List(ClusterState state)
     {
         var single = state.Images.Values.Where(image => image.Failures.Count > 0)
-            .Select(image => (Subject: $"image {ImageNames.Shorten(image.Name)}", Message: DescribeSingleCopy(state, image)));
+            .Select(image => (Subject: SubjectOf(state, image.Name), Message: DescribeSingleCopy(state, image)));
         // A pass over the services, only while an image is lost.
         var services = state.Images.Values.Any(image => image is { IsLocal: true, Holders: [] }) ? state.ServiceIndex.ByName.Values : [];
         return services.Select(service => (Subject: $"image of {service.Spec.Name}", Message: DescribeLoss(state, service))).Concat(single)
-            .Where(problem => problem.Message is not null).Select(problem => (problem.Subject, problem.Message!));
+            .Where(problem => problem.Message is not null).DistinctBy(problem => problem.Subject, StringComparer.Ordinal)
+            .Select(problem => (problem.Subject, problem.Message!));
     }
 
     /// <summary>The images of the volume's users that the node of a standby has failed to get.</summary>
@@ -28,7 +30,8 @@ internal static class ImageProblems
         where reason is not null
         select ProblemTypes.StandbyImageMissing.On(
             VolumeReasons.Subject(volume), ("part", $"{node}/{use.Service.Id}"), ("service", use.Service.Spec.Name), ("error", reason),
-            ("node", VolumeReasons.Hostname(state, node)), ("image", ImageNames.Shorten(use.Image)), ("local", image.IsLocal));
+            ("node", VolumeReasons.Hostname(state, node)), ("image", ImageNames.Shorten(use.Image)), ("local", image.IsLocal),
+            ("path", PathMounts.IsImageName(use.Image) ? ImageNames.Describe(state, use.Image) : null));
 
     /// <summary>Null unless the image is on exactly one ready node of several, and in no registry.</summary>
     internal static string? DescribeSingleCopy(ClusterState state, ReplicatedImage image)
@@ -38,9 +41,11 @@ internal static class ImageProblems
         var reason = image.Failures is [var first, ..]
             ? $"node {VolumeReasons.Hostname(state, first.Node)} could not take a copy ({first.Reason})"
             : "no other node has taken a copy yet";
-        return $"the image {ImageNames.Shorten(image.Name)} is only on node {VolumeReasons.Hostname(state, only.Id)}, "
-            + $"and in no registry: {reason}";
+        return ImageNames.DescribeOnlyOn(state, image.Name, $"node {VolumeReasons.Hostname(state, only.Id)}") + $": {reason}";
     }
+
+    private static string SubjectOf(ClusterState state, string image) =>
+        PathMounts.IsImageName(image) ? ImageNames.Describe(state, image) : $"image {ImageNames.Shorten(image)}";
 
     /// <summary>Null unless the last copy of the service's present image was removed, or left the cluster with its node.</summary>
     private static string? DescribeLoss(ClusterState state, Service service) =>

@@ -1,8 +1,10 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Api;
@@ -16,6 +18,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     {
         router.Map("GET", "/orch/volumes", Permission.ReadStack, ListAsync);
         router.Map("GET", "/orch/volumes/{name}", Permission.ReadStack, InspectAsync);
+        router.Map("GET", "/orch/stacks/{name}/sources", Permission.ReadStack, ListSourcesAsync);
         router.Map("POST", "/orch/volumes/{name}/move", Permission.Admin, MoveAsync);
         router.Map("POST", "/orch/volumes/{name}/abandon", Permission.Admin,
             r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
@@ -54,6 +57,16 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         var (state, name) = (access.StateFor(request), request.Argument("name"));
         var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
         return request.ReplyAsync(Shown(volume, ProblemApi.VolumeLines(access.Manager, request)));
+    }
+
+    private Task ListSourcesAsync(ApiRequest request)
+    {
+        var (stack, state, visible) = (StackApi.Name(request), access.State, access.StateFor(request).Volumes);
+        var problems = ProblemApi.VolumeLines(access.Manager, request);
+        var sources = new MountListPlan(state, stack, volume => visible.ContainsKey(volume.Name) ? Shown(volume, problems) : null).List();
+        return sources.Count > 0 || state.ServiceIndex.InStack(stack).Any()
+            ? request.ReplyAsync<IReadOnlyList<MountOverview>>(sources)
+            : throw new ApiException(404, $"stack {stack} not found");
     }
 
     private VolumeOverview Shown(OwnedVolume volume, ILookup<string, string> problems) =>

@@ -59,24 +59,35 @@ internal static class VolumeAffinity
         foreach (var (location, _) in LocalVolumes.Locations(service, task.Slot, slot))
         {
             if (LocalVolumes.Names(task.Spec).Intersect(location.Volumes, StringComparer.Ordinal).FirstOrDefault() is { } volume)
-                return Prefer(state, task, slot, (location.NodeId, $"volume {volume}"), now);
+                return Prefer(state, task, slot, (location.NodeId, Describe(task, volume)), now);
         }
 
         if (seeds is [var found, ..])
-            return new(found.Node, new($"volume {found.Volume} is on node {VolumeReasons.Hostname(state, found.Node)}"));
+            return new(found.Node, new($"{Describe(task, found.Volume)} is on node {VolumeReasons.Hostname(state, found.Node)}"));
 
         // A slot that only reads makes no record.
         return SlotVolumes.For(task)
             .Where(m => (SlotVolumes.IsSingle(service) || VolumeMounts.IsPerSlot(m.Mount)) && !state.Volumes.ContainsKey(m.Name))
             .Select(m => SeededVolumes.Find(state, task, m)).OfType<VolumeSeed>()
-            .Select(seed => Prefer(state, task, slot, (seed.Node, $"volume {seed.Volume}"), now))
+            .Select(seed => Prefer(state, task, slot, (seed.Node, Describe(task, seed.Volume)), now))
             .FirstOrDefault(pin => pin is not null);
+    }
+
+    /// <summary>The words for a volume that may have no record yet.</summary>
+    private static string Describe(ServiceTask task, string volume)
+    {
+        if (VolumeMounts.All(task.Spec).FirstOrDefault(mount => mount.Source == volume && PathMounts.IsPlacement(mount)) is not { } tie)
+            return $"volume {volume}";
+        return PathMounts.Label(tie, PathMounts.PathLabel) is { } path ? $"path {path}" : "group of services";
     }
 
     private static VolumePin Require(ClusterState state, ServiceTask task, List<OwnedVolume> volumes)
     {
         var first = volumes[0];
-        if (volumes.Find(v => v.Reset is not null || (v.PrimaryIfUp(state) is null && v.TargetNode == v.Primary)) is { } absent)
+        var away = volumes.Where(v => v.Reset is not null || (v.PrimaryIfUp(state) is null && v.TargetNode == v.Primary));
+
+        // A volume without data waits for those with data, so they have the reason.
+        if (away.MinBy(volume => UnwrittenVolumeRules.BeginsAgain(state, volume)) is { } absent)
             return new(absent.TargetNode, VolumeReasons.Explain(state, absent)!, IsBlocked: true);
         if (volumes.Find(volume => volume.TargetNode != first.TargetNode) is { } other)
         {

@@ -18,10 +18,10 @@ public static class OnlyCopies
         var following = records.Where(volume => volume.Follows(state));
         var volumes = query.Act switch
         {
-            DataAct.Remove => following.SelectMany(volume => volume.OnlyOn(node)),
+            DataAct.Remove => following.SelectMany(volume => LostWith(state, volume, node)),
 
             // The host keeps its disk, so only the data that services would go on without counts.
-            DataAct.Leave => following.Where(volume => IsNeededOn(state, volume, node)).Select(volume => volume.Name),
+            DataAct.Leave => following.Where(volume => IsNeededOn(state, volume, node)).Select(volume => volume.NodePath ?? volume.Name),
             DataAct.Demote => [],
             DataAct.Prune when query.IsByName => MountedVolumeNames.ListUses(state, node, query.Volumes).Select(use => use.Volume),
             DataAct.Prune => MountedVolumeNames.Select(state, node, query.Volumes),
@@ -34,7 +34,9 @@ public static class OnlyCopies
             DataAct.Demote => LostToOlderNodes(state, node),
             _ => [],
         };
-        return new() { Volumes = [.. volumes.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)], Images = [.. images] };
+        var named = images.Select(image => ImageNames.FindStack(state, image) is { } stack ? OnlyCopyText.FilesPrefix + stack : image)
+            .Distinct(StringComparer.Ordinal);
+        return new() { Volumes = [.. volumes.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)], Images = [.. named] };
     }
 
     /// <summary>The volumes that a replacement of the task on another node would find empty, even after a move of its owned ones.</summary>
@@ -44,6 +46,15 @@ public static class OnlyCopies
         var sources = SlotVolumes.For(task).Where(m => movable.Any(volume => volume.Name == m.Name)).Select(m => m.Mount.Source!);
         var named = LocalVolumes.Names(task.Spec).Except(sources, StringComparer.Ordinal);
         return HasAnonymousVolume(state, task) ? [.. named, "anonymous"] : [.. named];
+    }
+
+    /// <summary>The volumes and the path whose data the removal of the node takes out of the cluster.</summary>
+    internal static IEnumerable<string> LostWith(ClusterState state, OwnedVolume volume, NodeId node)
+    {
+        if (volume.IsPlacement)
+            return volume.Primary == node && volume.NodePath is { } path ? [path] : [];
+        var beginsAgain = volume.Primary == node && UnwrittenVolumeRules.BeginsAgain(state, volume);
+        return volume.OnlyOn(node).Where(name => !beginsAgain || name != volume.Name);
     }
 
     /// <summary>A primary that leaves hands the volume to a standby that is ready, with all writes.</summary>

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -5,14 +6,26 @@ namespace Orchestrator.Manager.Volumes.State;
 /// <summary>The words with which an act is refused because of <see cref="OnlyCopies"/>.</summary>
 public static class OnlyCopyText
 {
+    /// <summary>With a stack's name after it, this stands among the images for all files of that stack.</summary>
+    internal const string FilesPrefix = PathMounts.Registry + "/";
+
     private const int MaxNames = 10;
 
     /// <summary>Null: the act drops nothing.</summary>
     /// <param name="remedy">A sentence that says what to do.</param>
-    public static string? Describe(OnlyCopyList dropped, string remedy) =>
-        new[] { Name("volume", dropped.Volumes), Name("image", dropped.Images) }.OfType<string>().ToList() is [_, ..] parts
+    public static string? Describe(OnlyCopyList dropped, string remedy)
+    {
+        var isPath = dropped.Volumes.ToLookup(name => name.StartsWith('/'));
+        var isFiles = dropped.Images.ToLookup(name => name.StartsWith(FilesPrefix, StringComparison.Ordinal));
+        string?[] kinds =
+        [
+            Name("volume", [.. isPath[false]]), Name("path", [.. isPath[true]]), Name("image", [.. isFiles[false]]),
+            Name("files of stack", [.. isFiles[true].Select(name => name[FilesPrefix.Length..])]),
+        ];
+        return kinds.OfType<string>().ToList() is [_, ..] parts
             ? $"the node has the only up-to-date copy of {string.Join(" and of ", parts)}. {remedy}"
             : null;
+    }
 
     internal static string Join(IReadOnlyList<string> names) =>
         string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");

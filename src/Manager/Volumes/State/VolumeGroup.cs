@@ -66,6 +66,10 @@ internal sealed class VolumeGroup
             ? new(this, writers) { WantsUpdates = WantsUpdates }
             : this;
 
+    /// <summary>The volumes that tie the group to a node's path. An operator can give that up, and a lost host can join again.</summary>
+    internal IEnumerable<OwnedVolume> Ties =>
+        Volumes.Where(volume => volume is { NodePath: not null, Reset: null } && !volume.MayRejoin(State));
+
     private bool WantsUpdates { get; init; }
 
     private IEnumerable<IEnumerable<ServiceTask>> Slots => Live.GroupBy(task => (task.ServiceId, task.Slot));
@@ -76,11 +80,7 @@ internal sealed class VolumeGroup
     /// <summary>A path of another node keeps the tasks away, but the copies still save the volumes if that node is lost.</summary>
     internal bool MayKeepCopies(Node node) => Templates.All(template => NodeFit.Allows(node, template));
 
-    /// <summary>
-    /// The volume that ties the group to a path of another node. An operator can give that up, and a lost host can join again.
-    /// </summary>
-    internal OwnedVolume? FindPathElsewhere(Node node) => Volumes.FirstOrDefault(volume =>
-        volume is { NodePath: not null, Reset: null } && volume.Primary != node.Id && !volume.MayRejoin(State));
+    internal OwnedVolume? FindPathElsewhere(Node node) => Ties.FirstOrDefault(volume => volume.Primary != node.Id);
 
     /// <summary>A slot's task on the node that writes a volume of its own with one of the group's names. It would lose that name.</summary>
     internal ServiceTask? FindOtherWriter(NodeId node) => (

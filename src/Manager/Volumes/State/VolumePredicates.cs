@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -29,20 +28,12 @@ internal static class VolumePredicates
         internal bool IsChanging =>
             volume.Move is not null || volume.Reset is not null || (!volume.IsActive && volume.Origin.Kind != VolumeOriginKind.Existing);
 
-        /// <summary>It has no data, and only keeps its users on one node. So it can begin again on any.</summary>
-        internal bool IsGroupPlacement => volume.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.GroupPlacement;
-
         /// <summary>The one definition of "no data": its node has looked, and no task has written there.</summary>
         internal bool IsUnwritten => volume.Status.IsWritten == false;
 
         /// <summary>It can begin again on another node. A standby copy comes first, because it may have the very first write.</summary>
         internal bool IsReplaceable => volume.IsGroupPlacement
             || (volume is { IsUnwritten: true, NodePath: null } && volume.Standbys.All(node => volume.CopyOn(node) is null));
-
-        /// <summary>The path of the primary with which its users stay; null if it stands for none.</summary>
-        internal string? NodePath => volume.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.PathPlacement
-            ? volume.Options.Labels.GetValueOrDefault(PathMounts.PathLabel)
-            : null;
 
         internal bool Follows(ClusterState state) => volume.Policy.Follows(state.Swarm?.Spec.Orchestration.VolumeData);
 

@@ -20,11 +20,7 @@ internal static class VolumeProblems
     private static readonly TimeSpan StaleGrace = TimeSpan.FromMinutes(5);
 
     /// <param name="state">The whole state: in a deployer's view, secrets and other stacks' services seem to be missing.</param>
-    internal static List<ClusterProblem> List(ClusterState state, OwnedVolume volume, DateTimeOffset now) => volume.IsGroupPlacement
-        ? [.. new[] { FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume) }.OfType<ClusterProblem>()]
-        : ListForData(state, volume, now);
-
-    private static List<ClusterProblem> ListForData(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+    internal static List<ClusterProblem> List(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
     [
         .. new[]
         {
@@ -32,6 +28,11 @@ internal static class VolumeProblems
             FindFilesProblem(volume),
             FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume),
         }.OfType<ClusterProblem>(),
+        .. volume.IsPlacement ? [] : ListForData(state, volume, now),
+    ];
+
+    private static List<ClusterProblem> ListForData(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+    [
         .. ListEvents(state, volume).Where(found => now < found.Since + EventWindow), .. BackupProblems.List(state, volume),
         .. new[] { FindMissingStandby(state, volume) }.OfType<ClusterProblem>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
@@ -40,11 +41,15 @@ internal static class VolumeProblems
     ];
 
     /// <summary>While the primary is down, <see cref="FindLoss"/> has the reason. A move or a new epoch is about to change it.</summary>
-    private static ClusterProblem? FindFailoverProblem(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
-        volume is { Users.Count: > 0, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true })
-        && volume.PrimaryIfUp(state) is not null && FailoverRules.FindBlocker(state, volume, now) is { } blocker
-            ? VolumeCannotFailOver.On(Subject(volume), ("reason", blocker), ("lost", volume.HasLostData))
-            : null;
+    private static ClusterProblem? FindFailoverProblem(ClusterState state, OwnedVolume volume, DateTimeOffset now)
+    {
+        var isSettled = volume is { Users.Count: > 0, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true });
+        if (!isSettled || volume.PrimaryIfUp(state) is null || FailoverRules.FindBlocker(state, volume, now) is not { } blocker)
+            return null;
+        var tie = volume.HasLostData ? FindTie(state, volume) : null;
+        return VolumeCannotFailOver.On(
+            Subject(volume), ("reason", blocker), ("lost", volume.HasLostData), ("tie", tie?.Name), ("path", tie?.NodePath));
+    }
 
     private static ClusterProblem? FindStay(ClusterState state, OwnedVolume volume)
     {
@@ -125,7 +130,8 @@ internal static class VolumeProblems
         where copy.KeptAs is not null || !(volume.Origin.WasUnwritten && copy.Epoch == volume.Epoch - 1)
         select (volume.IsLeftInPlace(copy) ? VolumeLeftBehind : VolumeDiverged).On(
             Subject(volume), ("part", FormattableString.Invariant($"{copy.Node}/{copy.Epoch}")), ("node", Hostname(state, copy.Node)),
-            ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs));
+            ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs),
+            ("copy", copy.Node == volume.Primary || FindTie(state, volume) is null ? copy.KeptAs : null));
 
     private static IEnumerable<ClusterProblem> ListSeparate(ClusterState state, OwnedVolume volume) =>
         !volume.Follows(state) || volume.Users.Count == 0

@@ -21,11 +21,25 @@ internal static class VolumeReasons
         $"volume {name} not found: the cluster knows only local volumes that one replica writes, or that have the slot in their name";
 
     internal static ProblemSubject Subject(OwnedVolume volume) =>
-        new(ProblemSubject.Volume, volume.Name, volume.Name, volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel));
+        new(ProblemSubject.Volume, volume.Name, volume.Name, volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel))
+        {
+            Title = volume.IsPlacement ? volume.Title : null,
+        };
+
+    /// <summary>The placement volume of a path, because of which no copy on another node can be promoted.</summary>
+    internal static OwnedVolume? FindTie(ClusterState state, OwnedVolume volume) =>
+        new VolumeGroup(state, volume).Ties.FirstOrDefault(tie => tie.Primary == volume.Primary);
 
     /// <summary>Null if tasks wait only for a moment, or not at all.</summary>
     internal static WaitReason? Explain(ClusterState state, OwnedVolume volume)
     {
+        if (UnwrittenVolumeRules.BeginsAgain(state, volume) || volume is { IsPlacement: true, Reset: not null })
+        {
+            return new(
+                $"{volume.Title} begins again when its tasks have left node {Hostname(state, volume.Primary)}, and a node can take them",
+                TaskVolumeUnavailable);
+        }
+
         if (volume.Reset is { } reset)
         {
             var change = reset.Origin.Kind == VolumeOriginKind.Restore ? "restored" : reset.Origin.IsRequested ? "promoted" : "emptied";
@@ -46,14 +60,15 @@ internal static class VolumeReasons
 
     internal static ClusterProblem? FindLoss(ClusterState state, OwnedVolume volume)
     {
-        if (volume.PrimaryIfUp(state) is not null)
+        if (volume.PrimaryIfUp(state) is not null || UnwrittenVolumeRules.BeginsAgain(state, volume))
             return null;
         var hasCopy = FailoverRules.Candidates(state, volume).Any();
         var blocker = hasCopy ? FailoverRules.FindBlocker(state, volume, now: default) : null;
+        var tie = blocker is null ? null : FindTie(state, volume);
         return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
             ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
-            ("idle", !volume.Tasks(state).Any(task => task.IsLive)));
+            ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", tie?.Name), ("path", tie?.NodePath));
     }
 
     /// <summary>The error of a restore may name the repository.</summary>
@@ -100,12 +115,12 @@ internal static class VolumeReasons
 
         if (!volume.IsOnOlderNode(state))
         {
-            return $"volume {volume.Name} is on node {node}, "
+            return $"{volume.Title} is on node {node}, "
                 + "and moves only to an active node of release 0.11.0 or later that can take all its tasks";
         }
 
         var restore = volume.Policy.Backup is not { Dump: null } ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ";
-        return $"volume {volume.Name} is on node {node}, whose release cannot move it: upgrade that node, or {restore}"
+        return $"{volume.Title} is on node {node}, whose release cannot move it: upgrade that node, or {restore}"
             + $"give the data up with \"orch volume abandon {volume.Name}\"";
     }
 
@@ -124,6 +139,8 @@ internal static class VolumeReasons
 
     private static string ExplainProgress(ClusterState state, OwnedVolume volume)
     {
+        if (volume.IsPlacement)
+            return $"{volume.Title} is moving from node {Hostname(state, volume.Primary)} to {Hostname(state, volume.TargetNode)}";
         var stage = volume.Move is { IsStopping: true } ? "the last changes"
             : volume.Progress is { TotalBytes: > 0 and var total, CopiedBytes: var copied }
                 ? string.Create(CultureInfo.InvariantCulture,

@@ -81,9 +81,27 @@ internal static class VolumeRequestSteps
     }
 
     /// <summary>The reason why a node is removed only by force; null if it has no such data.</summary>
-    internal static string? DescribeOnlyCopies(ClusterState state, NodeId node) => VolumeCopies.DescribeOnlyCopies(
-        state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name])
-            .Where(volume => volume.Follows(state) && !volume.IsGroupPlacement), node);
+    internal static string? DescribeOnlyCopies(Draft draft, NodeId node) => VolumeCopies.DescribeOnlyCopies(
+        from name in draft.State.VolumeIndex.OnNode(node)
+        let volume = draft.State.Volumes[name]
+        where volume.Follows(draft.State) && !volume.IsGroupPlacement
+        where !draft.Has(ClusterCapabilities.MountRecords) || OnlyCopies.LostWith(draft.State, volume, node).Any()
+        select volume,
+        node);
+
+    /// <summary>Only the node's status says that it was lost and not stopped, so this comes before its removal.</summary>
+    internal static void AbandonUnwritten(Draft draft, NodeId node)
+    {
+        var state = draft.State;
+        var own = state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Where(volume => volume.Primary == node);
+        foreach (var volume in own.Where(volume => volume.IsUnwritten && UnwrittenVolumeRules.BeginsAgain(state, volume)))
+        {
+            // Data of the group may come back with its host, and the group has to be on one node then.
+            var group = new VolumeGroup(state, volume);
+            if (group.Volumes.All(other => other.Primary != node || UnwrittenVolumeRules.BeginsAgain(state, other)))
+                VolumeSteps.Put(draft, VolumeEdits.Abandon(state, volume));
+        }
+    }
 
     /// <summary>The primary can never report again, so nothing is lost if the named node turns out not to have the data.</summary>
     private static void Rejoin(Draft draft, VolumeGroup group, MoveVolume command)

@@ -14,7 +14,13 @@ public sealed record DiskUsageReply
 
     /// <summary>orch's own; null if the node keeps no such logs.</summary>
     public TaskLogUsage? TaskLogs { get; init; }
+
+    /// <summary>orch's own; null if the node has no files of stacks. They are not among the images.</summary>
+    public StackFileUsage? StackFiles { get; init; }
 }
+
+/// <summary>The number and the bytes of the versions of stacks' files that a node keeps.</summary>
+public sealed record StackFileUsage(int Count, long Size);
 
 /// <summary>The number and the bytes of the logs that a node keeps of tasks whose containers are gone.</summary>
 public sealed record TaskLogUsage(int Count, long Size);

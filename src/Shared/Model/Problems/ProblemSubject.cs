@@ -10,6 +10,9 @@ public sealed record ProblemSubject(string Kind, string Id, string Name, string?
     /// <summary>A cause comes before its effects.</summary>
     private static readonly string[] Kinds = [Cluster, Node, Volume, StackKind, Service, Route];
 
+    /// <summary>The words for a volume whose name means nothing to a user. They become the argument <c>title</c>.</summary>
+    public string? Title { get; init; }
+
     public static ProblemSubject For(Node node) => new(Node, node.Id.Value, NodeFaults.NameOf(node));
 
     public static ProblemSubject For(Service service) =>

@@ -60,6 +60,8 @@ public sealed record ProblemType(ProblemSeverity Severity, string Summary, strin
                 values[name] = text;
         }
 
+        if (subject.Title is { } title)
+            values["title"] = title;
         string[] key = [subject.Kind, subject.Id, Aspect, values.GetValueOrDefault("part", "")];
         return new()
         {

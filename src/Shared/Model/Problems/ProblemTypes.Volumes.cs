@@ -6,7 +6,8 @@ namespace Orchestrator.Shared.Model.Problems;
 // The problems of owned volumes. Each message names the volume, because waiting tasks and warnings show it without a subject.
 public static partial class ProblemTypes
 {
-    private const string OnLostNode = "volume {name} is on node {node}, which [removed?was removed][removed!is down]";
+    private const string Title = "[title!volume {name}]{title}";
+    private const string OnLostNode = Title + " is on node {node}, which [removed?was removed][removed!is down]";
 
     private const string BringBack = "[rejoin?join its host again and run \"orch volume move {name} NODE\" with the id of the new node]"
         + "[rejoin!bring the node back]";
@@ -15,6 +16,7 @@ public static partial class ProblemTypes
         + "give the data up with \"orch volume abandon {name}\"";
 
     private const string Promote = "go on without the last writes with \"orch volume promote {name}\"";
+    private const string LeavePath = "give up the files in {path} with \"orch volume abandon {tie}\"";
     private const string Upgrade = "upgrade node {node} to release 0.11.0 or later";
     private const string LastBackup = "[last?the last one is of {last}][last!it has none]";
     private const string Inspect = "orch volume inspect {name}";
@@ -22,35 +24,36 @@ public static partial class ProblemTypes
     public static ProblemType VolumeNodeLost { get; } =
         Unavailable(OnLostNode, $"{BringBack}, or {GiveUp}", "[backup?restore] [rejoin?move] abandon");
 
-    public static ProblemType VolumeFailoverBlocked { get; } =
-        Unavailable(OnLostNode + ", and no standby copy takes over: {reason}", $"{BringBack}, or {Promote}", "[rejoin?move]");
+    public static ProblemType VolumeFailoverBlocked { get; } = Unavailable(
+        OnLostNode + ", and no standby copy takes over: {reason}",
+        $"{BringBack}, or [tie!{Promote}][tie?{LeavePath}, so that the copy can take over without the last writes]", "[rejoin?move]");
 
     public static ProblemType VolumeFailoverWaits { get; } =
         Unavailable(OnLostNode, "a standby copy takes over when [idle!the node counts as lost, or after failover.after][idle?a task needs the volume]", "");
 
     public static ProblemType VolumeNotInPlace { get; } = Add(new(
-        Critical, "volume {name} is not available", "volume {name} is not in place on node {node}: {error}")
+        Critical, Title + " is not available", Title + " is not in place on node {node}: {error}")
     {
         Advice = "[replaced?\"orch volume move {name} {node}\" goes back to the former data]",
         Remedies = "[replaced?move] [backup?restore] volume",
     });
 
-    public static ProblemType VolumeCannotFailOver { get; } =
-        Volume("cannot fail over", "volume {name} cannot fail over: {reason}", $"[lost?{Promote}]", "");
+    public static ProblemType VolumeCannotFailOver { get; } = Volume(
+        "cannot fail over", "volume {name} cannot fail over: {reason}", $"[tie?drain its node, {LeavePath}, and ][lost?{Promote}]", "");
 
     public static ProblemType VolumeCannotLeave { get; } =
-        Volume("cannot move", "volume {name} cannot leave node {node}: {error}", "", "");
+        Volume("cannot move", Title + " cannot leave node {node}: {error}", "", "");
 
     public static ProblemType VolumeMoveFailing { get; } = Volume(
         "cannot move",
-        "volume {name} cannot be moved to node {target}: {error}[kept?. That node keeps former copies: {kept}]",
+        Title + " cannot be moved to node {target}: {error}[kept?. That node keeps former copies: {kept}]",
         "\"orch volume move {name} NODE\" chooses another node", "move");
 
     public static ProblemType VolumeHoldsTasks { get; } = Volume(
         "cannot move", "the tasks have to leave their node, but {reason}", "", "nodes [older?abandon]");
 
     public static ProblemType VolumeReaderExcluded { get; } = Volume(
-        "cannot be read", "a service that reads volume {name} cannot run on node {node}, which has the data",
+        "cannot be read", "a service that reads " + Title + " cannot run on node {node}, which has the data",
         "change its constraints", "");
 
     public static ProblemType VolumeFilesFailed { get; } = Add(new(Warning, "volume {name} cannot get the files of its version", "{error}")
@@ -142,7 +145,8 @@ public static partial class ProblemTypes
 
     public static ProblemType StandbyImageMissing { get; } = Volume(
         "has a standby without an image",
-        "service {service} could not start at the standby copy of volume {name}: node {node} cannot get the image {image} ({error})",
+        "service {service} could not start at the standby copy of volume {name}: node {node} cannot get "
+        + "[path!the image {image}]{path} ({error})",
         "[local?repair that node, or load the image there]"
         + "[local!if the registry's login has expired, run \"orch login\" and \"orch service update --with-registry-auth {service}\"]", "");
 
@@ -150,8 +154,8 @@ public static partial class ProblemTypes
         Warning, "volume {name} has a second history",
         "node {node} has other data of volume {name}, which may hold writes that no other copy has")
     {
-        Advice = "[kept?take what you need from its volume {kept}, then remove that with \"orch volume rm --node {node} {kept}\"; "
-            + "or go on from it with \"orch volume promote {name} --from {node}:{kept}\"]"
+        Advice = "[kept?take what you need from its volume {kept}, then remove that with \"orch volume rm --node {node} {kept}\"]"
+            + "[copy?; or go on from it with \"orch volume promote {name} --from {node}:{copy}\"]"
             + "[kept!it becomes a volume with another name when that node reports]",
         Remedies = "[kept?keptCopy] volume",
     });
@@ -172,14 +176,15 @@ public static partial class ProblemTypes
     public static ProblemType VolumeFilesPassedOver { get; } = Volume(
         "has unused files on another node",
         "node {node} has a volume {name} with other files than the one in use on node {primary}",
-        "go on from them with \"orch volume promote {name} --from {node}\", or delete them with \"orch volume rm --node {node} {name}\"",
+        "[tie!go on from them with \"orch volume promote {name} --from {node}\", or ]"
+        + "delete them with \"orch volume rm --node {node} {name}\"",
         "");
 
     private static ProblemType Volume(string effect, string message, string advice, string remedies, [CallerMemberName] string code = "") =>
-        Add(new(Warning, $"volume {{name}} {effect}", message) { Advice = advice, Remedies = $"{remedies} volume" }, code);
+        Add(new(Warning, $"{Title} {effect}", message) { Advice = advice, Remedies = $"{remedies} volume" }, code);
 
     private static ProblemType Unavailable(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
-        new(Critical, "volume {name} is not available", message)
+        new(Critical, Title + " is not available", message)
         {
             Advice = advice, Remedies = $"{remedies} volume", Aspect = "data", KeepsAdvice = true,
         },

@@ -128,16 +128,16 @@ public static partial class ProblemTypes
 
     // The losses of a change. The message of a loss is true before the change and after it.
     public static ProblemType BackupsEnded { get; } = Loss(
-        "has taken backups from volume {name}",
-        "volume {name} [all?gets no more backups][schedule?gets no more scheduled backups][keep?keeps fewer snapshots of its backups]");
+        "has taken backups from " + Title,
+        Title + " [all?gets no more backups][schedule?gets no more scheduled backups][keep?keeps fewer snapshots of its backups]");
 
     public static ProblemType StandbysRemoved { get; } = Loss(
-        "has taken standby copies from volume {name}",
-        "volume {name} has {copies} standby copies instead of {former}[until?; it keeps the others until {until}]");
+        "has taken standby copies from " + Title,
+        Title + " has {copies} standby copies instead of {former}[until?; it keeps the others until {until}]");
 
     public static ProblemType VolumeUnmounted { get; } = Loss(
-        "has left volume {name} behind",
-        "no service mounts volume {name}: its data stays on its node[backup?, and gets no more scheduled backups]");
+        $"has left {Title} behind",
+        "no service mounts " + Title + ": its data stays on its node[backup?, and gets no more scheduled backups]");
 
     public static ProblemType DataLeftBehind { get; } = Loss(
         "has taken its data from service {name}", "service {name} no longer has its data at {part}, which stays in {source}",
@@ -202,7 +202,7 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType VolumeStalled { get; } = Add(new(
-        Warning, "volume {name} makes no progress", "the {operation} of volume {name} has made no progress since {since}")
+        Warning, Title + " makes no progress", "the {operation} of " + Title + " has made no progress since {since}")
     {
         Advice = "the cluster goes on trying. \"orch volume move {name} {node}\" cancels a move, or the download of a restore",
         Command = "orch volume inspect {name}", Remedies = "move volume",

@@ -50,19 +50,19 @@ internal static class VolumeStepPlan
         var record = role.Record;
         if (!role.IsPrimary)
         {
-            return role.IsTarget ? $"volume {record.Name} is moving to this node, and its data has not arrived yet"
-                : local?.Owner is { } former && IsReplaced(role, former) ? $"volume {record.Name} is on another node now"
+            return role.IsTarget ? $"{record.Title} is moving to this node, and its data has not arrived yet"
+                : local?.Owner is { } former && IsReplaced(role, former) ? $"{record.Title} is on another node now"
                 : null;
         }
 
         if (local?.Owner?.IsOf(record) == true)
             return record.Move is { IsFinal: true } ? Moving(record) : null;
-        return record.IsActive || state.ActiveEpoch == record.Epoch ? $"the data of volume {record.Name} is missing on this node"
+        return record.IsActive || state.ActiveEpoch == record.Epoch ? $"the data of {record.Title} is missing on this node"
             : record.Origin.Kind == VolumeOriginKind.Existing && local is not null ? null
-            : $"the data of volume {record.Name} is not in place yet";
+            : $"the data of {record.Title} is not in place yet";
     }
 
-    internal static string Moving(OwnedVolume record) => $"volume {record.Name} is moving to another node";
+    internal static string Moving(OwnedVolume record) => $"{record.Title} is moving to another node";
 
     private static bool IsAwaited(VolumeFacts facts, StoredVolume staged) =>
         facts is { IsActive: false, Role.IsPrimary: true }
@@ -93,7 +93,7 @@ internal static class VolumeStepPlan
         if (facts.Local?.Volume.Owner is { } newer && newer.Id == record.Id && newer.Epoch > record.Epoch)
             return new(VolumeStepKind.Claim);
         if (facts.IsMissing && facts.Staged is null)
-            return new(VolumeStepKind.Wait) { Error = Vanished(facts) };
+            return PlanMissing(facts, record);
         if (record.Origin.Kind == VolumeOriginKind.Existing)
             return new(VolumeStepKind.Claim);
 
@@ -111,6 +111,18 @@ internal static class VolumeStepPlan
             return Clear(facts, local, record);
         return new(facts.Staged is null ? VolumeStepKind.Claim : VolumeStepKind.Install);
     }
+
+    /// <summary>A group has no data to lose. The files of a path may have vanished with its placement volume, as on a new host.</summary>
+    private static VolumeStep PlanMissing(VolumeFacts facts, OwnedVolume record) => record switch
+    {
+        { IsGroupPlacement: true } => new(VolumeStepKind.Claim),
+        { IsPlacement: true } => new(VolumeStepKind.Wait)
+        {
+            Error = "the node's disk is not the one that its tasks have used. Put the files back if they are missing; "
+                + $"'orch volume abandon {facts.Name}' then goes on with the files that the path has",
+        },
+        _ => new(VolumeStepKind.Wait) { Error = Vanished(facts) },
+    };
 
     /// <summary>Only the data of the last active epoch is taken. A primary of an older release has marked nothing.</summary>
     private static VolumeStep Rejoin(VolumeFacts facts, OwnedVolume record) => facts.Local is { } local

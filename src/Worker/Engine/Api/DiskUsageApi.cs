@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Images.Build.Caches;
+using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Api;
@@ -20,7 +21,9 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
             throw new ApiException(400, $"unknown object type: {unknown}; use container, image, volume or build-cache");
         bool Wants(string type) => wanted.Count == 0 || wanted.Contains(type);
         var containers = parts.Containers.List(new ContainerQuery { All = true });
-        var images = Wants("image") ? await parts.Images.ListAsync(request.Stop) : [];
+        var stored = Wants("image") ? await parts.Images.ListAsync(request.Stop) : [];
+        var (files, images) = (stored.Where(FileImages.HoldsFiles).ToList(), stored.Where(image => !FileImages.HoldsFiles(image)).ToList());
+        var fileBytes = files.SelectMany(image => image.DiffIds).Distinct(StringComparer.Ordinal).Sum(parts.Images.LayerSize);
         var layers = images.SelectMany(i => i.DiffIds.Distinct(StringComparer.Ordinal)).CountBy(d => d)
             .ToDictionary(StringComparer.Ordinal);
         await request.ReplyAsync(
@@ -35,6 +38,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
                 Containers = Wants("container") ? await parts.Containers.Content.WithSizesAsync(containers, request.Stop) : [],
                 Volumes = Wants("volume") ? await Task.Run(() => ListVolumesAsync(request), request.Stop) : [],
                 BuildCache = Wants("build-cache") ? [.. parts.Builds.BuildCache().Select(Row)] : [],
+                StackFiles = files.Count > 0 ? new(files.Count, fileBytes) : null,
                 TaskLogs = parts.LogArchive?.List() is [_, ..] logs ? new(logs.Count, logs.Sum(log => log.Bytes)) : null,
             });
     }
@@ -54,7 +58,8 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
 
     /// <summary>
     /// Internal copies are listed as volumes, so that the sums of every client count them. Beyond Docker's API, <c>volume=NAME</c> selects
-    /// a volume with its copies, and <c>size=0</c> measures nothing and asks no manager.
+    /// a volume with its copies, and <c>size=0</c> measures nothing and asks no manager. Only a request with <c>volume</c>, which may be
+    /// empty, gets placement volumes: the removal of a stack has to find them.
     /// </summary>
     private async Task<List<Volume>> ListVolumesAsync(ApiRequest request)
     {
@@ -67,6 +72,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
         [
             .. from used in own.Concat(copies)
                let volume = used.Volume
+               where name is not null || !PlacementVolumes.HasLabel(volume.Labels)
                where string.IsNullOrEmpty(name) || volume.Name == name || VolumeCopyNames.FindOriginal(volume) == name
                select volume with { UsageData = new(measures ? TreeSize.Measure(volume.Mountpoint, request.Stop) : -1, used.Count) },
         ];

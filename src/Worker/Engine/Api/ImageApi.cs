@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Paths;
 
 namespace Orchestrator.Worker.Engine.Api;
 
@@ -43,6 +44,7 @@ internal sealed class ImageApi(EngineDependencies parts)
 
         await request.ReplyAsync<IReadOnlyList<ImageSummary>>(
             [.. ImageFilter.Apply(images, filters, reference => named[reference], parts.Time.GetUtcNow())
+                .Where(image => request.Flag("all") || !FileImages.HoldsFiles(image))
                 .Select(i => ImageResponses.Summary(i, request.Version) with { Manifests = Manifests(request, i) })
                 .Select(image => request.Deployer is { } deployer ? WithOwnNames(deployer, image) : image).OfType<ImageSummary>()]);
     }

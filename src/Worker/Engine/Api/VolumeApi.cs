@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Plan;
@@ -60,7 +61,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
         if (wanted.Dangling is not null)
             wanted = wanted with { OfServices = await Services.ListNeededAsync(volumes, request.Stop) };
         var ofCluster = parts.ClusterVolumes() is { } cluster ? await cluster.ListAsync(filters, request.Stop) : [];
-        var visible = volumes.Where(wanted.Fits).Select(Show).Concat(ofCluster).Where(volume => IsVisible(request, volume));
+        var visible = volumes.Where(wanted.Fits).Select(Show).Where(volume => !PlacementVolumes.HasLabel(volume.Labels))
+            .Concat(ofCluster).Where(volume => IsVisible(request, volume));
         await request.ReplyAsync(new VolumeListReply { Volumes = [.. visible], Warnings = warnings });
     }
 

@@ -29,6 +29,8 @@ public sealed class FileImages(ImageStore store)
 
     private ImageStorage Content => store.Content;
 
+    internal static bool HoldsFiles(ImageRecord image) => image.RepoTags.IsEmpty && image.Config.Labels?.ContainsKey(StackLabel) == true;
+
     /// <exception cref="ImageException">No node has the image, or it is not one of the stack's.</exception>
     public async Task<FileManifest> ReadManifestAsync(string name, string stack, CancellationToken stop)
     {
@@ -64,11 +66,19 @@ public sealed class FileImages(ImageStore store)
         if (!PathMounts.IsImageName(name))
             throw ImageException.Invalid($"{name} is not an image with the files of a stack");
         Content.MarkUsed(name);
-        if (Content.Find(name) is null)
-            await Fetch(name, stop);
+        try
+        {
+            if (Content.Find(name) is null)
+                await Fetch(name, stop);
+        }
+        catch (ImageException failure)
+        {
+            throw new ImageException(failure.Fault, $"cannot get files of stack {stack}: {failure.Message}", failure);
+        }
+
         var image = Content.Find(name);
         if (image?.Document.Config?.Labels?.GetValueOrDefault(StackLabel) != stack)
-            throw ImageException.NotFound(name);
+            throw new ImageException(ImageFault.NotFound, $"stack {stack} has no such files");
         foreach (var blob in image.Blobs)
             scope.Add(blob);
         await Content.UnpackAsync(image, scope, stop);

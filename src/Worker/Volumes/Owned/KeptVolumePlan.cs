@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Owned;
@@ -30,7 +31,8 @@ internal static class KeptVolumePlan
     {
         Owner = null,
         Kept = copy,
-        Labels = new Dictionary<string, string>(StringComparer.Ordinal)
+        Labels = new Dictionary<string, string>(
+            volume.Labels.Where(label => label.Key == PathMounts.PlacementLabel), StringComparer.Ordinal)
         {
             [VolumeCopyNames.KeptLabel] = copy.Volume,
             [ReasonLabel] = copy.Kind == FormerCopyKind.Source

@@ -12,6 +12,7 @@ const pages = {
     stacks: '/stacks',
     stack: '/stacks/shop',
     versions: '/stacks/shop?show=versions',
+    mounts: '/stacks/shop?show=mounts',
     variables: '/stacks/shop?show=variables',
     stackHistory: '/stacks/shop?show=history',
     builds: '/builds',

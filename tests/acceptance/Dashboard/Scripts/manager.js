@@ -104,6 +104,13 @@ exports.play = (socket, options = {}) => {
             reply(reports.usage(cluster, Number(url.searchParams.get('step'))));
         } else if (url.pathname === '/orch/volumes') {
             reply(reports.volumes(cluster, isHealthy));
+        } else if (path.at(-1) === 'sources') {
+            const [owned] = reports.volumes(cluster, isHealthy);
+            const users = [{ Service: 'shop_db', Target: '/data' }];
+            reply([
+                { Kind: 'folder', Source: './data', Volume: 'data', Owned: owned, SizeBytes: 2e6, IsWritten: true, Users: users },
+                { Kind: 'path', Source: '/srv/logs' },
+            ]);
         } else if (path.at(-1) === 'snapshots') {
             reply(reports.snapshots);
         } else if (url.pathname === '/orch/what-if/nodes') {

@@ -56,7 +56,12 @@ public sealed class PromotionTests : FailoverScene
         Deploy(log: $"orch.data=follow,{PathMounts.PlacementLabel}={PathMounts.PathPlacement},{PathMounts.PathLabel}=/srv/log");
         Lose();
         Assert.Equal((First, true), (Volume.Primary, Volume.CopyOn(Second) is not null));
-        Assert.Contains("/srv/log", Problems, StringComparison.Ordinal);
+        Assert.Contains("the files in /srv/log with \"orch volume abandon log\"", Problems, StringComparison.Ordinal);
+        Assert.DoesNotContain("promote", Problems, StringComparison.Ordinal);
+
+        Do(new AbandonVolume("log") { At = Scene.Now });
+        Run(seconds: 10);
+        Assert.Equal((Second, Second), (Volume.Primary, Running.NodeId));
     }
 
     [Fact]

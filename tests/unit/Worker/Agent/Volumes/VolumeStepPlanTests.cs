@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes;
@@ -42,6 +43,19 @@ public sealed class VolumeStepPlanTests
         Assert.Equal((VolumeStepKind.Wait, 0UL), (step.Action, status.ActiveEpoch));
         Assert.Contains("vanished", status.Error, StringComparison.Ordinal);
         Assert.NotNull(VolumeStepPlan.Refusal(facts.Role!, facts.State, facts.Local!.Volume));
+    }
+
+    [Fact]
+    public void On_a_new_disk_a_group_begins_again_and_a_path_waits_for_its_files()
+    {
+        Assert.Equal(VolumeStepKind.Claim, Next(PathMounts.GroupPlacement).Action);
+        Assert.Contains("Put the files back", Next(PathMounts.PathPlacement).Error, StringComparison.Ordinal);
+
+        static VolumeStep Next(string kind) => VolumeStepPlan.Next(Facts(Record(Me, VolumeOriginKind.Existing) with
+        {
+            Status = new() { ActiveEpoch = 3 },
+            Options = new() { Labels = new Dictionary<string, string> { [PathMounts.PlacementLabel] = kind } },
+        }));
     }
 
     [Fact]

@@ -1,0 +1,68 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Deploys.Api;
+
+/// <summary>Lists a stack's records for people. The locations on a client's machine and the images of files stay out.</summary>
+/// <param name="show">Returns null for a volume that the caller may not see.</param>
+internal sealed class MountListPlan(ClusterState state, string stack, Func<OwnedVolume, VolumeOverview?> show)
+{
+    private readonly List<OwnedVolume> placements =
+        [.. StoredMounts.ListVolumes(state, stack).Where(PathMounts.IsPlacement).Select(mount => state.Volumes[mount.Source!])];
+
+    /// <summary>Every placement volume has an item, because no other list has its name.</summary>
+    internal List<MountOverview> List()
+    {
+        var sources = StoredMounts.Read(state, stack).SelectMany(Describe).OrderBy(item => item.Source, StringComparer.Ordinal).ToList();
+        return [.. sources, .. placements.Where(volume => !sources.Exists(item => item.Volume == volume.Name)).Select(DescribePlacement)];
+    }
+
+    private IEnumerable<MountOverview> Describe(MountRecord record)
+    {
+        var users = record.Users.Where(user => state.ServiceIndex.Named(user.Service) is { PendingDelete: false });
+        var item = new MountOverview(record.Kind.ToWireName(), record.Source)
+        {
+            Volume = record.Volume, IsWritten = record.IsWritten, Users = [.. users.Select(user => user with { Files = null })],
+        };
+        if (record is { Kind: MountKind.NodePath, NodePath: { } path } && FindTie(path, item.Users) is { } tie)
+            return [item with { Volume = tie.Name, Owned = show(tie), IsWritten = tie.NodePath == path ? tie.Status.IsWritten : null }];
+        return StoredMounts.VolumesOf(state, record).Select(volume => WithVolume(item, volume)).DefaultIfEmpty(item);
+    }
+
+    private MountOverview WithVolume(MountOverview item, OwnedVolume volume)
+    {
+        var owned = show(volume);
+        return item with
+        {
+            Source = item.Source == item.Volume ? volume.Name : item.Source, Volume = volume.Name, Owned = owned,
+            SizeBytes = owned?.Volume.Status.SizeBytes, IsWritten = owned?.Volume.Status.IsWritten,
+        };
+    }
+
+    /// <summary>A placement volume names one path, and ties the other paths of its users too.</summary>
+    private OwnedVolume? FindTie(string path, IReadOnlyList<MountUser> users)
+    {
+        if (NodePaths.IsOfSystem(path))
+            return null;
+        var tied = users.Select(user => state.ServiceIndex.Named(user.Service)!)
+            .Where(service => !NodePaths.ListLocal(service.Spec.Labels).Contains(path)).Select(service => service.Id).ToHashSet();
+        return placements.Find(volume => volume.NodePath is not null && volume.Users.Any(user => tied.Contains(user.ServiceId)))
+            ?? placements.Find(volume => volume.NodePath == path && users.Count == 0);
+    }
+
+    private MountOverview DescribePlacement(OwnedVolume volume)
+    {
+        var services = volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)?.Spec.Name).OfType<string>();
+        MountOverview item = volume.NodePath is { } path
+            ? new(MountKind.NodePath.ToWireName(), path) { IsWritten = volume.Status.IsWritten }
+            : new(PathMounts.GroupPlacement, volume.Name) { IsWritten = false, SizeBytes = 0 };
+        return item with
+        {
+            Volume = volume.Name, Owned = show(volume),
+            Users = [.. services.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).Select(name => new MountUser(name, ""))],
+        };
+    }
+}
