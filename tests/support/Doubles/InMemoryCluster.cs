@@ -9,7 +9,7 @@ internal sealed class InMemoryCluster : ICluster
 {
     private readonly Lock guard = new();
 
-    public ClusterState Current { get; private set; } = ClusterState.Empty;
+    public ClusterState Current { get; internal set; } = ClusterState.Empty;
 
     /// <summary>The rules by which commands without any are applied.</summary>
     internal int Rules { get; init; }

@@ -1,4 +1,6 @@
-namespace Orchestrator.Tests.Acceptance.Histories.Model;
+using Orchestrator.Tests.Histories.Model;
+
+namespace Orchestrator.Tests.Simulation.Histories;
 
 /// <summary>The oracle accepts the right bytes, and notices a planted fault of each invariant.</summary>
 public sealed class StackModelTests
@@ -43,6 +45,35 @@ public sealed class StackModelTests
         model.RecordDeploy(renamed, only: null, Success);
         Assert.Null(Judge("src/index=1 uploads/logo=1 uploads/new=app"));
         Assert.Equal("B:uploads", Judge("src/index=1 uploads/logo=1"));
+    }
+
+    [Theory]
+    [InlineData("./data", "E:deploy")]
+    [InlineData("./other", null)]
+    public void A_renamed_source_is_not_refused_if_it_names_the_former_one(string former, string? symptom)
+    {
+        var renamed = First.WithMount(new(Targets.Uploads, SourceKind.Checkout, "storage") { MovedFrom = former });
+        model.RecordWrite("uploads/new", "app");
+        Assert.Equal(symptom, model.RecordDeploy(renamed, only: null, Refusal)?.Symptom);
+    }
+
+    [Theory]
+    [InlineData(true, 1, "E:deploy")]
+    [InlineData(false, 0, "E:deploy")]
+    [InlineData(false, 1, null)]
+    public void A_moved_file_is_not_refused_in_Git_or_in_the_same_checkout(bool hasGit, int checkout, string? symptom)
+    {
+        var moved = First with { IsFileMoved = true, HasGit = hasGit, CheckoutNumber = checkout };
+        model.RecordWrite("uploads/new", "app");
+        Assert.Equal(symptom, model.RecordDeploy(moved, only: null, Refusal)?.Symptom);
+    }
+
+    [Fact]
+    public void An_ignored_file_that_sync_names_is_delivered()
+    {
+        var synced = First.ChangeMount(Targets.Code, code => code with { SyncsVendor = true }).WithFiles("2", "src/vendor/library");
+        model.RecordDeploy(synced, only: null, Success with { Error = "not sent: src/vendor" });
+        Assert.Equal("C:src", Judge("src/index=1 uploads/logo=1"));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
-using Orchestrator.Tests.Acceptance.Histories.Model;
+using Orchestrator.Tests.Histories.Model;
 
-namespace Orchestrator.Tests.Acceptance.Histories;
+namespace Orchestrator.Tests.Histories;
 
 /// <summary>A history draws a step only if it has all topics of that step.</summary>
 [Flags]

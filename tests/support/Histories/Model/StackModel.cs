@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Versions = System.Collections.Immutable.ImmutableDictionary<
-    string, System.Collections.Immutable.ImmutableList<Orchestrator.Tests.Acceptance.Histories.Model.Project>>;
+    string, System.Collections.Immutable.ImmutableList<Orchestrator.Tests.Histories.Model.Project>>;
 
-namespace Orchestrator.Tests.Acceptance.Histories.Model;
+namespace Orchestrator.Tests.Histories.Model;
 
 /// <summary>
 /// The oracle: the versions of the project that each service may run, and the commands that may fail. It uses no code of orch, and takes
@@ -59,7 +59,7 @@ internal sealed class StackModel
             return new("exit:deploy", $"the deploy has succeeded although {broken} fails");
 
         string[] chosen = only is null ? Servers : [only];
-        Files.RecordDeploy(project, chosen.SelectMany(project.MountsOf));
+        Files.RecordDeploy(project, [.. chosen.SelectMany(project.MountsOf)]);
         foreach (var service in chosen)
             allowed = allowed.SetItem(service, [project]);
         if (only is not null)
@@ -77,6 +77,7 @@ internal sealed class StackModel
     /// <param name="number">The version to which the command says that it goes; null if it was refused.</param>
     internal Violation? RecordRollback(int? number, ShellResult result)
     {
+        Files.RecordRollback();
         var target = number is { } known ? numbered[known] : allowed;
         if (result.ExitCode == 0)
         {

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Tests.Doubles;
 
-namespace Orchestrator.Tests.Acceptance.Histories;
+namespace Orchestrator.Tests.Histories;
 
 /// <summary>Draws a project, and then rounds of changes, a deploy, writes and events.</summary>
 /// <remarks>Each history has only a few topics, so that its steps meet each other (swarm testing).</remarks>

@@ -1,11 +1,10 @@
-namespace Orchestrator.Tests.Acceptance.Histories.Driver;
+using Orchestrator.Tests.Histories;
+
+namespace Orchestrator.Tests.Acceptance.Histories;
 
 /// <summary>A registry with a database's image. Each host of the lab reaches it on its own loopback address, so it needs no TLS.</summary>
 internal sealed class LabRegistry(LabCluster lab)
 {
-    /// <summary>It has <c>VOLUME /app/db</c>.</summary>
-    internal const string Image = "localhost:5000/db:1";
-
     private readonly Dictionary<string, string> processes = [];
     private bool hasImage;
 
@@ -27,9 +26,9 @@ internal sealed class LabRegistry(LabCluster lab)
         if (hasImage)
             return;
         var orch = lab.Orch();
-        await orch.WithInput($"FROM {ComposeFile.Image}\nVOLUME /app/db").RunAsync($"build -q -t {Image} -");
-        await orch.RunAsync($"push {Image}");
-        await orch.RunAsync($"rmi {Image}");
+        await orch.WithInput($"FROM {ComposeFile.Image}\nVOLUME /app/db").RunAsync($"build -q -t {ComposeFile.DatabaseImage} -");
+        await orch.RunAsync($"push {ComposeFile.DatabaseImage}");
+        await orch.RunAsync($"rmi {ComposeFile.DatabaseImage}");
         hasImage = true;
     }
 

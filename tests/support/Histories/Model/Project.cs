@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Orchestrator.Tests.Acceptance.Histories.Model;
+namespace Orchestrator.Tests.Histories.Model;
 
 /// <summary>A project's folder and Compose file at one time.</summary>
 internal sealed record Project
@@ -65,6 +65,8 @@ internal sealed record Project
     internal bool IsIgnored(string path) => HasGit && (IsData(path) ? IgnoresData : IsBuilt(path));
 
     internal bool IsTracked(string path) => HasGit && !IsData(path) && !IsBuilt(path);
+
+    internal bool IsSynced(string path) => Path.GetDirectoryName(path) == "src/vendor" && Mounts.Values.Any(mount => mount.SyncsVendor);
 
     internal Project WithService(string service) => this with { Services = Services.Add(service) };
 

@@ -1,4 +1,4 @@
-namespace Orchestrator.Tests.Acceptance.Histories.Model;
+namespace Orchestrator.Tests.Histories.Model;
 
 /// <summary>The variable <c>RELEASE</c>, the files and the read-only mounts that a service's container sees.</summary>
 internal sealed record Observation(string Service, int Release, IReadOnlyDictionary<string, string> Files, IReadOnlyList<string> ReadOnly);

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Orchestrator.Tests.Acceptance.Histories;
+namespace Orchestrator.Tests.Histories;
 
 /// <summary>Removes steps from a failed history for as long as its symptom stays.</summary>
 /// <remarks>A run takes seconds, so this tries a few dozen chosen histories where a library for property tests tries thousands.</remarks>

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Orchestrator.Tests.Acceptance.Histories.Model;
-using static Orchestrator.Tests.Acceptance.Histories.Topics;
+using Orchestrator.Tests.Histories.Model;
+using static Orchestrator.Tests.Histories.Topics;
 
-namespace Orchestrator.Tests.Acceptance.Histories;
+namespace Orchestrator.Tests.Histories;
 
 /// <summary>All steps, by the part of a history in which they are drawn. At first there is only <c>web</c>, without mounts.</summary>
 internal static class Steps
@@ -48,6 +48,7 @@ internal static class Steps
         Edit("edit-code", Code, (p, at) => p.WithFiles(at.Content, "src/index"), weight: 4),
         Edit("rename-page", Code, RenamePage, weight: 2),
         Edit("edit-library", Code, (p, at) => p.WithFiles(at.Content, "src/vendor/library")),
+        Edit("sync-vendor", Code, (p, _) => p.ChangeMount(Targets.Code, code => code with { SyncsVendor = true })),
         Edit("edit-settings", Settings, (p, at) => p.WithFiles(at.Content, "site.conf"), weight: 2),
         Edit("build-assets", Settings, BuildAssets),
         Edit("toggle-code-ro", Code, (p, _) => p.ChangeMount(Targets.Code, ToggleReadOnly)),
@@ -61,6 +62,10 @@ internal static class Steps
         Edit("rename-code", Code | Renames, (p, at) => Rename(p, Targets.Code, at)),
         Edit("rename-uploads", Uploads | Renames, (p, at) => Rename(p, Targets.Uploads, at)),
         Edit("rename-db", Database | Renames, (p, at) => Rename(p, Targets.Database, at), weight: 2),
+        Edit("move-code", Code | Renames, (p, at) => NameFormerSources(Rename(p, Targets.Code, at), at)),
+        Edit("move-uploads", Uploads | Renames, (p, at) => NameFormerSources(Rename(p, Targets.Uploads, at), at)),
+        Edit("move-db", Database | Renames, (p, at) => NameFormerSources(Rename(p, Targets.Database, at), at)),
+        Edit("moved-from", Renames, NameFormerSources, weight: 2),
         Edit("move-compose-file", Renames, (p, _) => p with { IsFileMoved = !p.IsFileMoved }),
         Edit("revert-mounts", Renames, RevertMounts, weight: 2),
         Operate("registry-away", Database | Registry, run => run.SwitchRegistryAsync(isAway: true), weight: 6),
@@ -75,7 +80,7 @@ internal static class Steps
         Operate("deploy-bad-worker", Failures, run => run.DeployAsync(broken: "worker"), weight: 2),
     ];
 
-    /// <summary>Writes by the application.</summary>
+    /// <summary>Writes by the application. Without a pause, the next command may come before the node has reported them.</summary>
     internal static ImmutableArray<Step> Writes { get; } =
     [
         Operate("write-upload", Uploads, run => run.WriteAsync("uploads/upload#"), weight: 4),
@@ -83,6 +88,7 @@ internal static class Steps
         Operate("write-log", Database, run => run.WriteAsync("db/log#"), weight: 2),
         Operate("write-cache", Code, run => run.WriteAsync("src/cache#"), weight: 3),
         Operate("write-code", Code, run => run.WriteAsync("src/index")),
+        Operate("pause", None, run => run.PauseAsync(), weight: 2),
     ];
 
     /// <summary>Events between two deploys.</summary>
@@ -125,6 +131,17 @@ internal static class Steps
 
     private static Project Rename(Project project, string target, EditContext at) =>
         project.ChangeMount(target, mount => mount.Source == "" ? mount : mount with { Source = $"{mount.Source}{at.Number}" });
+
+    /// <summary>Gives <c>moved_from</c> to each folder, file and named volume that takes the place of another source.</summary>
+    private static Project NameFormerSources(Project project, EditContext at)
+    {
+        var moved = from mount in project.Mounts.Values
+                    join former in at.Stack.Deployed.Mounts.Values on mount.Path equals former.Path
+                    where mount.Kind is SourceKind.Checkout or SourceKind.NamedVolume
+                    where former.Source != "" && former.Source != mount.Source
+                    select mount with { MovedFrom = at.Stack.Deployed.SourceText(former) };
+        return moved.Aggregate(project, (changed, mount) => changed.WithMount(mount));
+    }
 
     private static Project RenamePage(Project project, EditContext at) =>
         project.WithoutFiles(path => path.StartsWith("src/page", StringComparison.Ordinal)).WithFiles(at.Content, $"src/page{at.Number}");

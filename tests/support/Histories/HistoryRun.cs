@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Orchestrator.Tests.Acceptance.Apps;
-using Orchestrator.Tests.Acceptance.Histories.Driver;
-using Orchestrator.Tests.Acceptance.Histories.Model;
+using Orchestrator.Tests.Histories.Model;
 
-namespace Orchestrator.Tests.Acceptance.Histories;
+namespace Orchestrator.Tests.Histories;
 
 /// <summary>A history up to the step after which an invariant was broken.</summary>
 internal sealed record Failure(ImmutableArray<Step> History, Violation Violation, string Transcript = "")
@@ -13,13 +11,10 @@ internal sealed record Failure(ImmutableArray<Step> History, Violation Violation
     public override string ToString() => $"{Violation.Symptom} after '{string.Join(' ', History)}': {Violation.Detail}";
 }
 
-/// <summary>Carries each step out in a lab and in the model, and compares the two after it.</summary>
+/// <summary>Carries each step out in a cluster and in the model, and compares the two after it.</summary>
 /// <remarks>An operation that has no subject does nothing, so that every part of a history is a history too.</remarks>
-internal sealed class HistoryRun(LabStack stack)
+internal sealed class HistoryRun(IStackDriver stack)
 {
-    /// <summary>A violation has to last this long, because the cluster may still work when a command has failed.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
-
     private readonly StackModel model = new();
     private readonly HashSet<SourceKind> deployedKinds = [];
     private Project project = new();
@@ -28,11 +23,10 @@ internal sealed class HistoryRun(LabStack stack)
     private Violation? violation;
 
     /// <summary>Null if every invariant has held.</summary>
-    internal static async Task<Failure?> RunAsync(ImmutableArray<Step> history)
+    /// <param name="start">Makes a cluster with that many workers. Without any, the manager runs the tasks.</param>
+    internal static async Task<Failure?> RunAsync(ImmutableArray<Step> history, Func<int, Task<IStackDriver>> start)
     {
-        var needsWorkers = history.Any(step => step.Topics.HasFlag(Topics.Nodes));
-        await using var stack = new LabStack(needsWorkers ? await AppTasks.UpAsync() : await LabCluster.UpAsync(1));
-        await stack.PrepareAsync();
+        await using var stack = await start(history.Any(step => step.Topics.HasFlag(Topics.Nodes)) ? 2 : 0);
         var run = new HistoryRun(stack);
         foreach (var step in history)
         {
@@ -65,7 +59,7 @@ internal sealed class HistoryRun(LabStack stack)
 
     internal async Task RemoveAsync()
     {
-        await stack.RunAsync("stack rm --force --detach=false app");
+        (await stack.TryAsync("stack rm --force --detach=false app")).Succeeded();
         model.RecordRemoval();
     }
 
@@ -86,7 +80,9 @@ internal sealed class HistoryRun(LabStack stack)
     internal Task RestartAsync(string service) =>
         model.Running.Contains(service) ? stack.TryAsync($"service update --force app_{service}") : Task.CompletedTask;
 
-    internal Task CrashDaemonsAsync() => stack.Lab.CrashDaemonsAsync([.. stack.Lab.Hosts]);
+    internal Task CrashDaemonsAsync() => stack.CrashDaemonsAsync();
+
+    internal Task PauseAsync() => stack.PauseAsync();
 
     /// <param name="tidies">Somebody removes the dangling volumes among those that were mounted.</param>
     internal async Task StopAndStartAsync(bool tidies)
@@ -94,17 +90,16 @@ internal sealed class HistoryRun(LabStack stack)
         if (!model.Running.Any())
             return;
         var mounted = tidies ? await ListVolumesAsync() : [];
-        await stack.RunAsync("stack stop app");
-        foreach (var volume in mounted.Intersect((await stack.RunAsync("volume ls -q --filter dangling=true")).Split('\n')))
-            await stack.TryAsync($"volume rm {volume}");
-        await stack.RunAsync("stack start --detach app");
+        (await stack.TryAsync("stack stop app")).Succeeded();
+        await stack.RemoveDanglingAsync(mounted);
+        (await stack.TryAsync("stack start --detach app")).Succeeded();
     }
 
     internal async Task SwitchRegistryAsync(bool isAway)
     {
         model.IsRegistryAway = isAway;
         if (deployedKinds.Contains(SourceKind.ImageVolume))
-            await (isAway ? stack.Registry.StopAsync() : stack.Registry.StartAsync());
+            await stack.SwitchRegistryAsync(isAway);
     }
 
     internal async Task BackUpAsync(string target)
@@ -112,7 +107,7 @@ internal sealed class HistoryRun(LabStack stack)
         var isCovered = model.Holds(Targets.Writer(target), version => version.HasBackups) && model.Files.IsWritten(target);
         if (!isCovered || await stack.FindVolumeAsync(target) is not { } volume)
             return;
-        await stack.RunAsync($"volume backup {volume}");
+        await stack.BackUpAsync(volume);
         backup = (target, volume, model.Files.Data);
     }
 
@@ -120,7 +115,7 @@ internal sealed class HistoryRun(LabStack stack)
     {
         if (backup is not var (target, volume, data) || !(await ListVolumesAsync()).Contains(volume))
             return;
-        await stack.RunAsync($"volume restore --only {volume}");
+        await stack.RestoreAsync(volume);
         model.Files.RecordRestore(target, data);
         backup = null;
     }
@@ -131,15 +126,11 @@ internal sealed class HistoryRun(LabStack stack)
         // The paths of a lab's host are in its memory.
         if (deployedKinds.Contains(SourceKind.NodePath) || model.Running.FirstOrDefault() is not { } service)
             return;
-        var now = TimeProvider.System.GetUtcNow();
-        foreach (var volume in model.Holds(service, version => version.HasCopies) ? await ListVolumesAsync() : [])
-            await stack.AwaitCopyAsync(volume, now);
-        var host = await stack.FindHostAsync(service);
-        await stack.Registry.StopAsync(host);
-        await stack.Lab.PowerOffAsync(host);
+        var copied = model.Holds(service, version => version.HasCopies) ? await ListVolumesAsync() : [];
+        var host = await stack.PowerOffAsync(service, copied);
         if (model.MustFailOver())
             violation = await JudgeAsync("E:failover");
-        await stack.Lab.PowerOnAsync(host);
+        await stack.PowerOnAsync(host);
         await SwitchRegistryAsync(model.IsRegistryAway);
     }
 
@@ -170,15 +161,16 @@ internal sealed class HistoryRun(LabStack stack)
         List<Observation> observations = [];
         foreach (var service in model.Running.Concat(model.Running.SkipLast(1)))
         {
-            var seen = await AwaitContainerAsync(service);
+            var seen = await stack.ObserveAsync(service);
             if (seen is not null && model.Judge(seen) is not null)
             {
-                await Task.Delay(Grace, TimeProvider.System);
-                seen = await AwaitContainerAsync(service);
+                // A violation has to last, because the cluster may still work when a command has failed.
+                await stack.PauseAsync();
+                seen = await stack.ObserveAsync(service);
             }
 
             if (seen is null)
-                return new(symptom, $"{service} does not run: {(await stack.TryAsync("problems")).Output}");
+                return new(symptom, $"{service} does not run: {await stack.DescribeProblemsAsync()}");
             if (model.Judge(seen) is { } found)
                 return found;
             observations.Add(seen);
@@ -186,14 +178,6 @@ internal sealed class HistoryRun(LabStack stack)
 
         model.Accept(observations);
         return null;
-    }
-
-    private Task<Observation?> AwaitContainerAsync(string service)
-    {
-        var began = TimeProvider.System.GetTimestamp();
-        return Shell.EventuallyAsync(
-            $"a container of {service}", () => stack.ObserveAsync(service),
-            seen => seen is not null || TimeProvider.System.GetElapsedTime(began) > TestTimeout.Default, Wait.Timeout);
     }
 
     private async Task<List<string>> ListVolumesAsync()

@@ -1,4 +1,4 @@
-namespace Orchestrator.Tests.Acceptance.Histories.Model;
+namespace Orchestrator.Tests.Histories.Model;
 
 /// <summary>The targets of the project's mounts below <c>/app</c>. The model names each file by its path there: <c>src/index</c>.</summary>
 internal static class Targets
@@ -34,6 +34,12 @@ internal sealed record ProjectMount(string Path, SourceKind Kind, string Source 
 
     /// <summary><c>data: follow</c></summary>
     internal bool Follows { get; init; }
+
+    /// <summary><c>sync: [vendor]</c></summary>
+    internal bool SyncsVendor { get; init; }
+
+    /// <summary><c>moved_from</c></summary>
+    internal string? MovedFrom { get; init; }
 
     internal string Target => Targets.FromPath(Path);
 

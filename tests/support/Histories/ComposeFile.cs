@@ -1,12 +1,15 @@
-using Orchestrator.Tests.Acceptance.Histories.Model;
+using Orchestrator.Tests.Histories.Model;
 
-namespace Orchestrator.Tests.Acceptance.Histories.Driver;
+namespace Orchestrator.Tests.Histories;
 
 /// <summary>Writes a project's Compose file.</summary>
 internal static class ComposeFile
 {
     /// <summary>Every host has it, and no registry.</summary>
     internal const string Image = "localhost:1/app";
+
+    /// <summary>It is in the registry, and has <c>VOLUME /app/db</c>.</summary>
+    internal const string DatabaseImage = "localhost:5000/db:1";
 
     /// <summary>SIGUSR1 makes it crash.</summary>
     private const string Server = """restart: always, command: [sh, -c, 'trap "exit 0" TERM; trap "exit 1" USR1; sleep 1d & wait']""";
@@ -41,19 +44,27 @@ internal static class ComposeFile
         var (isMigration, isBroken) = (service == "migrate", project.Broken == service);
         string[] dependencies = isMigration ? ["db"] : ["db", "web"];
         return Mapping(
-            (true, $"image: '{(mounts[true].Any() ? LabRegistry.Image : Image)}', environment: [RELEASE={project.Release}]"),
+            (true, $"image: '{(mounts[true].Any() ? DatabaseImage : Image)}', environment: [RELEASE={project.Release}]"),
             (isMigration, $"command: [sh, -c, exit {(isBroken ? 1 : 0)}], x-orch: {{run: before-deploy}}"),
             (!isMigration, isBroken ? BrokenServer : Server),
             (service is "migrate" or "worker", $"depends_on: [{string.Join(", ", dependencies.Intersect(project.Services))}]"),
             (true, $"volumes: [{string.Join(", ", mounts[false].Select(mount => Format(mount, project)))}]"));
     }
 
-    private static string Format(ProjectMount mount, Project project) => mount switch
+    private static string Format(ProjectMount mount, Project project)
     {
-        { Kind: SourceKind.AnonymousVolume } => $"/app/{mount.Path}",
-        { Follows: true } => $"{{type: bind, source: {mount.Source}, target: /app/{mount.Path}, x-orch: {{data: follow}}}}",
-        _ => $"'{project.SourceText(mount)}:/app/{mount.Path}{(mount.IsReadOnly ? ":ro" : "")}'",
-    };
+        if (mount.Kind == SourceKind.AnonymousVolume)
+            return $"/app/{mount.Path}";
+        var keys = Mapping(
+            (mount.Follows, "data: follow"), (mount.SyncsVendor, "sync: [vendor]"),
+            (mount.MovedFrom is not null, $"moved_from: {mount.MovedFrom}"));
+        if (keys == "{}")
+            return $"'{project.SourceText(mount)}:/app/{mount.Path}{(mount.IsReadOnly ? ":ro" : "")}'";
+        return Mapping(
+            (true, $"type: {(mount.Kind == SourceKind.NamedVolume ? "volume" : "bind")}"),
+            (true, $"source: {project.SourceText(mount)}, target: /app/{mount.Path}, x-orch: {keys}"),
+            (mount.IsReadOnly, "read_only: true"));
+    }
 
     private static string Mapping(params (bool IsPresent, string Text)[] entries) =>
         $"{{{string.Join(", ", entries.Where(entry => entry.IsPresent).Select(entry => entry.Text))}}}";

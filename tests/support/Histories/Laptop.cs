@@ -1,15 +1,16 @@
 using Orchestrator.Linux;
-using Orchestrator.Tests.Acceptance.Histories.Model;
+using Orchestrator.Tests.Histories.Model;
 
-namespace Orchestrator.Tests.Acceptance.Histories.Driver;
+namespace Orchestrator.Tests.Histories;
 
-/// <summary>The checkouts of a project. They lie below <c>/run</c>, which no host of a lab sees.</summary>
-internal sealed class Laptop : IDisposable
+/// <summary>The checkouts of a project, in a folder that no node sees.</summary>
+internal sealed class Laptop(string folder) : IDisposable
 {
-    private readonly string top = Directory.CreateDirectory($"/run/orch-test-{Guid.NewGuid():N}").FullName;
+    private readonly string top = Directory.CreateDirectory(folder).FullName;
     private Dictionary<string, string> saved = [];
+    private (string Checkout, string Names) committed;
 
-    /// <summary>Changes only the files that differ, as an editor would, and commits. Returns the path of the Compose file.</summary>
+    /// <summary>Changes only the files that differ, as an editor would. Returns the path of the Compose file.</summary>
     internal async Task<string> SaveAsync(Project project, string compose)
     {
         var checkout = $"{top}/checkout{project.CheckoutNumber}";
@@ -31,17 +32,28 @@ internal sealed class Laptop : IDisposable
         if (project.HasGit)
         {
             var tracked = project.MountedFiles.Where(file => project.IsTracked(file.Key)).Select(file => Locate(project, file.Key));
-            await CommandRunner.Machine.RunAsync($"""
-                env -C {checkout} GIT_CONFIG_GLOBAL=/dev/null sh -ec 'git init -q; git read-tree --empty
-                git add .gitignore {composePath} {string.Join(' ', tracked)}
-                git -c user.name=test -c user.email=test@example.invalid commit -q --allow-empty -m change'
-                """);
+            await CommitAsync(checkout, $".gitignore {composePath} {string.Join(' ', tracked)}");
         }
 
         return $"{checkout}/{composePath}";
     }
 
     public void Dispose() => FileTree.Delete(top);
+
+    /// <summary>Starting Git costs more than a simulated deploy, so an edit stays uncommitted until a file is added or removed.</summary>
+    private async Task CommitAsync(string checkout, string names)
+    {
+        if (committed == (checkout, names))
+            return;
+        committed = (checkout, names);
+        var script = $"""
+            cd {checkout}; export GIT_CONFIG_GLOBAL=/dev/null
+            if [ -d .git ]; then git read-tree --empty; else git init -q --template=; fi
+            git add {names}
+            exec git -c user.name=test -c user.email=test@example.invalid -c maintenance.auto=false commit -q --allow-empty -m change
+            """;
+        (await Shell.RunAsync("sh", ["-ec", script])).Succeeded();
+    }
 
     private static IEnumerable<string> ListIgnored(Project project)
     {

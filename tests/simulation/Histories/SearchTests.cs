@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Orchestrator.Tests.Histories;
 
-namespace Orchestrator.Tests.Acceptance.Histories;
+namespace Orchestrator.Tests.Simulation.Histories;
 
-/// <summary>The generator, the shrinker and the list of known faults, without a lab.</summary>
+/// <summary>The generator and the shrinker, without a cluster.</summary>
 public sealed class SearchTests
 {
-    private static readonly KnownFault Planted = new("", "A:.*", "!copies mount-uploads deploy.* write-upload rollback", "");
-
     private static readonly ImmutableArray<Step>[] Drawn =
         [.. Enumerable.Range(1, 200).Select(seed => HistoryGenerator.Generate((ulong)seed))];
 
@@ -24,14 +24,7 @@ public sealed class SearchTests
         Assert.Matches(@"^mount-uploads deploy\S* write-upload rollback$", string.Join(' ', shrunk.History));
 
         static Failure? Run(ImmutableArray<Step> history) => Enumerable.Range(1, history.Length).Select(count => history[..count])
-            .Where(Planted.IsPossibleIn).Select(start => new Failure(start, new("A:uploads", ""))).FirstOrDefault();
+            .Where(start => Regex.IsMatch(string.Join(' ', start), "mount-uploads.* deploy.* write-upload.* rollback"))
+            .Select(start => new Failure(start, new("A:uploads", ""))).FirstOrDefault();
     }
-
-    [Theory]
-    [InlineData("A:uploads", "git mount-uploads deploy write-upload deploy rollback", true)]
-    [InlineData("A:uploads", "copies mount-uploads deploy write-upload deploy rollback", false)]
-    [InlineData("B:uploads", "git mount-uploads deploy write-upload deploy rollback", false)]
-    [InlineData("A:uploads", "git mount-uploads deploy rollback write-upload deploy", false)]
-    public void A_known_fault_explains_only_its_symptom_after_its_steps(string symptom, string history, bool isExplained) =>
-        Assert.Equal(isExplained, Planted.Explains(new(Steps.Parse(history), new(symptom, ""))));
 }

@@ -1,44 +1,51 @@
 using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Tests.Acceptance.Histories.Model;
+using Orchestrator.Tests.Acceptance.Apps;
+using Orchestrator.Tests.Histories;
+using Orchestrator.Tests.Histories.Model;
 
-namespace Orchestrator.Tests.Acceptance.Histories.Driver;
+namespace Orchestrator.Tests.Acceptance.Histories;
 
 /// <summary>The stack <c>app</c> in a lab of its own. All changes go through the command line.</summary>
-internal sealed class LabStack(LabCluster lab) : IAsyncDisposable
+internal sealed class LabStack(LabCluster lab) : IStackDriver
 {
     private const string StartTime = "cut -d \" \" -f 22 /proc/1/stat";
 
-    private readonly Laptop laptop = new();
+    private readonly Laptop laptop = new($"/run/orch-test-{Guid.NewGuid():N}"); // no host of a lab sees /run
+    private readonly LabRegistry registry = new(lab);
     private readonly CommandRunner orch =
         new(["env", "ORCH_MONITOR=100ms", "BACKUP_KEY=test", "GIT_CONFIG_GLOBAL=/dev/null", .. lab.Orch().Prefix]);
 
-    internal LabCluster Lab => lab;
+    public StringBuilder Transcript { get; } = new();
 
-    internal LabRegistry Registry { get; } = new(lab);
-
-    /// <summary>The files and commands so far, with their outputs.</summary>
-    internal StringBuilder Transcript { get; } = new();
-
-    internal async Task PrepareAsync()
+    internal static async Task<IStackDriver> StartAsync(int workers)
     {
-        foreach (var host in lab.Hosts)
-            await lab.Orch(host).RunAsync($"tag busybox:latest {ComposeFile.Image}");
-        await orch.RunAsync("swarm update --dispatcher-heartbeat 3s --node-lost-after 15s");
+        var lab = workers > 0 ? await AppTasks.UpAsync() : await LabCluster.UpAsync(1);
+        try
+        {
+            foreach (var host in lab.Hosts)
+                await lab.Orch(host).RunAsync($"tag busybox:latest {ComposeFile.Image}");
+            await lab.Orch().RunAsync("swarm update --dispatcher-heartbeat 3s --node-lost-after 15s");
+            return new LabStack(lab);
+        }
+        catch
+        {
+            await lab.DisposeAsync();
+            throw;
+        }
     }
 
-    /// <summary>The command may fail.</summary>
-    internal async Task<ShellResult> TryAsync(string line)
+    public async Task<ShellResult> TryAsync(string line)
     {
         var result = await orch.TryAsync(line);
         Transcript.Append($"$ orch {line}\n{result.Output}{result.Error}(exit code {result.ExitCode})\n");
         return result;
     }
 
-    internal async Task<string> RunAsync(string line) => (await TryAsync(line)).Succeeded().Output.Trim();
+    private async Task<string> RunAsync(string line) => (await TryAsync(line)).Succeeded().Output.Trim();
 
-    internal async Task<ShellResult> DeployAsync(Project project, string flags)
+    public async Task<ShellResult> DeployAsync(Project project, string flags)
     {
         foreach (var mount in project.Mounts.Values.Where(mount => mount.Kind == SourceKind.NodePath))
             await lab.ScriptAsync(lab.Hosts[^1], $"mkdir -p {mount.Source}");
@@ -47,12 +54,50 @@ internal sealed class LabStack(LabCluster lab) : IAsyncDisposable
         return await TryAsync($"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app");
     }
 
-    /// <summary>Null if the stack has no version.</summary>
-    internal async Task<int?> ReadNumberAsync() => (await orch.TryAsync("stack history --format {{.Version}} app")).Output
+    public async Task<int?> ReadNumberAsync() => (await orch.TryAsync("stack history --format {{.Version}} app")).Output
         .Split('\n', StringSplitOptions.RemoveEmptyEntries).Max(line => (int?)int.Parse(line, CultureInfo.InvariantCulture));
 
+    public async Task<string> DescribeProblemsAsync() => (await TryAsync("problems")).Output;
+
+    public Task PauseAsync() => Task.Delay(IStackDriver.Pause, TimeProvider.System);
+
+    public Task CrashDaemonsAsync() => lab.CrashDaemonsAsync([.. lab.Hosts]);
+
+    public Task SwitchRegistryAsync(bool isAway) => isAway ? registry.StopAsync() : registry.StartAsync();
+
+    public Task BackUpAsync(string volume) => RunAsync($"volume backup {volume}");
+
+    public Task RestoreAsync(string volume) => RunAsync($"volume restore --only {volume}");
+
+    public async Task RemoveDanglingAsync(IEnumerable<string> volumes)
+    {
+        foreach (var volume in volumes.Intersect((await RunAsync("volume ls -q --filter dangling=true")).Split('\n')))
+            await TryAsync($"volume rm {volume}");
+    }
+
+    public async Task<string> PowerOffAsync(string service, IEnumerable<string> copied)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        foreach (var volume in copied)
+            await AwaitCopyAsync(volume, now);
+        var host = await FindHostAsync(service);
+        await registry.StopAsync(host);
+        await lab.PowerOffAsync(host);
+        return host;
+    }
+
+    public Task PowerOnAsync(string host) => lab.PowerOnAsync(host);
+
+    public Task<Observation?> ObserveAsync(string service)
+    {
+        var began = TimeProvider.System.GetTimestamp();
+        return Shell.EventuallyAsync(
+            $"a container of {service}", () => ReadContainerAsync(service),
+            seen => seen is not null || TimeProvider.System.GetElapsedTime(began) > TestTimeout.Default, Wait.Timeout);
+    }
+
     /// <summary>Null if the service has no container now.</summary>
-    internal async Task<Observation?> ObserveAsync(string service)
+    private async Task<Observation?> ReadContainerAsync(string service)
     {
         var result = await orch.TryAsync(Exec(service, """
             echo $RELEASE
@@ -66,11 +111,10 @@ internal sealed class LabStack(LabCluster lab) : IAsyncDisposable
         return new(service, int.Parse(lines[0], CultureInfo.InvariantCulture), files, lines[1].Split(' '));
     }
 
-    internal Task WriteAsync(string service, string path, string content) =>
+    public Task WriteAsync(string service, string path, string content) =>
         orch.EventuallyAsync(Exec(service, $"echo {content} >/app/{path}"));
 
-    /// <summary>Returns when the process is gone.</summary>
-    internal async Task CrashAsync(string service)
+    public async Task CrashAsync(string service)
     {
         var began = await orch.EventuallyAsync(Exec(service, StartTime));
         await Shell.EventuallyAsync(
@@ -78,14 +122,13 @@ internal sealed class LabStack(LabCluster lab) : IAsyncDisposable
             result => result.ExitCode != 0);
     }
 
-    internal async Task<string> FindHostAsync(string service)
+    private async Task<string> FindHostAsync(string service)
     {
         var tasks = await orch.EventuallyAsync($"service ps --format '{{{{.Node}}}} {{{{.CurrentState}}}}' app_{service}", " Running");
         return tasks.Split('\n').Select(task => task.Split(' ')).First(task => task[1] == "Running")[0];
     }
 
-    /// <summary>The volume that the target's writer has there; null for any other kind of mount.</summary>
-    internal async Task<string?> FindVolumeAsync(string target)
+    public async Task<string?> FindVolumeAsync(string target)
     {
         var service = Targets.Writer(target);
         var host = lab.Orch(await FindHostAsync(service));
@@ -95,7 +138,7 @@ internal sealed class LabStack(LabCluster lab) : IAsyncDisposable
     }
 
     /// <summary>Waits until a standby has the present content of the volume.</summary>
-    internal Task AwaitCopyAsync(string volume, DateTimeOffset written) => Shell.EventuallyAsync(
+    private Task AwaitCopyAsync(string volume, DateTimeOffset written) => Shell.EventuallyAsync(
         $"a new copy of {volume}", () => lab.ListAsync<VolumeOverview>("host1", "/orch/volumes"),
         all => all.Where(one => one.Volume.Name == volume).All(one => one.Volume.Status.Standbys.Any(copy => copy.SnapshotTime > written)),
         Wait.Timeout);

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Orchestrator.Tests.Acceptance.Histories.Model;
+namespace Orchestrator.Tests.Histories.Model;
 
 /// <summary>The files that a container may see, given the version of the project that it runs.</summary>
 /// <remarks>The first rule of <see cref="JudgeFile"/> that applies to a file decides.</remarks>
@@ -8,7 +8,7 @@ internal sealed class FileModel
 {
     private readonly HashSet<KeyValuePair<string, string>> sent = [];
     private readonly HashSet<string> deployedTargets = [];
-    private readonly HashSet<(string Target, string Source)> dataSources = [];
+    private readonly DataSources sources = new();
     private readonly Dictionary<string, string> lastSeen = [];
 
     /// <summary>The files that the application has written, and the data that came with a target's first deploy.</summary>
@@ -20,11 +20,12 @@ internal sealed class FileModel
 
     /// <summary>The project would take data from its target, or replace a file of the application.</summary>
     internal bool Endangers(Project project) =>
-        project.Mounts.Values.Any(mount => HasMoved(project, mount)) || Written.Any(file => IsConflict(project, file.Key, file.Value));
+        project.Mounts.Values.Any(mount => sources.HasMoved(project, mount)) || Written.Any(file => IsConflict(project, file.Key, file.Value));
 
     /// <param name="delivered">The mounts that the deploy has reported as running.</param>
-    internal void RecordDeploy(Project project, IEnumerable<ProjectMount> delivered)
+    internal void RecordDeploy(Project project, IReadOnlyList<ProjectMount> delivered)
     {
+        sources.RecordDeploy(project, delivered);
         foreach (var mount in delivered.Where(mount => !deployedTargets.Contains(mount.Target)))
         {
             foreach (var (path, content) in project.MountedFiles.Where(file => mount.Contains(file.Key) && Project.IsData(file.Key)))
@@ -34,6 +35,8 @@ internal sealed class FileModel
         deployedTargets.UnionWith(project.Mounts.Keys);
         sent.UnionWith(project.MountedFiles);
     }
+
+    internal void RecordRollback() => sources.RecordRollback();
 
     internal void RecordWrite(string path, string content, IEnumerable<Project> versions)
     {
@@ -77,7 +80,7 @@ internal sealed class FileModel
         if (data is { IsWritten: true })
         {
             if (found != data.Content)
-                return Expect(HasMoved(version, mount) ? 'B' : 'A', data.Content, found);
+                return Expect(sources.HasMoved(version, mount) ? 'B' : 'A', data.Content, found);
             return IsConflict(version, path, data) ? ('C', $"although its version has changed that file to {Quote(released)}") : null;
         }
 
@@ -86,7 +89,7 @@ internal sealed class FileModel
             return ('D', "which nobody has put there");
         if (FollowsRelease(version, mount, path))
             return Expect('C', released, found);
-        if (data is null || HasMoved(version, mount))
+        if (data is null || sources.HasMoved(version, mount))
             return null;
 
         // Without Git's word or a write beside it, nobody can tell the data of a first deploy from code that the user has edited.
@@ -96,7 +99,7 @@ internal sealed class FileModel
 
     private bool FollowsRelease(Project version, ProjectMount mount, string path)
     {
-        if (version.IsTracked(path))
+        if (version.IsTracked(path) || version.IsSynced(path))
             return true;
         if (Targets.IsForData(mount.Target) || IsWritten(mount.Target))
             return false;
@@ -105,20 +108,16 @@ internal sealed class FileModel
 
     private bool HasWriteBeside(string path) => Written.Any(file => Path.GetDirectoryName(file.Key) == Path.GetDirectoryName(path));
 
-    private bool HasMoved(Project version, ProjectMount mount) =>
-        dataSources.Any(known => known.Target == mount.Target && known.Source != Describe(version, mount));
-
     private void Add(string path, DataFile file, IEnumerable<Project> versions)
     {
         var target = Targets.FromPath(path);
         Data = Data.SetItem(path, file);
-        dataSources.UnionWith(versions.Select(version => (target, Describe(version, version.Mounts[target]))));
+        foreach (var version in versions)
+            sources.Add(version, version.Mounts[target]);
     }
 
     private static bool IsConflict(Project version, string path, DataFile file) =>
         version.IsTracked(path) && version.Files.GetValueOrDefault(path) != file.Replaced;
-
-    private static string Describe(Project version, ProjectMount mount) => $"{mount.Kind} {version.SourceText(mount)} {mount.Follows}";
 
     private static (char, string)? Expect(char invariant, string? expected, string? found) =>
         found == expected ? null : (invariant, $"instead of {Quote(expected)}");

@@ -1,0 +1,26 @@
+using Orchestrator.Tests.Histories;
+
+namespace Orchestrator.Tests.Simulation.Histories;
+
+/// <summary>Histories of a project's folder in one process. tests/support/Histories/README.md describes the method.</summary>
+public sealed class HistoryTests
+{
+    private readonly HistorySearch search = new(SimulatedStack.StartAsync);
+
+    [Fact]
+    [Trait("Seeded", "true")]
+    public Task Random_histories_break_no_invariant()
+    {
+        RequireRoot();
+        return search.CheckSeedsAsync([.. Seeds.Take(80)]);
+    }
+
+    [Fact]
+    public Task The_listed_histories_break_no_invariant()
+    {
+        RequireRoot();
+        return search.CheckRegressionsAsync();
+    }
+
+    private static void RequireRoot() => Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root for the attributes trusted.*");
+}

@@ -1,0 +1,55 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Worker.Images.Paths;
+
+namespace Orchestrator.Tests.Simulation.Histories;
+
+/// <summary>The leader and the nodes, which take turns in virtual time. Nothing happens between two calls.</summary>
+internal sealed class SimulatedCluster
+{
+    private static readonly TimeSpan BusyTick = TimeSpan.FromMilliseconds(100), IdleTick = TimeSpan.FromSeconds(1);
+
+    internal SimulatedCluster(string root, FileImages images, int workers)
+    {
+        (Root, Images, Leader) = (root, images, new(workers));
+        Hosts = [.. Leader.State.Nodes.Values.Select(node => new SimulatedHost(this, node.Id))];
+    }
+
+    internal string Root { get; }
+
+    /// <summary>All nodes share them.</summary>
+    internal FileImages Images { get; }
+
+    internal SimulatedLeader Leader { get; }
+
+    internal SimulatedRegistry Registry { get; } = new();
+
+    internal VolumeCopies Copies => field ??= new($"{Root}/backups");
+
+    internal List<SimulatedHost> Hosts { get; }
+
+    /// <summary>The last turn has changed nothing.</summary>
+    internal bool IsIdle { get; private set; }
+
+    internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(IReadOnlyList<Node> nodes, PathQuery query, CancellationToken stop) =>
+        await Task.WhenAll(nodes.Select(node => Hosts.Single(host => host.Id == node.Id).InspectAsync(query, stop)));
+
+    /// <summary>Returns false if the time has passed first.</summary>
+    internal async Task<bool> RunUntilAsync(Func<bool> isDone, TimeSpan limit)
+    {
+        IsIdle = false;
+        for (var end = Leader.Now + limit; !isDone();)
+        {
+            if (Leader.Now >= end)
+                return false;
+            Leader.Now += IsIdle ? IdleTick : BusyTick;
+            var before = Leader.State.Index;
+            Leader.Settle();
+            foreach (var host in Hosts.Where(host => host.IsOn))
+                await host.StepAsync();
+            IsIdle = Leader.State.Index == before;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,54 @@
+using System.Globalization;
+using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Tests.Histories.Model;
+using Orchestrator.Worker.Engine.Containers;
+
+namespace Orchestrator.Tests.Simulation.Histories;
+
+/// <summary>A container is its mounts. Each is an open descriptor, which keeps its file through a rename as a bind mount does.</summary>
+internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateRequest request) : IDisposable
+{
+    private readonly List<(string Target, bool ReadOnly, SafeFileHandle Source)> bound = [];
+
+    internal string Service => task.ServiceName["app_".Length..];
+
+    internal IReadOnlyList<Mount> Mounts => request.HostConfig!.Mounts;
+
+    internal IReadOnlyDictionary<string, string> Labels => request.Labels;
+
+    internal bool IsRunning { get; set; }
+
+    internal ContainerSnapshot Snapshot => new(
+        new() { Id = task.Id.Value, Name = Service, Created = default, ImageId = "", Config = request, HostConfig = request.HostConfig! },
+        new() { Status = IsRunning ? ContainerStatus.Running : ContainerStatus.Created }, Task.CompletedTask);
+
+    internal void Bind(Mount mount, string source) => bound.Add(
+        (mount.Target["/app/".Length..], mount.ReadOnly, Directory.Exists(source) ? FileOps.OpenDirectory(source) : File.OpenHandle(source)));
+
+    internal Observation Observe()
+    {
+        var files = from mount in bound
+                    let top = PathOf(mount.Source)
+                    from file in Directory.Exists(top) ? Directory.GetFiles(top, "*", SearchOption.AllDirectories) : [top]
+                    select (mount.Target + file[top.Length..], File.ReadAllText(file).TrimEnd());
+        var release = int.Parse(request.Env.Single()["RELEASE=".Length..], CultureInfo.InvariantCulture);
+        return new(Service, release, files.ToDictionary(), [.. bound.Where(mount => mount.ReadOnly).Select(mount => mount.Target)]);
+    }
+
+    internal void Write(string path, string content)
+    {
+        var (target, _, source) = bound.Single(mount => !mount.ReadOnly && path.StartsWith(mount.Target, StringComparison.Ordinal));
+        File.WriteAllText(PathOf(source) + path[target.Length..], $"{content}\n");
+    }
+
+    public void Dispose()
+    {
+        IsRunning = false;
+        bound.ForEach(mount => mount.Source.Dispose());
+    }
+
+    private static string PathOf(SafeFileHandle source) => $"/proc/self/fd/{source.DangerousGetHandle()}";
+}

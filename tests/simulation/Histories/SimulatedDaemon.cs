@@ -1,0 +1,80 @@
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using Orchestrator.Cli.Commands;
+using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Manager.Api;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
+
+namespace Orchestrator.Tests.Simulation.Histories;
+
+/// <summary>The real API of a simulated cluster on a Unix socket, and the real command line as its client.</summary>
+internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDisposable
+{
+    /// <summary>A stated commit saves each deploy a start of Git.</summary>
+    private static readonly Dictionary<string, string> Variables = new()
+    {
+        ["PATH"] = Environment.GetEnvironmentVariable("PATH")!, ["HOME"] = "/nonexistent", ["ORCH_MONITOR"] = "100ms",
+        ["BACKUP_KEY"] = "test", [GitCommit.Variable] = new('1', 40),
+    };
+
+    private readonly string socket;
+    private readonly TimeProvider time;
+    private readonly ApiRouter router;
+    private readonly KestrelServer server;
+
+    internal SimulatedDaemon(SimulatedCluster cluster)
+    {
+        (socket, time) = ($"{cluster.Root}/api.sock", cluster.Leader);
+        router = new(Release.Version, time, NullLogger<ApiRouter>.Instance);
+        var (node, logs) = (new ManagerNode(cluster.Leader), NullLoggerFactory.Instance);
+        var host = new ClusterApiHost(node, (image, _, _) => Task.FromResult(cluster.Registry.Resolve(image)));
+        ClusterApi.Map(router, node, host with { AskNodes = cluster.AskNodesAsync }, time, logs);
+        new StackPathApi(node, () => null, cluster.Images, time).Map(router);
+        var paths = new StackPathAccess(node, cluster.AskNodesAsync, time);
+        router.Around("POST", "/orch/stacks/{name}/paths", _ => async request =>
+            await request.ReplyAsync(await paths.AskAsync(request, await request.BodyAsync<PathQuery>())));
+        router.Map("GET", "/version", Permission.Deploy, request => request.ReplyAsync(new VersionReply { Version = Release.Version }));
+        cluster.Registry.Map(router);
+
+        var options = new KestrelServerOptions();
+        options.ListenUnixSocket(socket);
+        server = new(Options.Create(options), new SocketTransportFactory(Options.Create(new SocketTransportOptions()), logs), logs);
+    }
+
+    internal Task StartAsync() => server.StartAsync(this, CancellationToken.None);
+
+    internal async Task<ShellResult> RunAsync(string[] words)
+    {
+        await using StringWriter output = new(), error = new();
+        var shell = new Cli.Commands.Shell
+        {
+            Out = new(output), Error = new(error), OpenInput = () => Stream.Null, RawOut = Stream.Null, RawError = Stream.Null,
+            Environment = Variables, Folder = Path.GetDirectoryName(socket)!, Time = time,
+        };
+        var code = await CommandLine.RunAsync(["-H", $"unix://{socket}", .. words], shell, CancellationToken.None);
+        return new(string.Join(' ', words), code, output.ToString(), error.ToString());
+    }
+
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    public Task ProcessRequestAsync(HttpContext context) => router.DispatchAsync(context);
+
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await server.StopAsync(CancellationToken.None);
+        server.Dispose();
+    }
+}

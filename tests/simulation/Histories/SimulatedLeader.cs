@@ -1,0 +1,94 @@
+using System.Buffers.Binary;
+using Orchestrator.Manager.Deploys;
+using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Tests.Simulation.Histories;
+
+/// <summary>The only manager's state, with the plans of its control loop and its deploy loop, and the cluster's clock.</summary>
+internal sealed class SimulatedLeader : TimeProvider
+{
+    internal static readonly NodeId Id = new("host1");
+
+    private readonly IdSource ids;
+    private WorkQueue queue = new();
+    private OpenDeploys deploys;
+    private ulong counter;
+
+    internal SimulatedLeader(int workers)
+    {
+        ids = new(bytes =>
+        {
+            bytes.Clear();
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes, ++counter);
+        });
+        (Finder, deploys) = NewLoops();
+        var swarm = new Swarm { Id = "swarm", Spec = new() { Orchestration = new() { VolumeData = VolumeDataMode.Follow } } };
+        var availability = workers > 0 ? NodeAvailability.Drain : NodeAvailability.Active;
+        Apply(new InitSwarm(swarm, NewNode(Id, new() { Role = NodeRole.Manager, Availability = availability })) { At = Now });
+        foreach (var number in Enumerable.Range(2, workers))
+            Apply(new JoinNode(NewNode(new($"host{number}"), new() { Role = NodeRole.Worker })) { At = Now });
+    }
+
+    internal InMemoryCluster Cluster { get; } = new() { Rules = ApplyRules.Newest };
+
+    internal ClusterState State => Cluster.Current;
+
+    internal DateTimeOffset Now { get; set; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    internal ProblemFinder Finder { get; private set; }
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public override DateTimeOffset GetUtcNow() => Now;
+
+    public override long GetTimestamp() => Now.UtcTicks;
+
+    internal void Apply(Command command)
+    {
+        Cluster.Do(command);
+        Now += TimeSpan.FromMilliseconds(1);
+    }
+
+    /// <summary>The new process knows only the snapshot.</summary>
+    internal async Task RestartAsync()
+    {
+        using var snapshot = new MemoryStream([.. StateSnapshot.Lines(State).SelectMany(line => line)]);
+        Cluster.Current = await StateSnapshot.ReadAsync(snapshot, CancellationToken.None);
+        (queue, (Finder, deploys)) = (new(), NewLoops());
+    }
+
+    /// <summary>Runs the loops until they wait for a node or for time.</summary>
+    internal void Settle()
+    {
+        for (var turns = 0; turns < 100; turns++)
+        {
+            if (ControlTurn.Plan(queue, State, Now, ids).Commands is [_, ..] commands)
+                Apply(new Turn(commands) { At = Now });
+            else if (deploys.Plan(State, Now).Commands is [var step, ..])
+                Apply(step);
+            else if (!queue.HasWork)
+                return;
+        }
+
+        throw new InvalidOperationException("the leader does not rest");
+    }
+
+    private static Node NewNode(NodeId id, NodeSpec spec) => new()
+    {
+        Id = id, Spec = spec, Status = new() { State = NodeState.Ready },
+        Description = new() { Hostname = id.Value, Engine = new() { EngineVersion = Release.Version } },
+    };
+
+    private (ProblemFinder, OpenDeploys) NewLoops()
+    {
+        var finder = new ProblemFinder(() => State, () => new(Id, Id, []), this);
+        return (finder, new(finder, this, ids));
+    }
+}
