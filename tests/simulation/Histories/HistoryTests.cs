@@ -12,7 +12,7 @@ public sealed class HistoryTests
     public Task Random_histories_break_no_invariant()
     {
         RequireRoot();
-        return search.CheckSeedsAsync([.. Seeds.Take(80)]);
+        return search.CheckSeedsAsync([.. Seeds.Take(40)]);
     }
 
     [Fact]

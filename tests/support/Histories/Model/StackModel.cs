@@ -68,7 +68,8 @@ internal sealed class StackModel
             AllowPreparedDatabase(project);
         }
 
-        var edits = project.MountedFiles.Except(Deployed.MountedFiles).Where(file => Targets.FromPath(file.Key) == Targets.Code);
+        var edits = project.MountedFiles.Except(Deployed.MountedFiles).Where(file => Targets.FromPath(file.Key) == Targets.Code)
+            .Where(file => Files.Data.GetValueOrDefault(file.Key)?.Replaced != file.Value); // a failed deploy may have delivered it
         unnamedEdits = [.. edits.Where(file => !(result.Output + result.Error).Contains(file.Key.Split('/')[1], StringComparison.Ordinal))];
         (Deployed, lastWorked) = (project, allowed);
         return null;
