@@ -81,7 +81,7 @@ public static class MountRecords
         return record with
         {
             Files = (mounts.Find(one => one.Files == stored?.Files) ?? mounts.MinBy(one => one.Users[0].Subpath.Length)!).Files,
-            Locations = stored?.Source == record.Source ? stored.Locations : [],
+            Locations = stored?.Locations ?? [],
             Users = [.. users.OrderBy(user => user.Service, StringComparer.Ordinal)],
         };
     }
