@@ -17,6 +17,9 @@ internal sealed class SimulatedCluster
 
     internal string Root { get; }
 
+    /// <summary>The paths of the hosts. Below <c>/dev</c> they would count as the system's.</summary>
+    internal string HostPaths => Path.Join(Path.GetTempPath(), Path.GetFileName(Root));
+
     /// <summary>All nodes share them.</summary>
     internal FileImages Images { get; }
 

@@ -22,7 +22,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
     internal NodeId Id => id;
 
     /// <summary>The folder that stands for the host's <c>/</c>.</summary>
-    internal string Top { get; } = $"{cluster.Root}/{id}";
+    internal string Top { get; } = $"{cluster.HostPaths}/{id}";
 
     internal bool IsOn { get; private set; } = true;
 
@@ -33,7 +33,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
 
     internal VolumeStore Store => field ??= new(new()
     {
-        Root = Directory.CreateDirectory($"{Top}/orch/volumes").FullName, Time = cluster.Leader, Log = NullLogger<VolumeStore>.Instance,
+        Root = Directory.CreateDirectory($"{cluster.Root}/{id}").FullName, Time = cluster.Leader, Log = NullLogger<VolumeStore>.Instance,
     });
 
     /// <summary>It has the machine's clock, because it compares that with the times of files.</summary>
@@ -46,7 +46,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
 
     internal async Task<PathReport> InspectAsync(PathQuery query, CancellationToken stop)
     {
-        var report = await new PathInspector(Folders, Store, $"{Top}/orch")
+        var report = await new PathInspector(Folders, Store, cluster.Root)
             .InspectAsync(query with { Paths = [.. query.Paths.Select(path => Top + path)] }, stop);
         return report with
         {

@@ -132,6 +132,8 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
             container.Dispose();
         laptop.Dispose();
         FileTree.Delete(cluster.Root);
+        if (Directory.Exists(cluster.HostPaths))
+            FileTree.Delete(cluster.HostPaths);
     }
 
     private async Task RequestAsync(VolumeCommand command)

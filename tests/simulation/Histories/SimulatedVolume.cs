@@ -17,6 +17,7 @@ internal sealed class SimulatedVolume(SimulatedCluster cluster, SimulatedHost ho
     private VolumeStatus observed = new();
     private (ulong? Order, bool HasUsers)? job;
     private (OwnedVolume? Record, int Events) seen;
+    private bool isScanDue;
     private byte[] reported = [];
 
     public string? Refusal => null;
@@ -48,6 +49,7 @@ internal sealed class SimulatedVolume(SimulatedCluster cluster, SimulatedHost ho
     {
         if (ReferenceEquals(seen.Record, newest) && seen.Events == host.Events)
             return null;
+        isScanDue |= seen.Events != host.Events;
         (record, seen) = (newest, (newest, host.Events));
         var isCurrent = Local?.Owner?.IsOf(record) == true;
         if (!isCurrent && (IsPrimary || record.IsActive))
@@ -86,9 +88,10 @@ internal sealed class SimulatedVolume(SimulatedCluster cluster, SimulatedHost ho
             await Folder.EndTrialsAsync(FilesJob.StackOf(record), CancellationToken.None);
         else if (job != (record.Files.Number, IsInUse))
             observed = observed with { Files = await Folder.ApplyAsync(record.Files, CancellationToken.None) };
-        job = (record.Files?.Number, IsInUse);
-        if (record.Status.IsWritten != true)
+        isScanDue |= job != (record.Files?.Number, IsInUse);
+        if (isScanDue && record.Status.IsWritten != true)
             observed = observed with { IsWritten = await IsWrittenAsync() ?? observed.IsWritten };
+        (job, isScanDue) = ((record.Files?.Number, IsInUse), false);
         return observed with
         {
             ActiveEpoch = record.Epoch,

@@ -35,7 +35,7 @@ internal sealed class DataSources
         former.Clear();
     }
 
-    private static bool Means(Project version, ProjectMount mount, (Project Version, ProjectMount Mount) known)
+    internal static bool Means(Project version, ProjectMount mount, (Project Version, ProjectMount Mount) known)
     {
         var knownText = known.Version.SourceText(known.Mount);
         if (mount.MovedFrom == knownText)

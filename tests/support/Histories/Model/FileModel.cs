@@ -77,6 +77,8 @@ internal sealed class FileModel
     private (char, string)? JudgeFile(Project version, ProjectMount mount, string path, string? found)
     {
         var (data, released) = (Data.GetValueOrDefault(path), version.Files.GetValueOrDefault(path));
+        if (version.HasOwnCode)
+            return version.IsIgnored(path) ? null : Expect('C', released, found);
         if (data is { IsWritten: true })
         {
             if (found != data.Content)

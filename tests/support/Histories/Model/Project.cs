@@ -29,6 +29,9 @@ internal sealed record Project
     /// <summary>The Compose file lies in <c>deploy/</c>.</summary>
     internal bool IsFileMoved { get; init; }
 
+    /// <summary>The worker was left out of a deploy that gave <c>web</c> another source, so it sees none of its writes.</summary>
+    internal bool HasOwnCode { get; init; }
+
     internal bool HasGit { get; init; }
 
     internal bool IgnoresData { get; init; }

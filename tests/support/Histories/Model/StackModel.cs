@@ -64,6 +64,7 @@ internal sealed class StackModel
             allowed = allowed.SetItem(service, [project]);
         if (only is not null)
         {
+            AllowOwnCode(project);
             AllowSharedCode(project);
             AllowPreparedDatabase(project);
         }
@@ -151,6 +152,14 @@ internal sealed class StackModel
     private void AllowSharedCode(Project project) => Allow("worker", allowed["worker"]
         .Where(version => version.CanWrite(Targets.Code) || Files.IsWritten(Targets.Code))
         .Select(version => version with { Files = project.Files }));
+
+    /// <summary>A worker that is left out keeps a source without data, or its read-only files.</summary>
+    private void AllowOwnCode(Project project) => Allow("worker",
+        from version in allowed["worker"]
+        where !Files.IsWritten(Targets.Code)
+        from own in version.MountsOf("worker")
+        where own.IsReadOnly || !DataSources.Means(project, project.Mounts[Targets.Code], (version, own))
+        select version with { HasOwnCode = true });
 
     private void Allow(string service, IEnumerable<Project> versions) =>
         allowed = allowed.SetItem(service, [.. allowed[service].Union(versions)]);
