@@ -52,6 +52,11 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
             throw new CommandException(string.Join('\n', all));
     }
 
+    /// <summary>Only the image says whether a target that the file lacks is one of its volumes.</summary>
+    private static bool HasFurtherTargets(ServiceMounts former, ServiceSpec service) => former.Mounts
+        .ExceptBy(service.TaskTemplate.ContainerSpec!.Mounts.Select(mount => mount.Target), mount => mount.Target, StringComparer.Ordinal)
+        .Any(mount => !PathMounts.IsPlacement(mount));
+
     private StackPaths Describe()
     {
         var dependencies = file.Services.Where(service => service.RunsBeforeDeploy).SelectMany(service => service.DependsOn)
@@ -118,7 +123,8 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
             from service in spec.Services
             let image = service.TaskTemplate.ContainerSpec!.Image
             let former = deployed.Services.FirstOrDefault(known => known.Name == service.Name)
-            where !service.Mode.IsJob && former?.HasVolumesOf(image) != true
+            where !service.Mode.IsJob
+            where former?.HasVolumesOf(image) != true || HasFurtherTargets(former, service)
             select (Image: image, Former: former)).ToList();
         await cluster.PrefetchVolumesAsync(changed.Select(one => one.Image).Where(IsLookedUp), stop);
         foreach (var (image, former) in changed)
