@@ -48,7 +48,9 @@ public static class AnonymousVolumePlan
             if (written.IsLocal)
                 return null;
             var isKept = known is not null || written is { AsksForVolume: true } or { IsShared: true };
-            var reason = isKept ? null : FindStatedReason(service, context) ?? FindFormerReason(deployed, mount.Target, context);
+            var isAdded = mounts.Contains(mount) && deployed?.Mounts.Any(old => Clean(old.Target) == Clean(mount.Target)) == false;
+            var formerReason = isAdded ? null : FindFormerReason(deployed, mount.Target, context);
+            var reason = isKept ? null : FindStatedReason(service, context) ?? formerReason;
             if (reason is not null)
             {
                 if (!service.Mode.IsJob && deployed?.HasVolumesOf(image) != true)
