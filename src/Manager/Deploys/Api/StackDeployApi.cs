@@ -7,6 +7,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -113,6 +114,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
             warnings.AddRange(MountRecordPlan.WarnOfOtherStacks(access.State, name, mounts, request.Deployer?.Spec));
         var deploy = CreateCommand(request, name, Complete(request, name, mounts?.Spec ?? spec, warnings)) with
         {
+            Unawaited = VolumeFilesPlan.IsAvailable(access.State) ? request.Queries("skipped") : [],
             UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, spec, spec.Paths?.ImpliedDependencies ?? []),
         };
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);

@@ -345,7 +345,7 @@ public static partial class ClusterCapabilities
         StoredProperties =
         [
             "Files", "Status.IsWritten", "Origin.WasUnwritten", "StoredMounts", "Effects.Mounts", "Effects.WrittenVolumes", "Spec.Paths",
-            "Plan.Mounts", "UpdatedLast", "UnwrittenData", "MovedWriters",
+            "Plan.Mounts", "UpdatedLast", "Unawaited", "UnwrittenData", "MovedWriters",
         ],
     });
 
