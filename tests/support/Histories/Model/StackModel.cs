@@ -132,6 +132,10 @@ internal sealed class StackModel
             return null;
         }
 
+        // By its depends_on, a new task of the worker waits for a database that has never got its image.
+        if (lacksImage && !Running.Contains("db"))
+            Allow("worker", [project with { Broken = "worker" }]);
+
         // An automatic rollback spares a service that has written data, because its old version may be unable to read that.
         var rollsBack = project.RollsBack && lastWorked != Undeployed;
         rolledBackRelease = rollsBack ? project.Release : null;
