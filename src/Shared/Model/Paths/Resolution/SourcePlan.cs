@@ -183,8 +183,10 @@ internal sealed class SourcePlan
             var isUnwritten = IsUnwritten(record);
             if (isUnwritten && !Overlapping(record.Source).Any(NeedsVolume))
                 continue;
+
+            // Only a source that was read-only in between is mirrored. Any other may have the data of its first deploy.
             var files = isUnwritten ? FindFiles(record.Source)?.Files : null;
-            Folders.Add(new(record with { Files = files ?? record.Files }) { IsNew = isUnwritten });
+            Folders.Add(new(record with { Files = files ?? record.Files }) { IsNew = files is not null });
         }
     }
 
