@@ -28,10 +28,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
     private bool IsRollback => command is RestoreStack or RestoreService or UpdateService { Rollback: true };
 
     /// <summary><c>service update</c> names the mount that it changes, and the stock client could not consent to a loss.</summary>
-    private List<SourceChange> Changes => field ??= changed.Count > 0 && (command is DeployStack || IsRollback)
-        ? new SourceChangePlan(before, [.. after.ServiceIndex.InStack(stack).Select(service => service.Spec)])
-            .List(StoredMounts.Read(before, stack)).FindAll(change => change.IsReplaced || !IsRollback)
-        : [];
+    private List<SourceChange> Changes => field ??= command is DeployStack || IsRollback ? ListChanges() : [];
 
     private List<OwnedVolume> Used => field ??=
     [
@@ -81,6 +78,26 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         // The name of one slot's volume stands for a template after moved_from.
         bool IsJudged(string volume) => VolumeMounts.Render(volume, new(""), "", 1) is { } name && before.Volumes.ContainsKey(name)
             && (judged.Contains(volume) || after.ServiceIndex.References.Mounting(name).Any());
+    }
+
+    /// <summary>After an update has paused, the old tasks go on writing sources that the service's spec no longer has.</summary>
+    private List<SourceChange> ListChanges()
+    {
+        var outdated = (
+            from service in before.ServiceIndex.InStack(stack)
+            where !ReferenceEquals(service, after.Services.GetValueOrDefault(service.Id))
+            from counts in before.Tasks.IndexFor(service.Id).Templates
+            where counts.Tasks.Serving > 0 && !ReferenceEquals(counts.Template, service.Spec.TaskTemplate)
+            select service.Spec with { TaskTemplate = counts.Template }).ToList();
+        if (changed.Count + outdated.Count == 0)
+            return [];
+        var records = StoredMounts.Read(before, stack, before.ServiceIndex.InStack(stack).Select(service => service.Spec).Concat(outdated));
+        return
+        [
+            .. new SourceChangePlan(before, [.. after.ServiceIndex.InStack(stack).Select(service => service.Spec)]).List(records)
+                .Where(change => change.IsReplaced || !IsRollback)
+                .DistinctBy(change => $"{change.Record.Key} {change.User.Service} {change.Target}", StringComparer.Ordinal),
+        ];
     }
 
     /// <summary>The one rule of loss: a service would not find at a target the data that it has written there.</summary>
