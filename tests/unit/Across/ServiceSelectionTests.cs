@@ -15,6 +15,7 @@ public sealed class ServiceSelectionTests
           migrate: {image: "app:1", depends_on: [db], x-orch: {run: before-deploy}}
           db: {image: "db:1"}
           cache: {image: "cache:1"}
+          api: {image: "api:1", ports: ["8080:80"]}
         configs: {site: {content: a}, queues: {content: b}}
         """;
 
@@ -23,11 +24,14 @@ public sealed class ServiceSelectionTests
     [Theory]
     [InlineData("web", "shop_migrate shop_web", "shop_site")]
     [InlineData("shop_worker", "shop_migrate shop_worker", "shop_queues")]
+    [InlineData("api", "shop_api shop_migrate", "")]
     [InlineData("db", "shop_db", "")]
     [InlineData("cache", "shop_cache", "")]
     public void A_service_comes_with_its_migration_and_its_configs_and_with_nothing_else(string name, string services, string configs)
     {
-        var sent = new ServiceSelection(file, "shop", ServiceSelection.ListSkipped(file, "shop", [name])).Apply(FileScene.Read(Text));
+        var selection = new ServiceSelection(file, "shop", ServiceSelection.ListSkipped(file, "shop", [name]));
+        var sent = selection.Apply(FileScene.Read(Text));
+        Assert.NotEqual(services.Contains("migrate", StringComparison.Ordinal), selection.ListWarnings().Any());
         Assert.Equal(services, string.Join(' ', sent.Services.Select(service => service.Name).Order(StringComparer.Ordinal)));
         Assert.Equal(configs, string.Join(' ', sent.Configs.Select(config => config.Name)));
     }

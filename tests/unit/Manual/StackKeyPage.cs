@@ -30,7 +30,7 @@ internal static class StackKeyPage
         var sections = ReadSections();
         var described = sections.SelectMany(section => section.Paths).ToHashSet(StringComparer.Ordinal);
         var problems = new List<string>();
-        var text = string.Concat(sections.Select(section => Describe(section, described, problems)));
+        var text = string.Concat(sections.Select(section => Describe(section, sections, described, problems)));
         if (problems.Count > 0)
             throw new InvalidDataException($"{MeaningsFile}:\n{string.Join('\n', problems)}");
         return Markdown.Title("Keys of a stack file") + """
@@ -51,11 +51,15 @@ internal static class StackKeyPage
             .Where(path => !described.Overlaps([path, $"{path}[]", $"{path}.NAME"]));
     }
 
-    private static string Describe(Section section, HashSet<string> described, List<string> problems)
+    private static string Describe(Section section, List<Section> all, HashSet<string> described, List<string> problems)
     {
+        // A mapping can have the keys of several sections.
+        IEnumerable<string> KeysOf(string path) => StackKeyProbe.Keys(path).Except(
+            all.Where(other => other != section && other.Paths.Contains(path)).SelectMany(other => other.Rows, (_, row) => row.Key));
+
         var first = section.Paths[0];
-        var keys = StackKeyProbe.Keys(first).ToList();
-        problems.AddRange(section.Paths.Skip(1).Where(path => !StackKeyProbe.Keys(path).SequenceEqual(keys, StringComparer.Ordinal))
+        var keys = KeysOf(first).ToList();
+        problems.AddRange(section.Paths.Skip(1).Where(path => !KeysOf(path).SequenceEqual(keys, StringComparer.Ordinal))
             .Select(path => $"{path} has other keys than {first}"));
         problems.AddRange(section.Rows
             .Where(row => !keys.Contains(row.Key, StringComparer.Ordinal) && !described.Contains(StackKeyProbe.Join(first, row.Key)))

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -28,6 +29,10 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         return [.. file.Services.Select(service => service.Name).Except(chosen.Select(service => service.Name), StringComparer.Ordinal)];
     }
 
+    /// <summary>The file does not say which services need a migration, so the user learns of each that is left out.</summary>
+    internal IEnumerable<string> ListWarnings() => Skipped.Where(job => job.RunsBeforeDeploy)
+        .Select(job => $"WARNING: the migration {job.Name} does not run: add \"--only {job.Name}\" if this release needs it");
+
     /// <summary>The manager must not take the other services for ones that have left the file.</summary>
     internal string WithSkipped(string path) => EngineClient.Query(path, [.. SkippedNames.Select(name => ("skipped", (string?)name))]);
 
@@ -39,7 +44,7 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         var services = spec.Services.ExceptBy(SkippedNames, service => service.Name, StringComparer.Ordinal).ToList();
         var configs = services.SelectMany(service => service.TaskTemplate.ContainerSpec!.Configs, (_, use) => use.ConfigName)
             .Concat(services.SelectMany(service => service.Orch?.Routes ?? [], (_, route) => route.ErrorPage).OfType<string>());
-        var paths = spec.Paths!;
+        var paths = spec.Paths ?? new();
         var ofVolumes = paths.Sources.SelectMany(source => source.Settings).Concat(paths.VolumeDefaults)
             .Where(setting => VolumeLabels.NamesSecret(setting.Key)).Select(setting => setting.Value);
         var secrets = services.SelectMany(ListSecrets).Concat(ofVolumes);
@@ -58,14 +63,17 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         ?? throw new CommandException(
             $"--only: the file has no service '{name}': choose from {string.Join(", ", file.Services.Select(service => service.Name))}");
 
-    /// <summary>A service on which the migration depends comes before it, and may be deployed to be filled from a dump.</summary>
+    /// <summary>A database or a cache is no part of the application, and may be deployed to be filled from a dump.</summary>
     private static bool Needs(ComposeService service, ComposeService job)
     {
         if (service.DependsOn.Any(need => need.Service == job.Name
             && (job.RunsBeforeDeploy || need.Condition == DependencyCondition.Completed)))
             return true;
-        var hasCodeOfJob = service.Image == job.Image;
-        return job.RunsBeforeDeploy && !job.DependsOn.Any(need => need.Service == service.Name && !(need.IsImplied && hasCodeOfJob));
+        if (!job.RunsBeforeDeploy || job.DependsOn.Any(need => need.Service == service.Name))
+            return false;
+        var onlyServes = service.Ports.Count > 0 && !DataServices.MayWrite(service.Container.Mounts);
+        return onlyServes || service.Image == job.Image
+            || service is { Build: not null } or { Routes.Count: > 0 } or { DependsOn.Count: > 0 };
     }
 
     private static IEnumerable<string> ListSecrets(ServiceSpec service) =>

@@ -87,6 +87,7 @@ internal static class StackDeploy
         var output = options.Quiet ? TerminalWriter.Discard : call.Shell.Out;
         var wait = new ServiceWaiter(call) { Quiet = options.Quiet, Stack = stack, Period = options.Monitor };
         var (began, selection) = (options.Began ?? call.Shell.Time.GetTimestamp(), new ServiceSelection(file, stack, options.Skipped));
+        await call.WarnAsync(selection.ListWarnings());
         await images.SkipAsync(selection.Skipped, stack, stop);
         await images.BuildAsync(selection.Chosen, stack, output, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);

@@ -14,6 +14,7 @@ internal static class StackDryRun
         Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
     {
         var selection = new ServiceSelection(file, stack, options.Skipped);
+        await call.WarnAsync(selection.ListWarnings());
         await images.SkipAsync(selection.Skipped, stack, stop);
         await images.SkipBuildsAsync(selection.Chosen, stack, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);

@@ -115,7 +115,9 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
             var isCertain = change.Record.Kind != MountKind.NodePath || !(isPrepared || isFile);
             yield return ProblemTypes.DataLeftBehind.On(
                 ProblemSubject.For(after.ServiceIndex.Named(change.User.Service)!) with { Id = change.User.Service },
-                ("part", change.Target), ("source", NameOf(change.Record)),
+                ("part", change.Target), ("source", change.Record.Kind == MountKind.NodePath
+                    ? change.Record.NodePath
+                    : $"volume {StoredMounts.VolumesOf(before, change.Record)[0].Name}"),
                 (ConsentPlan.Alternative, isCertain ? Advise(change) : null));
         }
 

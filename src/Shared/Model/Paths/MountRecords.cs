@@ -8,6 +8,9 @@ namespace Orchestrator.Shared.Model.Paths;
 /// </summary>
 public static class MountRecords
 {
+    /// <summary>Slots are numbered from 1, but a scaling can leave some without a volume.</summary>
+    private const int MaxSlotGap = 16;
+
     /// <summary>The mounted sources come first, and the others in the order in which they were last mounted.</summary>
     /// <param name="volumes">See <see cref="StackMounts.Volumes"/>.</param>
     public static List<MountRecord> Merge(
@@ -36,9 +39,15 @@ public static class MountRecords
         var found = new HashSet<string>(StringComparer.Ordinal);
         foreach (var service in record.Volume is null ? [] : record.Users.Select(user => user.Service).DefaultIfEmpty(""))
         {
-            var names = Enumerable.Range(1, int.MaxValue).Select(slot => VolumeMounts.Render(record.Volume!, new(""), service, slot) ?? "");
-            foreach (var name in names.TakeWhile(exists).TakeWhile(found.Add))
+            for (var (slot, last) = (1, 0); slot <= last + MaxSlotGap; slot++)
+            {
+                if (VolumeMounts.Render(record.Volume!, new(""), service, slot) is not { } name || !found.Add(name))
+                    break;
+                if (!exists(name))
+                    continue;
+                last = slot;
                 yield return name;
+            }
         }
     }
 

@@ -119,7 +119,7 @@ internal sealed class ContainerTaskExecutor(
     {
         if (!task.NamesImageVolumes || !task.ServiceLabels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
             return request;
-        var named = AnonymousVolumePlan.ListForTask(task.Task, stack, await containers.ListImageVolumesAsync(request.Image!, stop));
+        var named = AnonymousVolumePlan.ListForTask(task.Task, stack, await containers.Content.ListImageVolumesAsync(request.Image!, stop));
         return request with { HostConfig = request.HostConfig! with { Mounts = [.. request.HostConfig.Mounts, .. named] } };
     }
 

@@ -396,8 +396,4 @@ public sealed class ContainerHost : IAsyncDisposable
         lock (guard)
             loops.Remove(removed);
     }
-
-    /// <summary>The paths that an image of this host declares as volumes.</summary>
-    internal async Task<IEnumerable<string>> ListImageVolumesAsync(string image, CancellationToken stop) =>
-        (await services.Images.ResolveAsync(image, stop))?.Config.Volumes.Keys ?? [];
 }

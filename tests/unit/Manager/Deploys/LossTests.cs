@@ -32,7 +32,6 @@ public sealed class LossTests
     [InlineData(Copies, "{}", "StandbysRemoved", "has 0 standby copies instead of 1; it keeps the others until")]
     [InlineData(Admin + "basic_auth: vault}]}}}", "{}", "RouteUnprotected", "route shop.example/admin is served without its password")]
     [InlineData(Admin + "forward_auth: {service: db, port: 80}, allow: [10.0.0.0/8]}]}}}", Admin + "}]}}}", "RouteUnprotected", "its login and its allow list")]
-    [InlineData("{services: {db: {volumes: ['old:/old']}}, volumes: {old: {}}}", "{}", "VolumeUnmounted", "no service mounts volume shop_old")]
     public async Task A_script_goes_on_with_a_warning_and_an_event_that_lasts_until_it_is_acknowledged(
         string before, string after, string code, string words)
     {
@@ -46,6 +45,35 @@ public sealed class LossTests
         Assert.Equal([code], scene.Events);
         await scene.SendAsync(null, "POST", "/orch/problems/ack", new ProblemRequest { Code = code, Subject = reply.Plan!.Losses[0].Subject });
         Assert.Empty(scene.Events);
+    }
+
+    [Theory]
+    [InlineData("['data:/data', 'old:/elsewhere']", null)]
+    [InlineData("['data:/data', 'old:/old', 'new:/new']", null)]
+    [InlineData("['data:/data']", "at /old, which stays in volume shop_old; to keep the data, mount it again")]
+    [InlineData("['data:/data', 'new:/old']", "{moved_from: old}")]
+    [InlineData("['data:/old', 'old:/data']", "{moved_from: data}")]
+    [InlineData("['data:/data', 'old:/old', 'new:/old/part']", "no longer has its data at /old/part")]
+    public async Task A_change_that_takes_data_from_its_target_needs_consent_also_from_a_script(string mounts, string? words)
+    {
+        await scene.RunAsync(Read("['data:/data', 'old:/old']"));
+
+        var call = await scene.DeployAsync(null, Read(mounts));
+
+        Assert.Equal(words is null ? 200 : 409, call.Status);
+        Assert.Contains(words ?? "", FileScene.MessageOf(call), StringComparison.Ordinal);
+        await scene.RunAsync(Read(mounts), "&force=1");
+
+        static StackSpec Read(string list) =>
+            FileScene.Read($"{{services: {{db: {{image: 'db:1', volumes: {list}}}}}, volumes: {{data: , old: , new: }}}}");
+    }
+
+    [Fact]
+    public async Task The_data_of_a_pruned_service_is_left_with_an_event()
+    {
+        await scene.RunAsync(FileScene.Read(Base));
+        await scene.RunAsync(FileScene.Read(Base, "services: {db: !reset null}") with { Prune = true });
+        Assert.Equal(["VolumeUnmounted"], scene.Events);
     }
 
     [Fact]

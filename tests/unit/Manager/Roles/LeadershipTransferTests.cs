@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Roles;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
@@ -26,14 +27,16 @@ public sealed class LeadershipTransferTests
     {
         var managers = new FakeManagers { Refusals = int.MaxValue };
         var control = new FakeControl();
-        var unheard = await Assert.ThrowsAsync<RpcException>(
-            () => Going(managers, control).LeaveAsync(TimeSpan.FromMilliseconds(300), TestContext.Current.CancellationToken));
+        var time = new FakeTimeProvider();
+        var leaving = Going(managers, control, time).LeaveAsync(Timeout, TestContext.Current.CancellationToken);
+        time.Advance(Timeout);
+        var unheard = await Assert.ThrowsAsync<RpcException>(() => leaving);
         Assert.Equal(("nobody takes it", 0), (unheard.Detail, control.LeaveCalls));
     }
 
-    private static LeadershipTransfer Going(FakeManagers managers, FakeControl control) => new(
+    private static LeadershipTransfer Going(FakeManagers managers, FakeControl control, TimeProvider? time = null) => new(
         Self, managers, new ControlCaller(() => [new ManagerPeer { Address = "there:2377" }], _ => control, TimeProvider.System),
-        TimeProvider.System, NullLogger.Instance);
+        time ?? TimeProvider.System, NullLogger.Instance);
 
     private sealed class FakeManagers : IManagers
     {

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Paths.Resolution;
 
@@ -65,7 +66,7 @@ public static class AnonymousVolumePlan
             var slot = service.Mode.IsGlobal ? "" : "_{{.Task.Slot}}";
             var volume = known?.Source ?? (NewName(service.Name, mount.Target, mounts.Concat(implied)) + slot);
             if (known is null)
-                context.Lines.Add($"The anonymous volume at {mount.Target} of {service.Name} is the volume {volume}");
+                context.Lines.Add($"The anonymous volume at {mount.Target} of {service.Name} is the volume {VolumeMounts.Render(volume, new(""), "", 1)}");
             var own = context.Volume(volume, mount.Target, [(PathMounts.AnonymousLabel, "true"), .. MountContext.Labels(written)]);
             var options = (mount.VolumeOptions ?? new()) with { Labels = own.VolumeOptions!.Labels };
             return mount with { Source = volume, VolumeOptions = options };

@@ -236,10 +236,12 @@ internal sealed class SourcePlan
         Folders.Add(new(Describe(MountKind.Files, path, FindFiles(path.Place) ?? records.Find(record => record.Source == path.Place))));
 
     /// <param name="earlier">Its files stay if the checkout lacks the path.</param>
-    private static MountRecord Describe(MountKind kind, BoundPath path, MountRecord? earlier) =>
-        earlier is { Files: not null } && HasSameKind(earlier, path)
-            ? new(kind, path.Place) { FileName = earlier.FileName, Files = earlier.Files }
-            : new(kind, path.Place) { FileName = path.Stated.Entry == CheckoutEntry.File ? NameOf(path.Place) : null };
+    private static MountRecord Describe(MountKind kind, BoundPath path, MountRecord? earlier)
+    {
+        if (earlier is { Files: not null } && HasSameKind(earlier, path))
+            return new(kind, path.Place) { FileName = earlier.FileName, Files = earlier.Files };
+        return new(kind, path.Place) { FileName = path.Stated.Entry == CheckoutEntry.File ? NameOf(path.Place) : null };
+    }
 
     // Rule 4.
     private void AddAlias(string name, List<PathUse> uses)

@@ -29,6 +29,10 @@ internal sealed record ContainerSize(long Written, long Root);
 /// <summary>Copies files into and out of containers, lists changed files and measures sizes.</summary>
 internal sealed class ContainerContent(ContainerServices services, ContainerIndex index)
 {
+    /// <summary>The paths that an image of this host declares as volumes.</summary>
+    internal async Task<IEnumerable<string>> ListImageVolumesAsync(string image, CancellationToken stop) =>
+        (await services.Images.ResolveAsync(image, stop))?.Config.Volumes.Keys ?? [];
+
     /// <summary>People read these lists. A directory can have millions of files.</summary>
     internal const int MaxListed = 5000;
 
