@@ -25,8 +25,11 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
         new() { Id = task.Id.Value, Name = Service, Created = default, ImageId = "", Config = request, HostConfig = request.HostConfig! },
         new() { Status = IsRunning ? ContainerStatus.Running : ContainerStatus.Created }, Task.CompletedTask);
 
-    internal void Bind(Mount mount, string source) => bound.Add(
-        (mount.Target["/app/".Length..], mount.ReadOnly, Directory.Exists(source) ? FileOps.OpenDirectory(source) : File.OpenHandle(source)));
+    internal void Bind(Mount mount, string source)
+    {
+        var handle = Directory.Exists(source) ? FileOps.OpenDirectory(source) : File.OpenHandle(source);
+        bound.Add((mount.Target["/app/".Length..], mount.ReadOnly, handle));
+    }
 
     internal Observation Observe()
     {

@@ -61,6 +61,8 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
             Environment = Variables, Folder = Path.GetDirectoryName(socket)!, Time = time,
         };
         var code = await CommandLine.RunAsync(["-H", $"unix://{socket}", .. words], shell, CancellationToken.None);
+        if (code == 130)
+            throw new OperationCanceledException("the command line has caught a signal that was meant for the test");
         return new(string.Join(' ', words), code, output.ToString(), error.ToString());
     }
 

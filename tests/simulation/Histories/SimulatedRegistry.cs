@@ -27,7 +27,8 @@ internal sealed class SimulatedRegistry
 
     internal void Map(ApiRouter router)
     {
-        Map("/distribution/{name*}/json", image => !IsUnreachable(image), _ => new DistributionReply { Descriptor = new() { Digest = Digest } });
+        Map("/distribution/{name*}/json", image => !IsUnreachable(image),
+            _ => new DistributionReply { Descriptor = new() { Digest = Digest } });
         Map("/orch/images/{name*}/volumes", image => Resolve(image) is not null, ListVolumes);
         Map("/images/{name*}/json", image => Has(SimulatedLeader.Id, image), image => new ImageInspect
         {

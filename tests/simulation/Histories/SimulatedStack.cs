@@ -27,7 +27,8 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
     internal static async Task<IStackDriver> StartAsync(int workers)
     {
         var root = Directory.CreateDirectory($"/dev/shm/orch-test-{Guid.NewGuid():N}").FullName;
-        var store = await ImageStore.OpenAsync(new() { DataRoot = root }, new BuildStorage(root, TimeProvider.System), CancellationToken.None);
+        var builds = new BuildStorage(root, TimeProvider.System);
+        var store = await ImageStore.OpenAsync(new() { DataRoot = root }, builds, CancellationToken.None);
         var cluster = new SimulatedCluster(root, store.Files, workers);
         var daemon = new SimulatedDaemon(cluster);
         await daemon.StartAsync();
@@ -104,7 +105,7 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
 
     public async Task RestoreAsync(string volume)
     {
-        await RequestAsync(new RestoreVolume(volume, $"restore-{leader.State.Index}", "latest", Node: null, From: null) { At = leader.Now });
+        await RequestAsync(new RestoreVolume(volume, $"{leader.State.Index}", "latest", Node: null, From: null) { At = leader.Now });
         var epoch = leader.State.Volumes[volume].Epoch;
         await AwaitAsync("the restore", () => leader.State.Volumes[volume].Status.ActiveEpoch > epoch);
     }

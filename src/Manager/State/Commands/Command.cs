@@ -285,7 +285,7 @@ internal sealed record DeployStack(
     /// <summary>The services on which a migration depends, and which it does not need at their new version.</summary>
     public IReadOnlyList<string> UpdatedLast { get; init => field = value ?? []; } = [];
 
-    /// <summary>The <see cref="Skipped"/> services, for Apply: the deploy does not wait for them after an earlier one has failed.</summary>
+    /// <summary>The <see cref="Skipped"/> services, for Apply: a deploy after a failed one does not wait for them.</summary>
     public IReadOnlyList<string> Unawaited { get; init => field = value ?? []; } = [];
 
     /// <summary>The services of the file that the request leaves out. Only the plan reads them, so they are not stored.</summary>
