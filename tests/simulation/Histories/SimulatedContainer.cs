@@ -36,14 +36,16 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
         var files = from mount in bound
                     let top = PathOf(mount.Source)
                     from file in Directory.Exists(top) ? Directory.GetFiles(top, "*", SearchOption.AllDirectories) : [top]
-                    select (mount.Target + file[top.Length..], File.ReadAllText(file).TrimEnd());
+                    let path = mount.Target + file[top.Length..]
+                    where FindMount(path) == mount
+                    select (path, File.ReadAllText(file).TrimEnd());
         var release = int.Parse(request.Env.Single()["RELEASE=".Length..], CultureInfo.InvariantCulture);
         return new(Service, release, files.ToDictionary(), [.. bound.Where(mount => mount.ReadOnly).Select(mount => mount.Target)]);
     }
 
     internal void Write(string path, string content)
     {
-        var (target, _, source) = bound.Single(mount => !mount.ReadOnly && path.StartsWith(mount.Target, StringComparison.Ordinal));
+        var (target, _, source) = FindMount(path);
         File.WriteAllText(PathOf(source) + path[target.Length..], $"{content}\n");
     }
 
@@ -52,6 +54,10 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
         IsRunning = false;
         bound.ForEach(mount => mount.Source.Dispose());
     }
+
+    /// <summary>An inner mount hides that part of an outer one.</summary>
+    private (string Target, bool ReadOnly, SafeFileHandle Source) FindMount(string path) =>
+        bound.Where(mount => path.StartsWith(mount.Target, StringComparison.Ordinal)).MaxBy(mount => mount.Target.Length);
 
     private static string PathOf(SafeFileHandle source) => $"/proc/self/fd/{source.DangerousGetHandle()}";
 }
