@@ -4,7 +4,6 @@ namespace Orchestrator.Tests.Histories.Model;
 internal sealed class DataSources
 {
     private readonly List<(Project Version, ProjectMount Mount)> present = [];
-    private readonly List<(Project Version, ProjectMount Mount)> former = [];
 
     /// <summary>The target has data, and the mount may mean other data.</summary>
     internal bool HasMoved(Project version, ProjectMount mount) =>
@@ -19,20 +18,17 @@ internal sealed class DataSources
         {
             var meant = present.FindAll(known => known.Mount.Target == mount.Target && Means(project, mount, known));
             if (delivered.Contains(mount))
-            {
-                former.AddRange(meant);
                 present.RemoveAll(meant.Contains);
-            }
-
             if (meant.Count > 0)
                 Add(project, mount);
         }
     }
 
-    internal void RecordRollback()
+    /// <summary>A rollback gives the data the name that it has in the version.</summary>
+    internal void RecordRollback(Project version)
     {
-        present.AddRange(former);
-        former.Clear();
+        foreach (var mount in version.Mounts.Values.Where(mount => present.Exists(known => known.Mount.Target == mount.Target)))
+            Add(version, mount);
     }
 
     internal static bool Means(Project version, ProjectMount mount, (Project Version, ProjectMount Mount) known)
@@ -40,6 +36,9 @@ internal sealed class DataSources
         var knownText = known.Version.SourceText(known.Mount);
         if (mount.MovedFrom == knownText)
             return true;
+        var asksForOtherData = mount.MovedFrom is not null && mount.MovedFrom != known.Mount.MovedFrom;
+        if (asksForOtherData)
+            return false;
         if ((mount.Kind, mount.Source, mount.Follows) != (known.Mount.Kind, known.Mount.Source, known.Mount.Follows))
             return false;
         var mayMoveFile = version.HasGit || version.CheckoutNumber == known.Version.CheckoutNumber;

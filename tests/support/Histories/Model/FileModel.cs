@@ -36,7 +36,7 @@ internal sealed class FileModel
         sent.UnionWith(project.MountedFiles);
     }
 
-    internal void RecordRollback() => sources.RecordRollback();
+    internal void RecordRollback(Project version) => sources.RecordRollback(version);
 
     internal void RecordWrite(string path, string content, IEnumerable<Project> versions)
     {

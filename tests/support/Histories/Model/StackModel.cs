@@ -79,8 +79,9 @@ internal sealed class StackModel
     /// <param name="number">The version to which the command says that it goes; null if it was refused.</param>
     internal Violation? RecordRollback(int? number, ShellResult result)
     {
-        Files.RecordRollback();
         var target = number is { } known ? numbered[known] : allowed;
+        foreach (var version in number is null ? [] : target.Values.SelectMany(versions => versions))
+            Files.RecordRollback(version);
         if (result.ExitCode == 0)
         {
             allowed = lastWorked = target;
