@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;

@@ -108,13 +108,14 @@ internal static class DeployPlan
     {
         if (!VolumeFilesPlan.IsAvailable(state))
             return command;
-        var records = StoredMounts.Read(state, deploy.Name).ToLookup(record => record.IsWritten == false);
+        var records = StoredMounts.Read(state, deploy.Name);
+        var unwritten = records.Where(record => record.IsWritten == false);
         var former = deploy.Before.Select(item => item.Service?.Spec).OfType<ServiceSpec>().ToList();
-        var moves = new SourceChangePlan(state, former).List(records[false])
+        var moves = new SourceChangePlan(state, former).List(records)
             .Where(change => change is { IsReplaced: true, Record.IsWritten: true });
         return command with
         {
-            UnwrittenData = [.. records[true].Select(record => record.Volume ?? record.NodePath).OfType<string>()],
+            UnwrittenData = [.. unwritten.Select(record => record.Volume ?? record.NodePath).OfType<string>()],
             MovedWriters = [.. moves.Select(change => change.User.Service).Distinct(StringComparer.Ordinal)],
         };
     }

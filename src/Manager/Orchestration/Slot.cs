@@ -73,9 +73,15 @@ internal sealed class Slot
             _ => TaskVolumes.WritesStorage(task.Spec),
         };
 
-    /// <summary>Whether a task with this template is the one writer of an owned volume.</summary>
-    internal bool WritesOwnedVolume(TaskSpec template) => OwnedVolumes(template).Where(mounted => mounted.NeedsOneWriter)
-        .Any(mounted => !Context.Rollout.StartFirst || !TaskVolumes.AllowsTwoWriters(Context.State, Service, mounted));
+    /// <summary>Whether a task with this template is the one writer of an owned volume, or of the path that one stands for.</summary>
+    internal bool WritesOwnedVolume(TaskSpec template)
+    {
+        var writable = OwnedVolumes(template).Where(mounted => mounted.NeedsOneWriter);
+        if (!Context.Rollout.StartFirst)
+            return writable.Any();
+        return writable.Any(mounted => !TaskVolumes.AllowsTwoWriters(Context.State, Service, mounted))
+            || TaskVolumes.FindExclusivePath(Context.State, Service) is not null;
+    }
 
     internal bool KeepsAddresses(ServiceTask task) => KeptAddresses.AreUsedBy(Service.Spec) || KeptAddresses.HasFixed(task.Spec);
 

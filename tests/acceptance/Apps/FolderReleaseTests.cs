@@ -73,18 +73,23 @@ public sealed class FolderReleaseTests
         Assert.Equal("2", await app.ExecAsync("web", "cat /src/a"));
     }
 
-    [Fact]
-    public async Task An_update_starts_first_without_data_or_with_shared_and_else_says_that_it_stops_first()
+    [Theory]
+    [InlineData("./uploads")]
+    [InlineData("/run/uploads")]
+    public async Task An_update_starts_first_without_data_or_with_shared_and_else_says_that_it_stops_first(string source)
     {
         await using var lab = await LabCluster.UpAsync(1);
+        await lab.ScriptAsync("host1", "mkdir /run/uploads");
         using var app = new AppFolder(lab, $$"""
             services:
               web: {{{AppFolder.Idle}}, environment: [V=1], deploy: {update_config: {order: start-first, monitor: 1s} },
-                    volumes: [{type: bind, source: ./uploads, target: /uploads, x-orch: {shared: false} }]}
+                    volumes: [{type: bind, source: {{source}}, target: /uploads, x-orch: {shared: false} }]}
             """);
         await app.DeployAsync();
+        await app.Orch.EventuallyAsync("stack mounts --format {{.Written}} app", "^no$");
         Assert.True(await StartsFirstAsync("V=1", "V=2"));
         await app.ExecAsync("web", "touch /uploads/a");
+        await app.Orch.EventuallyAsync("stack mounts --format {{.Written}} app", "^yes$");
         Assert.False(await StartsFirstAsync("V=2", "V=3", "stops first in spite of.*shared: true"));
         Assert.True(await StartsFirstAsync("shared: false", "shared: true"));
 

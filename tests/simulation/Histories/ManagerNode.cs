@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Simulation.Histories;

@@ -6,7 +6,6 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Paths.Resolution;
-using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Paths;

@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;

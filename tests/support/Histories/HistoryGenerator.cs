@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Histories;
 
@@ -18,7 +17,7 @@ internal sealed class HistoryGenerator(ulong seed)
         (Topics.Restarts, 45), (Topics.Backups, 15), (Topics.Registry, 20), (Topics.Nodes, 8),
     ];
 
-    private readonly SeededRandom random = new(seed);
+    private readonly Doubles.SeededRandom random = new(seed);
     private readonly List<Step> history = [];
     private Topics topics;
 

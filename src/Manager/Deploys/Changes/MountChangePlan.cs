@@ -118,7 +118,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
                 ("part", change.Target), ("source", change.Record.Kind == MountKind.NodePath
                     ? change.Record.NodePath
                     : $"volume {StoredMounts.VolumesOf(before, change.Record)[0].Name}"),
-                (ConsentPlan.Alternative, isCertain ? Advise(change) : null));
+                (ConsentPlan.Alternative, isCertain ? Advise(change, stated) : null));
         }
 
         foreach (var volume in Used)
@@ -133,6 +133,12 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
 
     private IEnumerable<string> ListNotices()
     {
+        foreach (var service in changed.Where(AsksToStartFirst))
+        {
+            if (TaskVolumes.FindExclusivePath(before, service) is { } path)
+                yield return StopsFirst(service, $"the path {path}");
+        }
+
         foreach (var volume in Used)
         {
             if (StatusOf(volume) is { Held: [_, ..] names })
@@ -147,17 +153,20 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         }
     }
 
+    private bool AsksToStartFirst(Service service) =>
+        (IsRollback ? service.Spec.RollbackConfig : service.Spec.UpdateConfig)?.Order == "start-first";
+
+    private static string StopsFirst(Service service, string data) =>
+        $"WARNING: {service.Spec.Name} stops first in spite of \"order: start-first\", because it has data in {data}. "
+        + "If two tasks may write that at once, give its mount \"x-orch: {shared: true}\"";
+
     private string? FindNotice(Service service, OwnedVolume volume)
     {
         var slot = volume.Users.First(user => user.ServiceId == service.Id).Slot;
         var mounts = SlotVolumes.For(service, service.Spec.TaskTemplate, slot).Where(mounted => mounted.Name == volume.Name).ToList();
         var isExclusive = mounts.Exists(mounted => mounted.NeedsOneWriter) && !mounts.Exists(mounted => PathMounts.IsShared(mounted.Mount));
-        if (isExclusive && (IsRollback ? service.Spec.RollbackConfig : service.Spec.UpdateConfig)?.Order == "start-first")
-        {
-            return $"WARNING: {service.Spec.Name} stops first in spite of \"order: start-first\", because it has data in volume "
-                + $"{volume.Name}. If two tasks may write that at once, give its mount \"x-orch: {{shared: true}}\"";
-        }
-
+        if (isExclusive && AsksToStartFirst(service))
+            return StopsFirst(service, $"volume {volume.Name}");
         var isTrial = Migrations.Includes(after, service) || CanaryOptions.Effective(service.Spec) is not null;
         var hasNewFiles = volume.Files is { } files
             && mounts.Exists(mounted => !files.Versions.Contains(PathMounts.ImageOf(mounted.Mount)));
@@ -177,12 +186,14 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         _ => record.Source,
     };
 
-    private string Advise(SourceChange change)
+    private string Advise(SourceChange change, IReadOnlyList<StatedSource> stated)
     {
         if (IsRollback)
             return "to keep the data, deploy the earlier version's file with the present mount";
         if (HasVanished(change))
             return "the path is gone from its node, so give it its name again, or deploy in the renamed folder";
+        if (stated.FirstOrDefault(source => source.Place == change.Record.Source)?.MovedFrom is { } other)
+            return $"to keep the data, remove \"moved_from: {other}\", which names other data";
         var key = $"\"x-orch: {{moved_from: {NameOf(change.Record)}}}\"";
         var isPart = change.Inside.Length > 0 || change.User.Subpath != (change.Record.FileName ?? "");
         return change.Successor?.Kind switch

@@ -27,12 +27,13 @@ internal sealed class SourceChangePlan(ClusterState state, IReadOnlyList<Service
         .SelectMany(spec => spec.TaskTemplate.ContainerSpec?.Mounts ?? [], (spec, mount) => MountRecords.From(spec.Name, mount))
         .OfType<MountRecord>().ToLookup(record => record.Users[0].Service, StringComparer.Ordinal);
 
-    internal List<SourceChange> List(IEnumerable<MountRecord> records) =>
+    internal List<SourceChange> List(IReadOnlyList<MountRecord> records) =>
     [
         .. from record in records
            from user in ListWriters(record)
            where specs.Any(spec => spec.Name == user.Service)
-           from change in List(record, user)
+           let former = records.SelectMany(other => other.Users).Where(other => other.Service == user.Service)
+           from change in List(record, user, [.. former.Select(other => other.Target)])
            select change,
     ];
 
@@ -51,10 +52,11 @@ internal sealed class SourceChangePlan(ClusterState state, IReadOnlyList<Service
     private static string FirstVolume(MountRecord record, MountUser user) =>
         VolumeMounts.Render(record.Volume ?? "files:", new(""), user.Service, 1) ?? record.Volume!;
 
-    private IEnumerable<SourceChange> List(MountRecord record, MountUser user)
+    private IEnumerable<SourceChange> List(MountRecord record, MountUser user, HashSet<string> formerTargets)
     {
         var own = mounts[user.Service].ToList();
-        var inner = own.FindAll(next => ProjectPath.Below(user.Target, next.Users[0].Target) is [_, ..] && !WasMounted(next.Users[0]));
+        var inner = own.FindAll(next => ProjectPath.Below(user.Target, next.Users[0].Target) is [_, ..])
+            .FindAll(next => !formerTargets.Contains(next.Users[0].Target));
         var outer = own.Where(next => ProjectPath.Below(next.Users[0].Target, user.Target) is not null)
             .MaxBy(next => next.Users[0].Target.Length);
         if (outer is null && !IsStillUsed(record, user))
@@ -71,10 +73,6 @@ internal sealed class SourceChangePlan(ClusterState state, IReadOnlyList<Service
                where !next.Users[0].ReadOnly && !Shows(next, "", Locate(record, user, inside))
                select new SourceChange(record, user, inside, next);
     }
-
-    /// <summary>The mounts of a removed service are not compared with each other.</summary>
-    private bool WasMounted(MountUser next) => state.ServiceIndex.Named(next.Service)?.Spec.TaskTemplate.ContainerSpec?.Mounts
-        .Any(mount => mount.Target.TrimEnd('/') == next.Target) != false;
 
     /// <summary>The service has the data at another target, has split its mount, or leaves the data to another writer.</summary>
     private bool IsStillUsed(MountRecord record, MountUser user) => mounts.SelectMany(all => all)

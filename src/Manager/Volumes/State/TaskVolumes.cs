@@ -45,6 +45,18 @@ internal static class TaskVolumes
         VolumeMounts.All(service.Spec.TaskTemplate).Any(mount => mount.Source == mounted.Mount.Source && PathMounts.IsShared(mount))
         || state.Volumes.GetValueOrDefault(mounted.Name) is { IsUnwritten: true };
 
+    /// <summary>A path with data that ties the service to its node, and that two of its tasks must not write at once.</summary>
+    internal static string? FindExclusivePath(ClusterState state, Service service)
+    {
+        var mount = VolumeMounts.All(service.Spec.TaskTemplate).FirstOrDefault(PathMounts.IsPathPlacement);
+        if (mount is null || PathMounts.IsShared(mount) || !VolumeFilesPlan.IsAvailable(state))
+            return null;
+        if (state.Volumes.GetValueOrDefault(mount.Source ?? "") is not { } tie)
+            return null;
+        return NodePaths.Written(service.Spec.TaskTemplate).Except(NodePaths.ListLocal(service.Spec.Labels), StringComparer.Ordinal)
+            .FirstOrDefault(path => path != tie.NodePath || !tie.IsUnwritten);
+    }
+
     /// <summary>The task has to leave its node, or to end, because of a volume.</summary>
     internal static bool MustFollow(ClusterState state, ServiceTask task) =>
         state.Volumes.Count > 0 && task.OccupiesNode && SlotVolumes.AreMountedBy(task) && IsDisplaced(state, task);

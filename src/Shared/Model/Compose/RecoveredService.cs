@@ -184,13 +184,17 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
         if (isPlain)
             return YamlMap.Text($"{source}:{mount.Target}{(mount.ReadOnly ? ":ro" : "")}");
         return new YamlMap().Add("type", mount.Type).Add("source", source).Add("target", mount.Target).Add("read_only", mount.ReadOnly)
-            .Add("consistency", mount.Consistency).Add(ComposeNames.Extension, new YamlMap().Add("shared", PathMounts.IsShared(mount)))
+            .Add("consistency", mount.Consistency).Add(ComposeNames.Extension, new YamlMap().Add("shared", IsShared(mount)))
             .Add("bind", new YamlMap().Add("propagation", bind?.Propagation).Add("create_host_path", bind?.CreateMountpoint == true)
                 .Add("recursive", BindRecursion.WordOf(bind)))
             .Add("volume", new YamlMap().Add("nocopy", volume?.NoCopy == true).Add("subpath", volume?.Subpath))
             .Add("tmpfs",
                 new YamlMap().Add("size", memory?.SizeBytes ?? 0).Add("mode", memory is { Mode: > 0 } ? Octal(memory.Mode) : null)).Node;
     }
+
+    private bool IsShared(Mount mount) => NodePaths.WritesData(mount)
+        ? VolumeMounts.All(service.TaskTemplate).Where(PathMounts.IsPlacement).Any(PathMounts.IsShared)
+        : PathMounts.IsShared(mount);
 
     /// <summary>Only the key <c>tmpfs</c> takes other options than size and mode.</summary>
     private static bool HasOptions(Mount mount) => mount.TmpfsOptions is { Options.Count: > 0 };

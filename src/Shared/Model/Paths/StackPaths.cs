@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 

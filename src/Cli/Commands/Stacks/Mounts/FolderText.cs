@@ -1,5 +1,4 @@
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 

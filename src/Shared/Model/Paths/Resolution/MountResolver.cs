@@ -1,5 +1,3 @@
-using Orchestrator.Shared.Model.Engine;
-
 namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>A deploy's request with the mounts that its services get.</summary>

@@ -65,8 +65,16 @@ internal static class NodePathPlan
             Describe(path, placements, context);
         return services.ConvertAll(service => WithLocalPaths(service, paths)).ConvertAll(service =>
             placements.TryGetValue(service.Name, out var tie)
-                ? MountContext.WithMounts(service, [.. MountContext.MountsOf(service), tie])
+                ? MountContext.WithMounts(service, [.. MountContext.MountsOf(service), WithShared(tie, service, data)])
                 : service);
+    }
+
+    /// <summary>A bind mount has no labels, so the tie says whether all paths that the service writes are shared.</summary>
+    private static Mount WithShared(Mount tie, ServiceSpec service, List<BoundPath> data)
+    {
+        var written = data.FindAll(path => path.Uses.Any(use => use.Service.Name == service.Name && !use.Mount.ReadOnly));
+        var isShared = written.Count > 0 && written.TrueForAll(path => path.Stated.IsShared);
+        return isShared ? MountContext.WithLabels(tie, (PathMounts.SharedLabel, "true")) : tie;
     }
 
     private static ServiceSpec WithLocalPaths(ServiceSpec service, IReadOnlyList<BoundPath> paths)

@@ -1,7 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Worker.Images.Build.Dockerfile;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 

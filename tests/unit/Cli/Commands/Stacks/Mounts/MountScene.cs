@@ -34,7 +34,7 @@ public abstract class MountScene : IAsyncLifetime
             .On("GET /orch/stacks/app/files", async (http, _) =>
                 await ReplyAsync(http, await images.Files.ReadManifestAsync(http.Request.Query["image"]!, "app", http.RequestAborted)))
             .On("GET /orch/stacks/app", (http, _) => ReplyAsync(http, Spec))
-            .On("GET /services", "[]").On("GET /orch/volumes", "[]")
+            .On("GET /version", "{}").On("GET /services", "[]").On("GET /orch/volumes", "[]")
             .On("GET /images/db:latest/json", """{"Id":"sha256:0","Config":{"Volumes":{"/var/lib/db":{}}}}""")
             .On("GET /images/web:latest/json", """{"Id":"sha256:0"}""")
             .On("PUT /orch/stacks/app", (http, body) =>
