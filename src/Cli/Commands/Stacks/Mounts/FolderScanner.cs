@@ -31,8 +31,11 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     internal GitStatus Git => field ??= project.ReadGit(top, folder.Record.FileName);
 
-    /// <summary>The differences that Git's word alone keeps from the volume.</summary>
+    /// <summary>The topmost ignored entries that differ from what was sent.</summary>
     internal List<string> Held { get; } = [];
+
+    /// <summary>The untracked files of the first deploy that this checkout lacks.</summary>
+    internal List<string> Kept { get; } = [];
 
     /// <summary>The mounted entries that now belong to another user than the project, and than when they were sent.</summary>
     internal List<string> Chowned { get; } = [];
@@ -98,7 +101,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
         // No other checkout has what the first deploy has brought untracked, so its absence says nothing.
         var unknown = missing.FindAll(entry => Git.IsCheckout && entry.Tracking == FileTracking.Unknown);
-        Held.AddRange(unknown.Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name));
+        Kept.AddRange(unknown.Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name));
         return [.. missing.Except(unknown)];
 
         bool WasTracked(FileEntry entry) =>

@@ -36,6 +36,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var queries = prepared.Where(one => one is { Scan.IsMirrored: false, Changes.Count: > 0 })
             .Select(one => new VolumeQuery(one.Folder.Record.Volume!) { Changes = one.Changes, AsksForWrites = true });
         var writes = await AskAsync(queries, stop);
+        prepared.FindAll(one => one.Scan.IsMirrored).ForEach(ReportIgnoredDeletions);
         return prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
     }
 
@@ -104,9 +105,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var (actions, equal) = (new FileRules(writes).ForDeploy(changes), writes.Equal.ToHashSet(StringComparer.Ordinal));
         foreach (var same in actions[FileAction.Conflict].GroupBy(change => change.After is null, change => change.Name))
             Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : text.Conflict([.. same], project.Locate(folder.Place)))}");
-        var held = actions[FileAction.Hold].Where(change => !change.IsOfDirectory).Select(change => change.Name).Except(equal);
-        if (ListSynced(folder) is not [] && scan.Held.Concat(held).Order(StringComparer.Ordinal).ToList() is [_, ..] names)
-            Warnings.Add(text.Held(names));
+        if (ListSynced(folder) is not [])
+            ReportHeld(prepared, actions[FileAction.Hold].Where(change => !change.IsOfDirectory && !equal.Contains(change.Name)));
         if (scan.Chowned.Count > 0)
             Warnings.Add(text.Chowned(scan.Chowned));
 
@@ -122,6 +122,25 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         return prepared with { Changes = applied };
 
         static FileChange Adopt(FileChange change) => change with { After = change.After! with { Origin = FileOrigin.Application } };
+    }
+
+    private void ReportHeld(PreparedFolder prepared, IEnumerable<FileChange> held)
+    {
+        var (text, isDeletion) = (new FolderText(prepared.Folder), held.ToLookup(change => change.After is null, change => change.Name));
+        if (prepared.Scan.Held.Concat(isDeletion[false]).Order(StringComparer.Ordinal).ToList() is [_, ..] edited)
+            Warnings.Add(text.Held(edited));
+        if (prepared.Scan.Kept.Concat(isDeletion[true]).Order(StringComparer.Ordinal).ToList() is [_, ..] missing)
+            Warnings.Add(text.Kept(missing));
+    }
+
+    /// <summary>A clean clone lacks what Git ignores, so its user may not expect this.</summary>
+    private void ReportIgnoredDeletions(PreparedFolder prepared)
+    {
+        var deleted = prepared.Changes
+            .FindAll(change => change is { Before.Origin: FileOrigin.Ignored, After: null, IsOfDirectory: false });
+        var hasIgnoredFiles = prepared.Scan.Found.Values.Any(found => found.Entry is { Origin: FileOrigin.Ignored, Name.Length: > 0 });
+        if (deleted.Count > 0 && !hasIgnoredFiles)
+            Warnings.Add(new FolderText(prepared.Folder).Dropped(deleted.Select(change => change.Name)));
     }
 
     private void ReportUnknownGit(PreparedFolder prepared)

@@ -10,7 +10,7 @@ internal sealed class FolderText(PlannedFolder folder)
 {
     private string? Volume => folder.Record.Volume;
 
-    /// <summary>A dry run names every file that would be replaced or deleted. A deploy names those of which Git has no record.</summary>
+    /// <summary>A dry run names every file that would be replaced or deleted. A deploy names deleted and untracked ones.</summary>
     internal IEnumerable<string> Describe(IReadOnlyList<FileChange> changes, bool isDryRun)
     {
         var files = changes.Where(change => !change.IsOfDirectory).ToList();
@@ -26,7 +26,8 @@ internal sealed class FolderText(PlannedFolder folder)
         }
         else if (folder is { IsNew: false, Record: { Volume: not null, FileName: null } })
         {
-            foreach (var same in files.Where(change => !change.Has(FileTracking.Tracked)).GroupBy(change => change.After is null))
+            var named = files.Where(change => change.After is not { Tracking: FileTracking.Tracked });
+            foreach (var same in named.GroupBy(change => change.After is null))
                 yield return $"  {(same.Key ? "deleted" : "sent")}: {List(same.Select(change => change.Name))}";
         }
     }
@@ -34,16 +35,26 @@ internal sealed class FolderText(PlannedFolder folder)
     internal string Held(IReadOnlyList<string> names)
     {
         var synced = folder.Record.FileName is null && names[0].Length > 0 ? names[0] : ".";
-        return $"the changes of {List(names.Select(PlaceOf))} are not sent, because they may be data. To send such files, give the mount of "
+        return $"the changes of {List(names.Select(PlaceOf))} are not sent, because they may be data. If they are code, give the mount of "
             + $"{folder.Place} \"x-orch: {{sync: [{synced}]}}\"; \"sync: []\" ends this warning";
     }
+
+    internal string Kept(IEnumerable<string> names) =>
+        $"this checkout lacks {List(names.Select(PlaceOf))}, which the volume {Volume} keeps because it may be data. "
+        + $"\"x-orch: {{sync: []}}\" on the mount of {folder.Place} ends this warning; a path that sync names would be deleted";
+
+    internal string Dropped(IEnumerable<string> names) =>
+        $"the services no longer get {List(names.Select(PlaceOf))}, which Git ignores and this checkout lacks";
 
     /// <param name="top">The path on this machine.</param>
     internal string Conflict(IReadOnlyList<string> names, string top)
     {
         var local = ShellQuoting.Quote(folder.Record.FileName is null ? Path.Join(top, names[0]) : top);
         var remote = ShellQuoting.Quote($"{Volume}:/{names[0]}");
-        return $"the application has changed {List(names)} in the volume {Volume}, and so has the project. Choose for each file, and "
+        var finding = folder.Record.Files is null
+            ? $"the volume {Volume} has another {List(names)} than the project, which no deploy has sent"
+            : $"the application has changed {List(names)} in the volume {Volume}, and so has the project";
+        return $"{finding}. Choose for each file, and "
             + $"deploy again.\n  To keep the application's file: orch volume cp {remote} {local}"
             + $"\n  To keep the project's file: orch volume cp {local} {remote}";
     }

@@ -137,7 +137,7 @@ internal sealed class SourcePlan
         if (!mayHaveData)
             return own;
         context.Warnings.Add($"nothing of {path.Place} is sent, because its data is in {nodePath} of a node: "
-            + "\"x-orch: {data: follow}\" on its mount makes it a volume that gets your edits");
+            + "\"x-orch: {data: follow}\" on its mount makes it a volume, which later deploys update");
         return recorded;
     }
 
@@ -227,6 +227,8 @@ internal sealed class SourcePlan
             var fileName = status.IsFile ? NameOf(path.NodeSource) : null;
             record = record with { NodePath = path.NodeSource, Node = node.NodeId, FileName = fileName, Files = null };
             context.Lines.Add($"{new PlannedFolder(record).Subject} is the volume {name}, filled once from {path.NodeSource} of its node");
+            if (path.IsInCheckout && path.NodeSource != path.Source)
+                context.Warnings.Add($"nothing of {path.Place} is sent yet, because its volume begins with the node's files: deploy again");
         }
 
         Folders.Add(new(record) { IsNew = true });
