@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
@@ -129,8 +130,13 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
     private static IEnumerable<StoredMount> Volumes(StoredContainer container) =>
         container.Volumes.Where(v => v.Type == "volume").DistinctBy(v => v.Name, StringComparer.Ordinal);
 
-    private static Func<string, bool> Fill(StoredMount mount, ImmutableArray<string> layers) =>
-        into => mount.Subpath is null && ImageDirectoryCopier.CopyTo(layers, mount.Destination, into);
+    private static Func<string, bool> Fill(StoredMount mount, ImmutableArray<string> layers) => into =>
+    {
+        var isFilled = mount.Subpath is null && ImageDirectoryCopier.CopyTo(layers, mount.Destination, into);
+        if (isFilled && mount.Labels.ContainsKey(StackSpec.NamespaceLabel))
+            FolderMarks.WriteFill(into);
+        return isFilled;
+    };
 
     private static VolumeCreateRequest Request(StoredMount mount) => new()
     {

@@ -14,6 +14,7 @@ internal static class FolderMarks
 {
     private const string ImageAttribute = "trusted.orch.files";
     private const string UnfinishedAttribute = "trusted.orch.unfinished";
+    private const string FillAttribute = "trusted.orch.filled";
     private const string FileAttribute = "trusted.orch.sent";
 
     /// <summary>The image whose files the volume has got last. Empty: it was filled from a node's path.</summary>
@@ -32,7 +33,7 @@ internal static class FolderMarks
         FileOps.SyncDirectory(top);
     }
 
-    /// <summary>A hash of the image with which a task of the service has last started on a volume without a record.</summary>
+    /// <summary>Whether a task of the service has last started with this image, on a volume without a record.</summary>
     internal static bool HasStarted(string top, string service, string image) => Read(top, AttributeOf(service)) == ShortHash(image);
 
     internal static void WriteStart(string top, string service, string image) => Write(top, AttributeOf(service), ShortHash(image));
@@ -52,6 +53,30 @@ internal static class FolderMarks
         return hash == ShortHash(name) && long.TryParse(size, CultureInfo.InvariantCulture, out var bytes)
             ? new(name, FileEntryKind.File) { Size = bytes, Content = content, Tracking = (FileTracking)(tracking - '0') }
             : null;
+    }
+
+    /// <summary>Called when a container's image has filled the directory. No task has written those files.</summary>
+    internal static void WriteFill(string top)
+    {
+        using var directory = FileOps.OpenDirectory(top);
+        ExtendedAttributes.SetIfSupported(directory, ".", FillAttribute, Encoding.UTF8.GetBytes(Fingerprint(top, int.MaxValue)));
+    }
+
+    /// <summary>Whether the volume has exactly the files with which a container's image has filled it.</summary>
+    internal static bool IsAsFilled(string top) => Read(top, FillAttribute) is { } mark
+        && int.TryParse(mark.Split(' ')[0], CultureInfo.InvariantCulture, out var count) && mark == Fingerprint(top, count + 1);
+
+    /// <summary>The number of files, and a sum over their names, sizes and times, so the order of a directory does not matter.</summary>
+    private static string Fingerprint(string top, int maxFiles)
+    {
+        var (count, sum) = (0, 0UL);
+        foreach (var (name, status) in new FolderTree(top).Walk("").Where(entry => entry.Status.Kind != FileKind.Directory).Take(maxFiles))
+        {
+            sum += Convert.ToUInt64(ShortHash($"{name} {status.Size} {status.ModifiedSeconds} {status.ModifiedNanoseconds}"), 16);
+            count++;
+        }
+
+        return $"{count} {sum}";
     }
 
     private static string AttributeOf(string service) => $"trusted.orch.started.{ShortHash(service)}";

@@ -76,7 +76,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         using var held = await busy.AcquireAsync(stop);
         if (await FindScannerAsync(stack, stop) is not { } scanner)
             return null;
-        var isWritten = await Task.Run(() => scanner.IsWritten(""), stop);
+        var isWritten = await Task.Run(() => IsWritten(scanner, ""), stop);
         cached = isWritten || FolderMarks.ReadImage(top) is not { } image ? null : (image, scanner);
         return isWritten;
     }
@@ -103,7 +103,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         var scanner = (isKnown ? await FindScannerAsync(stack, stop) : null) ?? await RecoverAsync(stack, [], stop);
         status = status with
         {
-            UnwrittenParts = [.. query.Parts.Where(part => !scanner.IsWritten(part))],
+            UnwrittenParts = [.. query.Parts.Where(part => !IsWritten(scanner, part))],
             Writes = query.AsksForWrites ? scanner.Compare(query.Changes) : null,
         };
         if (await FindManifestAsync(query.RollbackImage, stack, stop) is not { } target)
@@ -130,6 +130,8 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
 
         static bool IsIgnored(FileChange change) => change.Newest.Origin == FileOrigin.Ignored && !change.Has(FileTracking.Tracked);
     }
+
+    private bool IsWritten(WriteScanner scanner, string part) => scanner.IsWritten(part) && !FolderMarks.IsAsFilled(top);
 
     /// <summary>The tasks of a trial need the application's data, so with any they share the volume with the tasks that serve.</summary>
     private async Task BeginTrialAsync(VolumeFiles order, CancellationToken stop)

@@ -88,6 +88,20 @@ public sealed class FolderUpdateTests : IDisposable
         Assert.Equal(["code"], ManifestRecovery.Recover(new(work["volume"]), []).Entries.Select(entry => entry.Name));
     }
 
+    [Theory]
+    [InlineData("mountpoint/", true)]
+    [InlineData("d/a=2", false)]
+    [InlineData("d/new=", false)]
+    public void The_files_with_which_an_image_has_filled_a_volume_are_no_write(string change, bool isAsFilled)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for the mark of the volume");
+        Make("volume", "d/ d/a=1");
+        File.SetLastWriteTimeUtc(work["volume/d/a"], DateTime.UnixEpoch);
+        FolderMarks.WriteFill(work["volume"]);
+        Make("volume", change);
+        Assert.Equal(isAsFilled, FolderMarks.IsAsFilled(work["volume"]));
+    }
+
     [Fact]
     public void The_writes_of_a_trial_pass_to_the_volume_and_replace_none_of_its_own()
     {
