@@ -53,6 +53,28 @@ public sealed class FolderReleaseTests
     }
 
     [Fact]
+    public async Task A_dry_run_names_its_files_and_the_rollback_of_one_service_names_the_others()
+    {
+        await using var lab = await LabCluster.UpAsync(1);
+        using var app = new AppFolder(lab, $$"""
+            services:
+              web: &same {{{AppFolder.Idle}}, volumes: ["./src:/src"], deploy: { {{Fast}} } }
+              worker: *same
+            """);
+        app.Write("src/code", "1");
+        app.Write("src/old", "1");
+        await app.DeployAsync();
+
+        app.Write("src/code", "2");
+        File.Delete(app.At("src/old"));
+        await app.Orch.ShowsAsync($"{AppFolder.Deploy} --dry-run", "would replace code.*would delete old");
+        await app.DeployAsync("deleted: old");
+        await app.Orch.ShowsAsync("service rollback app_web", "go back for app_worker too");
+        await app.Orch.RunAsync("service update --force app_worker");
+        Assert.Equal("11", await app.ExecAsync("worker", "cat /src/code /src/old"));
+    }
+
+    [Fact]
     public async Task A_full_disk_fails_the_deploy_and_leaves_the_task_its_files_and_the_space()
     {
         await using var lab = await LabCluster.UpAsync(1);

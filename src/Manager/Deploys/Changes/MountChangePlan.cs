@@ -127,7 +127,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
                 continue;
             yield return ProblemTypes.FilesNotRolledBack.On(
                 VolumeReasons.Subject(volume), ("files", string.Join(", ", names)),
-                (ConsentPlan.Alternative, "to roll them back too, delete them in the volume first"));
+                (ConsentPlan.Alternative, "to roll them back too, delete them in the volume first, or copy the earlier ones there with \"orch volume cp\""));
         }
     }
 
@@ -143,6 +143,10 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         {
             if (StatusOf(volume) is { Held: [_, ..] names })
                 yield return $"WARNING: volume {volume.Name} keeps {string.Join(", ", names)}, which may be the application's data";
+            var others = volume.Users.Select(user => user.ServiceId).Except(changed.Select(service => service.Id))
+                .Select(id => after.Services.GetValueOrDefault(id)?.Spec.Name).OfType<string>().ToList();
+            if (command is not RestoreStack && others.Count > 0 && FindRollback(volume) is not null)
+                yield return $"WARNING: the files in volume {volume.Name} go back for {string.Join(", ", others)} too";
             if (!IsWritten(volume, ""))
                 continue;
             foreach (var service in changed.Where(service => volume.Users.Any(user => user.ServiceId == service.Id)))

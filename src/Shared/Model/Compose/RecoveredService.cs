@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Model.Compose;

@@ -62,7 +62,7 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType VolumeFilesDiffer { get; } = Add(new(
-        Warning, "volume {name} has other files than its version", "it keeps {files}, which the application has written")
+        Warning, "volume {name} has other files than its version", "{name} keeps {files}, which the application has written")
     {
         Advice = "copy the project's files over them with \"orch volume cp\", or copy them into the project and deploy",
         Command = "orch volume inspect {name}",

@@ -10,6 +10,9 @@ internal sealed record PreparedFolder(PlannedFolder Folder, FolderScanner Scan, 
 /// <summary>Finds what has changed in the paths that travel, and sends it. Preparing changes nothing.</summary>
 internal sealed class FolderSender(StackPathClient cluster, ProjectFolder project, ComposeFile file, string stack)
 {
+    /// <summary>The nodes' responses to the last question.</summary>
+    private IReadOnlyList<PathReport> reports = [];
+
     internal List<string> Warnings { get; } = [];
 
     /// <summary>Each refuses the deploy.</summary>
@@ -78,7 +81,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     private async Task<ILookup<string?, FolderVolumeStatus>> AskAsync(IEnumerable<VolumeQuery> queries, CancellationToken stop)
     {
         var query = new PathQuery { Volumes = [.. queries] };
-        var reports = await cluster.AskNodesAsync(query, stop);
+        reports = await cluster.AskNodesAsync(query, stop);
         var empty = reports.All(node => node.Problem is null) ? query.Volumes.Select(asked => new FolderVolumeStatus(asked.Name)) : [];
         return reports.SelectMany(node => node.Volumes).Concat(empty).ToLookup(volume => (string?)volume.Name, StringComparer.Ordinal);
     }
@@ -104,13 +107,15 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var (writes, text, at) = (Join(statuses, changes), new FolderText(folder), FindStated(folder)?.At);
         var (actions, equal) = (new FileRules(writes).ForDeploy(changes), writes.Equal.ToHashSet(StringComparer.Ordinal));
         foreach (var same in actions[FileAction.Conflict].GroupBy(change => change.After is null, change => change.Name))
-            Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : text.Conflict([.. same], project.Locate(folder.Place)))}");
+            Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : DescribeConflict(folder, [.. same]))}");
         if (ListSynced(folder) is not [])
             ReportHeld(prepared, actions[FileAction.Hold].Where(change => !change.IsOfDirectory && !equal.Contains(change.Name)));
         if (scan.Chowned.Count > 0)
             Warnings.Add(text.Chowned(scan.Chowned));
 
         var deleted = actions[FileAction.Apply].Where(change => change.After is null).Select(change => change.Name);
+        if (deleted.Intersect(ListSynced(folder) ?? []).ToList() is [_, ..] lacking)
+            Warnings.Add(text.Dropped(lacking));
         var occupied = scan.Before.Keys.Except(deleted).SelectMany(FileManifest.Ancestors).ToHashSet(StringComparer.Ordinal);
         var applied = actions[FileAction.Apply]
             .Where(change => change.After?.Kind == FileEntryKind.Directory || !occupied.Contains(change.Name))
@@ -122,6 +127,14 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         return prepared with { Changes = applied };
 
         static FileChange Adopt(FileChange change) => change with { After = change.After! with { Origin = FileOrigin.Application } };
+    }
+
+    private string DescribeConflict(PlannedFolder folder, List<string> names)
+    {
+        var holders = reports.SelectMany(node => node.Volumes, (node, volume) => (node.Hostname, Volume: volume))
+            .Where(holder => holder.Volume.Name == folder.Record.Volume).ToList();
+        var changed = holders.Find(holder => holder.Volume.Writes?.Conflicts.Contains(names[0]) == true);
+        return new FolderText(folder).Conflict(names, project.Locate(folder.Place), holders.Count > 1 ? changed.Hostname : null);
     }
 
     private void ReportHeld(PreparedFolder prepared, IEnumerable<FileChange> held)

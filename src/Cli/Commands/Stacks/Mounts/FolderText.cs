@@ -21,7 +21,7 @@ internal sealed class FolderText(PlannedFolder folder)
         yield return $"{folder.Subject} is {kind}: {(files.Count == 0 && folder.Record.Files is null ? "it begins empty" : sent)}";
         if (isDryRun)
         {
-            foreach (var change in files.Where(change => change.Before is not null))
+            foreach (var change in changes.Where(change => change.Before is { Kind: not FileEntryKind.Directory }))
                 yield return $"  would {(change.After is null ? "delete" : "replace")} {change.Name}";
         }
         else if (folder is { IsNew: false, Record: { Volume: not null, FileName: null } })
@@ -44,19 +44,21 @@ internal sealed class FolderText(PlannedFolder folder)
         + $"\"x-orch: {{sync: []}}\" on the mount of {folder.Place} ends this warning; a path that sync names would be deleted";
 
     internal string Dropped(IEnumerable<string> names) =>
-        $"the services no longer get {List(names.Select(PlaceOf))}, which Git ignores and this checkout lacks";
+        $"the services no longer get {List(names.Select(PlaceOf))}, which this checkout lacks";
 
     /// <param name="top">The path on this machine.</param>
-    internal string Conflict(IReadOnlyList<string> names, string top)
+    /// <param name="node">Null unless several nodes have the volume.</param>
+    internal string Conflict(IReadOnlyList<string> names, string top, string? node)
     {
+        var copy = node is null ? "orch volume cp" : $"orch volume cp --node {ShellQuoting.Quote(node)}";
         var local = ShellQuoting.Quote(folder.Record.FileName is null ? Path.Join(top, names[0]) : top);
         var remote = ShellQuoting.Quote($"{Volume}:/{names[0]}");
         var finding = folder.Record.Files is null
             ? $"the volume {Volume} has another {List(names)} than the project, which no deploy has sent"
             : $"the application has changed {List(names)} in the volume {Volume}, and so has the project";
         return $"{finding}. Choose for each file, and "
-            + $"deploy again.\n  To keep the application's file: orch volume cp {remote} {local}"
-            + $"\n  To keep the project's file: orch volume cp {local} {remote}";
+            + $"deploy again.\n  To keep the application's file: {copy} {remote} {local}"
+            + $"\n  To keep the project's file: {copy} {local} {remote}";
     }
 
     internal string DeletionConflict(IReadOnlyList<string> names)

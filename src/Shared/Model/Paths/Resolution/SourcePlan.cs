@@ -187,6 +187,8 @@ internal sealed class SourcePlan
             // Only a source that was read-only in between is mirrored. Any other may have the data of its first deploy.
             var files = isUnwritten ? FindFiles(record.Source)?.Files : null;
             Folders.Add(new(record with { Files = files ?? record.Files }) { IsNew = files is not null });
+            if (!Travelling.Exists(path => Contains(record, path.Place)))
+                context.Lines.Add($"{Folders[^1].Subject} stays the volume {record.Volume}, because its data is there");
         }
     }
 

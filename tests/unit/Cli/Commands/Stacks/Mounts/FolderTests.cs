@@ -112,6 +112,29 @@ public sealed class FolderTests : MountScene
         Assert.Equal(left, string.Join(' ', await FilesOfAsync(MountsOf("web")[0])));
     }
 
+    [Theory]
+    [InlineData("read_only: true")]
+    [InlineData("x-orch: {sync: [.env]}")]
+    public async Task A_checkout_without_an_ignored_file_that_follows_it_is_warned(string keys)
+    {
+        var compose = $"services: {{web: {{image: web, volumes: [{{type: bind, source: ./site, target: /site, {keys}}}]}}}}";
+        Write(".gitignore", ".env");
+        Write("site/page", "1");
+        Write("site/.env", "1");
+        await CommitAsync();
+        await DeployAsync(compose);
+        File.Delete(At("site/.env"));
+        Assert.Contains("WARNING: the services no longer get ./site/.env", await DeployAsync(compose), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_folder_that_has_become_a_part_of_another_keeps_its_volume_and_the_deploy_says_so()
+    {
+        await DeployAsync("services: {web: {image: web, volumes: ['./site/up:/site/up']}}");
+        Assert.Contains("Folder ./site/up stays the volume app_site-up", await DeployAsync(Site), StringComparison.Ordinal);
+        Assert.Equal(["/site=volume:app_site", "/site/up=volume:app_site-up"], Describe("web"));
+    }
+
     [Fact]
     public async Task A_repository_that_Git_refuses_sends_no_untracked_file()
     {
@@ -179,6 +202,9 @@ public sealed class FolderTests : MountScene
         var ran = await TryAsync(Site);
         Assert.Equal(1, ran.Code);
         Assert.Matches(@"has changed a in the volume app_site.*\n.*volume cp app_site:/a \S+/site/a\n.*/site/a app_site:/a", ran.Error);
+
+        Nodes[1] = Nodes[1] with { Volumes = [new("app_site") { HasContent = true, Writes = new() { Conflicts = ["a"] } }] };
+        Assert.Contains("orch volume cp --node host-b app_site:/a", (await TryAsync(Site)).Error, StringComparison.Ordinal);
         Assert.Equal((image, 1), (PathMounts.ImageOf(MountsOf("web")[0]), Uploads));
     }
 
