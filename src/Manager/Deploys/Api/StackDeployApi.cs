@@ -96,8 +96,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     private async Task<MountResolution> ResolveAsync(ApiRequest request, StackSpec spec)
     {
         var name = StackApi.Name(request);
-        if (spec.Services.Concat(spec.Paths?.Skipped ?? []).FirstOrDefault(one => one.TaskTemplate.ContainerSpec is null) is { } bare)
-            throw ClusterAccess.Refused(new(RefusalKind.Invalid, [new($"services.{bare.Name}", "TaskTemplate.ContainerSpec is missing")]));
+        if (MountResolver.Check(spec) is [_, ..] problems)
+            throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
         var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name));
         return resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
     }

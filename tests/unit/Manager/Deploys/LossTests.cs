@@ -69,6 +69,13 @@ public sealed class LossTests
     }
 
     [Fact]
+    public async Task A_source_that_would_fill_the_records_is_refused()
+    {
+        var spec = FileScene.Read(Base) with { Paths = new() { Sources = [new("/a") { Locations = [new('a', 20_000)] }] } };
+        Assert.Contains("Paths.Sources[0]", FileScene.MessageOf(await scene.DeployAsync("ci", spec)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_data_of_a_pruned_service_is_left_with_an_event()
     {
         await scene.RunAsync(FileScene.Read(Base));

@@ -20,6 +20,9 @@ public sealed record MountResolution(StackSpec Spec, MountPreview Preview, IRead
 /// </summary>
 public sealed class MountResolver
 {
+    /// <summary>For the place and the locations of one source, which its record stores.</summary>
+    private const int MaxSourceLength = 16 << 10;
+
     private readonly StackSpec spec;
     private readonly MountContext context;
     private readonly List<ServiceSpec> stated;
@@ -37,6 +40,17 @@ public sealed class MountResolver
 
     /// <summary>While a node runs a release before 0.13.0, every path is one of a node.</summary>
     private bool HasPaths => context.Deployed.OutdatedNodes is null;
+
+    /// <summary>The problems of a request that no stack file gives. It cannot be resolved with any.</summary>
+    public static List<Problem> Check(StackSpec spec) =>
+    [
+        .. from service in spec.Services.Concat(spec.Paths?.Skipped ?? [])
+           where service.TaskTemplate.ContainerSpec is null
+           select new Problem($"services.{service.Name}.TaskTemplate.ContainerSpec", "it is missing"),
+        .. from source in (spec.Paths?.Sources ?? []).Index()
+           where source.Item.Locations.Append(source.Item.Place ?? "").Sum(path => path.Length + 1) > MaxSourceLength
+           select new Problem($"Paths.Sources[{source.Index}]", $"its place and locations have more than {MaxSourceLength} characters"),
+    ];
 
     public MountResolution Resolve(IReadOnlyList<PathReport> reports)
     {
