@@ -40,7 +40,9 @@ internal static class ReleasedMounts
 
         await cluster.OrchAsync("stack", "rollback", "--detach", "--to", "1", "site");
         await SeesAsync(cluster, "site_web", "conf/dropped:first conf/site.conf:first motd:first");
-        await SeesAsync(cluster, "site_app", $"html/dropped:first html/index:first {HtmlData}");
+
+        // That release has not recorded whether Git tracks the added file. Beside the application's writes it may be an upload.
+        await SeesAsync(cluster, "site_app", $"html/added:second html/dropped:first html/index:first {HtmlData}");
         await AssertDataAsync(cluster);
     }
 
