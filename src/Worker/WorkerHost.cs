@@ -93,7 +93,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Cluster = attached,
             Images = images,
             FileImages = images.Files, Folders = Folders,
-            ListContainers = () => Containers!.Snapshots(),
             Events = events,
             Facts = HostReader.Read(InstanceGroup) with
             {

@@ -46,9 +46,10 @@ internal static class DeployPlan
             return Fail(state, deploy, command with { Failure = failure }, ids);
         var awaitsOperator = services.Exists(service => findings.Verdicts[service.Id].Problem?.Severity == ProblemSeverity.Notice
             && findings.Verdicts[service.Id].State == VerdictState.Running);
+        var hasBegun = services.Count == 0 || findings.Watched >= MinUpdateTime;
         var isOver = step.State == DeployState.Migrating
             ? services.TrueForAll(service => Migrations.HasCompleted(state, service))
-            : (services.Count == 0 || findings.Watched >= MinUpdateTime) && services.TrueForAll(s => Works(state, s, findings, now));
+            : hasBegun && services.TrueForAll(s => Works(state, s, findings, now));
         if (!isRecoverable && status.AwaitsOperator != (isOver && awaitsOperator))
             return command with { Action = status.AwaitsOperator ? DeployAction.Resume : DeployAction.AwaitOperator };
         if (!isOver || awaitsOperator || !files.IsDone())
@@ -74,12 +75,13 @@ internal static class DeployPlan
     {
         if (findings.Verdicts[service.Id] is not { State: VerdictState.Running } verdict)
             return false;
+        var needsNoMonitor = service is { Spec.Mode.IsJob: true } or { UpdateStatus.IsCompleted: true };
+        if (needsNoMonitor || verdict.Problem is not null)
+            return true;
         var monitoredSince = now - findings.Scope.MonitorPeriod(service);
         var isOfFailedDeploy = service.SpecVersion.Index <= findings.Scope.Since;
-        return service.Spec.Mode.IsJob || service.UpdateStatus is { IsCompleted: true } || verdict.Problem is not null
-            || !state.Tasks.OfService(service.Id).Any(task => task.IsServing
-                && (isOfFailedDeploy || task.SpecVersion?.Index > findings.Scope.Since)
-                && task.RunningSince > monitoredSince && task.RunningSince <= now);
+        var unproven = state.Tasks.OfService(service.Id).Where(task => isOfFailedDeploy || task.SpecVersion?.Index > findings.Scope.Since);
+        return !unproven.Where(task => task.IsServing).Any(task => task.RunningSince > monitoredSince && task.RunningSince <= now);
     }
 
     /// <summary>

@@ -193,17 +193,23 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     private static StackReply? Unchanging(PlannedRequest planned, DeployStack deploy)
     {
         var last = planned.Before.Deploys.GetValueOrDefault(deploy.Name);
-        var isSettled = last is null ? deploy.Spec.OnFailure is null
-            : (last.Phase == DeployPhase.Succeeded || last.Status.State == DeployState.Updating)
-                && DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
-        if (last?.Phase == DeployPhase.Succeeded && planned.DryRun is { State: var after }
-            && new DeployOrder(planned.Before, after, deploy, ApplyRules.InForce(after)).EarlySteps().Count > 0)
+        if (planned.DryRun is not { Outcome.Stack: { } reply, Changes.IsEmpty: true, State: var after })
             return null;
-        var running = last?.Status is { HasEnded: false } status ? status : null;
-        return isSettled && last?.IsProtected == deploy.Spec.IsProtected
-            && planned.DryRun is { Outcome.Stack: { } reply, Changes.IsEmpty: true } applied
-            && ReferenceEquals(applied.State.RegistryLogins, planned.Before.RegistryLogins)
-            ? reply with { DeployId = running?.Id }
-            : null;
+        if (!ReferenceEquals(after.RegistryLogins, planned.Before.RegistryLogins))
+            return null;
+        if (last?.IsProtected != deploy.Spec.IsProtected)
+            return null;
+        var hasSameAction = last is null ? deploy.Spec.OnFailure is null : DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
+        if (!hasSameAction)
+            return null;
+        return last switch
+        {
+            null => reply,
+            { Phase: DeployPhase.Succeeded } when !IsMigrationDue() => reply,
+            { Status.State: DeployState.Updating } => reply with { DeployId = last.Status.Id },
+            _ => null,
+        };
+
+        bool IsMigrationDue() => new DeployOrder(planned.Before, after, deploy, ApplyRules.InForce(after)).EarlySteps().Count > 0;
     }
 }

@@ -76,8 +76,13 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         };
 
         // The name of one slot's volume stands for a template after moved_from.
-        bool IsJudged(string volume) => VolumeMounts.Render(volume, new(""), "", 1) is { } name && before.Volumes.ContainsKey(name)
-            && (judged.Contains(volume) || after.ServiceIndex.References.Mounting(name).Any());
+        bool IsJudged(string volume)
+        {
+            var name = VolumeMounts.Render(volume, new(""), "", 1) ?? "";
+            if (!before.Volumes.ContainsKey(name))
+                return false;
+            return judged.Contains(volume) || after.ServiceIndex.References.Mounting(name).Any();
+        }
     }
 
     /// <summary>After an update has paused, the old tasks go on writing sources that the service's spec no longer has.</summary>
@@ -106,11 +111,12 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         foreach (var change in Changes.Where(HasData))
         {
             var isPrepared = FindPath(SuccessorPath(change), node: null).Any(status => status.HasContent);
-            var isMeant = HasVanished(change) || stated.Any(source => source.MovedFrom is not null && source.Key == SuccessorPath(change));
+            var isStated = stated.FirstOrDefault(source => source.Key == SuccessorPath(change)) is { MovedFrom: not null };
+            var isMeant = isStated || HasVanished(change);
             if (isPrepared && isMeant)
                 continue;
 
-            // No node can tell who has written a path. One with files in its place, or a single file, is only warned of.
+            // A path's files may not be a task's. So a single file, or a path whose successor has files, gives only a warning.
             var isFile = FindPath(change.Part, change.Record.Node).Any(status => status.IsFile);
             var isCertain = change.Record.Kind != MountKind.NodePath || !(isPrepared || isFile);
             yield return ProblemTypes.DataLeftBehind.On(
@@ -127,7 +133,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
                 continue;
             yield return ProblemTypes.FilesNotRolledBack.On(
                 VolumeReasons.Subject(volume), ("files", string.Join(", ", names)),
-                (ConsentPlan.Alternative, "to roll them back too, delete them in the volume first, or copy the earlier ones there with \"orch volume cp\""));
+                (ConsentPlan.Alternative,
+                    "to roll them back too, delete them in the volume first, or copy the earlier ones there with \"orch volume cp\""));
         }
     }
 
@@ -225,7 +232,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         if (change.Record.Kind != MountKind.NodePath)
             return StoredMounts.VolumesOf(before, change.Record).Exists(volume => IsWritten(volume, change.Part));
         var spec = before.ServiceIndex.Named(change.User.Service)?.Spec;
-        if (spec is not null && (spec.Mode.IsGlobal || NodePaths.ListLocal(spec.Labels).Contains(change.Record.NodePath)))
+        var isLocal = spec is not null && NodePaths.ListLocal(spec.Labels).Contains(change.Record.NodePath);
+        if (isLocal || spec is { Mode.IsGlobal: true })
             return false;
         var isUnknown = Reports.Any(node => node.NodeId == change.Record.Node && node.Problem is not null);
         return isUnknown || HasVanished(change) || FindPath(change.Part, change.Record.Node).Any(status => status.HasContent);

@@ -82,9 +82,12 @@ internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
     /// <summary>No node reports on a volume without a record, so there any task that could write counts.</summary>
     private bool MayHaveData(Service service, Mount mount)
     {
+        var hasSettings = VolumeMounts.NeedsOwner(mount);
+        if (mount.ReadOnly && !hasSettings)
+            return false;
         if (MountRecords.From(service.Spec.Name, mount) is { } record && StoredMounts.VolumesOf(before, record) is [_, ..] volumes)
-            return (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount)) && !volumes.TrueForAll(volume => volume.IsUnwritten);
-        return VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly && before.Tasks.IndexFor(service.Id).Counts.All > 0);
+            return !volumes.TrueForAll(volume => volume.IsUnwritten);
+        return hasSettings || before.Tasks.IndexFor(service.Id).Counts.All > 0;
     }
 
     /// <summary>The argument of the problem; null if the backups lose nothing.</summary>

@@ -29,9 +29,6 @@ public sealed record ContainerServices
     /// <inheritdoc cref="FileImages"/>
     public FolderVolumes? Folders { get; init; }
 
-    /// <summary>Lists the host's containers.</summary>
-    public Func<IEnumerable<ContainerSnapshot>> ListContainers { get; init; } = () => [];
-
     public required EngineEvents Events { get; init; }
     public required HostFacts Facts { get; init; }
 

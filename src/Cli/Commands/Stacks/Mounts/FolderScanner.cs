@@ -38,7 +38,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     internal List<string> Kept { get; } = [];
 
     /// <summary>The mounted entries that now belong to another user than the project, and than when they were sent.</summary>
-    internal List<string> Chowned { get; } = [];
+    internal SortedSet<string> Chowned { get; } = new(StringComparer.Ordinal);
 
     /// <summary>There is no data to protect, so the files become exactly those of the checkout.</summary>
     internal bool IsMirrored => folder.Record.Volume is null || folder.IsNew;
@@ -59,7 +59,8 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         var written = from file in found.Values.ToList()
                       let old = before.GetValueOrDefault(file.Entry.Name)
                       let entry = WithContent(file, stop)
-                      where !entry.IsSameAs(old) || (IsMirrored && Chowned.Contains(entry.Name))
+                      let getsNewOwner = IsMirrored && Chowned.Contains(entry.Name)
+                      where getsNewOwner || !entry.IsSameAs(old)
                       select new FileChange(entry.Name, old, entry);
         var deleted = ListDeleted(isAbsent).Select(entry => new FileChange(entry.Name, entry, null));
         return [.. written.Concat(deleted).OrderBy(change => change.Name, StringComparer.Ordinal)];
@@ -133,8 +134,9 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             return;
         var last = Git.IsCheckout || name.Length == 0 ? null : before.GetValueOrDefault(name);
         var isIgnored = isInIgnored || Git.IsIgnored(name) || last?.Origin == FileOrigin.Ignored;
-        var leadsToSynced = sync?.Any(named => FileManifest.IsIn(name, named)) == true;
-        var isTracked = Git.IsTracked(name) || IsSynced(name) || leadsToSynced || last?.Tracking == FileTracking.Tracked;
+        var hasSyncedFiles = IsSynced(name) || sync?.Any(named => FileManifest.IsIn(name, named)) == true;
+        var isInGit = Git.IsTracked(name) || last?.Tracking == FileTracking.Tracked;
+        var isTracked = hasSyncedFiles || isInGit;
         NoteOwner(file);
         var isSentOnce = isIgnored && !isTracked;
         if (isSentOnce && !IsMirrored)

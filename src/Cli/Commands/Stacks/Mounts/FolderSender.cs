@@ -94,7 +94,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             ReportMissing(folder);
         var mayHaveData = folder is { IsNew: false, Record.Volume: not null };
         var scan = new FolderScanner(project, folder, mayHaveData ? deployed ?? new() : deployed, ListSynced(folder));
-        var hasNothingToCompare = deployed is null && (mayHaveData || folder.Record.Files is not null);
+        var hasFiles = mayHaveData || folder.Record.Files is not null;
+        var hasNothingToCompare = hasFiles && deployed is null;
         if (hasNothingToCompare && !isHere)
             return new(folder, scan, []);
         return new(deployed is null ? folder with { Record = folder.Record with { Files = null } } : folder, scan, scan.Scan(stop));
@@ -194,8 +195,9 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var stated = file.Paths.Values.Where(path => path is { Sync: not null, Place: not null })
             .Where(path => ProjectPath.Overlap(folder.Place, path.Place!)).ToList();
         var named = stated.SelectMany(path => path.Sync!, (path, name) => $"{path.Place}/{name}".TrimEnd('/'))
-            .Where(place => ProjectPath.Overlap(folder.Place, place));
-        return stated.Count == 0 ? null : [.. named.Select(place => folder.Record.FileName ?? ProjectPath.Below(folder.Place, place) ?? "")];
+            .Where(place => ProjectPath.Overlap(folder.Place, place))
+            .Select(place => folder.Record.FileName ?? ProjectPath.Below(folder.Place, place) ?? "");
+        return stated.Count == 0 ? null : [.. named];
     }
 
     private void ReportMissing(PlannedFolder folder)

@@ -11,9 +11,10 @@ internal static class OlderClusterPlan
         foreach (var path in file.Paths.Values)
         {
             var hasNewKey = path is { IsShared: true } or { MovedFrom: not null };
+            var hasExtension = hasNewKey || path.AsksForVolume;
             if (hasNewKey && !deployed.ResolvesMounts)
                 yield return $"{path.At}: a mount with shared or moved_from needs orch 0.14.0 on every manager: upgrade them first";
-            else if (deployed.OutdatedNodes is not null && (hasNewKey || path.AsksForVolume))
+            else if (hasExtension && deployed.OutdatedNodes is not null)
                 yield return $"{path.At}: the x-orch of a mount {NeedsUpgrade(deployed)}";
         }
     }

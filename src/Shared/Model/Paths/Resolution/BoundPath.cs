@@ -27,6 +27,8 @@ internal sealed record BoundPath(StatedSource Stated, IReadOnlyList<PathUse> Use
 
     internal bool IsDeployedAsBind => Uses.Any(use => use.Deployed is not null);
 
+    internal bool IsMissingOnANode => Holders.Count < Responses;
+
     internal bool IsInCheckout => Stated.Entry is CheckoutEntry.File or CheckoutEntry.Folder;
 
     internal static List<BoundPath> List(IEnumerable<ServiceSpec> services, MountContext context) =>

@@ -45,7 +45,9 @@ internal static class ColocationPlan
         var isForOneHost = context.Paths.Dialect == Dialect.Compose.Name;
         if (written is { IsLocal: true })
             return services;
-        if (!isKept && written is not { AsksForVolume: true } && !(isForOneHost && context.Deployed.Services.Count == 0))
+        var isNewComposeStack = isForOneHost && context.Deployed.Services.Count == 0;
+        var isWanted = isNewComposeStack || written is { AsksForVolume: true };
+        if (!isKept && !isWanted)
         {
             if (isForOneHost || context.FindDeployed(user) is null)
             {

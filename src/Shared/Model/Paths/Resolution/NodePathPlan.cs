@@ -25,8 +25,8 @@ internal static class NodePathPlan
     /// <summary>A missing folder is made only where that hides no file that another node has.</summary>
     internal static Mount Convert(BoundPath path, PathUse use)
     {
-        var isMissing = path.Holders.Count == 0
-            || (path.IsWritable && path.Holders.Count < path.Responses && !path.Holders[0].Status.IsFile);
+        var isWritableFolder = path is { IsWritable: true, Holders: [{ Status.IsFile: false }, ..] };
+        var isMissing = isWritableFolder ? path.IsMissingOnANode : path.Holders.Count == 0;
         var creates = use.Deployed is { } deployed
             ? deployed.BindOptions is { CreateMountpoint: true }
             : isMissing && !NodePaths.IsEngineSocket(path.Source);
@@ -104,7 +104,8 @@ internal static class NodePathPlan
             return false;
         if (use.Deployed is not null)
             return FindTie(use.Service, context) is not null;
-        return Overlapping(path, data).Any(other => other.IsWritable) || (path.Holders.Count > 0 && path.Holders.Count < path.Responses);
+        var isOnlyOnSomeNodes = path is { Holders.Count: > 0, IsMissingOnANode: true };
+        return isOnlyOnSomeNodes || Overlapping(path, data).Any(other => other.IsWritable);
     }
 
     private static Mount? FindTie(ServiceSpec service, MountContext context) =>
@@ -157,19 +158,21 @@ internal static class NodePathPlan
     private static void Describe(BoundPath path, Dictionary<string, Mount> placements, MountContext context)
     {
         var isTied = path.Uses.All(use => placements.ContainsKey(use.Service.Name));
+        var lacksTie = !isTied && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service));
+        var mayHaveData = path is { IsWritable: true, Stated.IsLocal: false };
         if (!path.IsDeployedAsBind)
         {
             var mayBeLeft = path.Uses.Any(use => placements.TryGetValue(use.Service.Name, out var tie) && !PathMounts.IsPathPlacement(tie));
             var stay = path.IsWritable ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";
             var owner = isTied && !mayBeLeft ? $"one node{stay}" : "each node that runs its users";
             context.Lines.Add($"Path {path.Place} is {path.NodeSource} of {owner}");
-            if (mayBeLeft && path is { IsWritable: true, Stated.IsLocal: false })
+            if (mayBeLeft && mayHaveData)
             {
                 context.Warnings.Add($"the files in {path.NodeSource} stay behind when its users fail over or move with their volumes: give "
                     + "the mount \"x-orch: {data: follow, copies: 1}\" to take them along, or \"data: local\" to accept that");
             }
         }
-        else if (path.IsWritable && !isTied && !path.Stated.IsLocal && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service)))
+        else if (mayHaveData && lacksTie)
         {
             context.Lines.Add($"Path {path.Place} stays {path.NodeSource} of each node, so a task that moves leaves its data behind: give "
                 + "the mount \"x-orch: {data: follow}\" to make it a volume, or \"data: local\" if every node has the data");

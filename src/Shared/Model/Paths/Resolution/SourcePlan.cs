@@ -63,14 +63,16 @@ internal sealed class SourcePlan
     internal PlannedFolder? FindVolume(string place) =>
         Folders.Where(folder => Contains(folder.Record, place)).MaxBy(folder => folder.Place.Length);
 
-    // Rule 1.
+    // Rule 1: renamed sources.
     private MountRecord FollowMovedFile(MountRecord record)
     {
         var candidates =
             from path in paths
             from inside in path.Stated.Locations.SelectMany(_ => record.Locations, (own, known) => ProjectPath.Below(known, own))
-            where inside is "" || (inside is not null && path.Place.EndsWith($"/{inside}", StringComparison.Ordinal))
-            select (Place: inside is "" ? path.Place : path.Place[..^(inside!.Length + 1)], IsExact: inside is "");
+            where inside is not null
+            let ending = inside is "" ? "" : $"/{inside}"
+            where path.Place.EndsWith(ending, StringComparison.Ordinal)
+            select (Place: path.Place[..^ending.Length], IsExact: inside is "");
         var isStillNamed = paths.Exists(path => ProjectPath.Below(record.Source, path.Place) is not null);
         return record with { Source = candidates.FirstOrDefault(one => one.IsExact || !isStillNamed).Place ?? record.Source };
     }
@@ -110,11 +112,12 @@ internal sealed class SourcePlan
         ? FirstSlotOf(record) == name
         : record.Source.TrimEnd('/') == name || record.Source == $"{context.Stack}_{name}";
 
-    // Rule 2.
+    // Rule 2: a node's path, or one that travels.
     /// <summary>The nodes are asked only about a path whose record leaves something open.</summary>
     private IEnumerable<string> ListQuestions(BoundPath path)
     {
-        if (NodePaths.IsEngineSocket(path.Source) || (IsRecordedAsTravelling(path) && !path.Stated.IsLocal))
+        var keepsTravelling = IsRecordedAsTravelling(path) && !path.Stated.IsLocal;
+        if (keepsTravelling || NodePaths.IsEngineSocket(path.Source))
             return [];
         var recorded = FindNodeRecord(path)?.NodePath ?? path.Source;
         var hasNewUser = path.At(recorded, [], context).Uses.Any(use => use.Deployed is null);
@@ -157,8 +160,12 @@ internal sealed class SourcePlan
         return isRecordedPath ? path.IsOnNoNode : path.Holders.Count == 0;
     }
 
-    private bool IsRecordedAsTravelling(BoundPath path) =>
-        FindNodeRecord(path) is null && (FindFiles(path.Place) is not null || records.Exists(record => Contains(record, path.Place)));
+    private bool IsRecordedAsTravelling(BoundPath path)
+    {
+        if (FindNodeRecord(path) is not null)
+            return false;
+        return FindFiles(path.Place) is not null || records.Exists(record => Contains(record, path.Place));
+    }
 
     /// <summary>Release 0.13.0 has not recorded the place of a node's path. Its end and its target stand for that once.</summary>
     private MountRecord? FindNodeRecord(BoundPath path)
@@ -175,7 +182,7 @@ internal sealed class SourcePlan
         return hasVolume ? null : found;
     }
 
-    // Rule 3.
+    // Rule 3: a volume, or a part of the version.
     private void AddRecordedVolumes()
     {
         foreach (var record in records.Where(record => record.Kind == MountKind.Folder && IsCurrent(record)).DistinctBy(one => one.Source))
@@ -219,7 +226,10 @@ internal sealed class SourcePlan
     /// <summary>A path inside a volume is a part of it. With settings it gets its own, unless its data is there already.</summary>
     private void AddVolume(BoundPath path)
     {
-        if (FindVolume(path.Place) is { } above && !(path.Stated.AsksForVolume && above.IsNew && above.Place != path.Place))
+        var above = FindVolume(path.Place);
+        var isInNewVolume = above is { IsNew: true } && above.Place != path.Place;
+        var splitsOff = isInNewVolume && path.Stated.AsksForVolume;
+        if (above is not null && !splitsOff)
             return;
         var (name, files) = (NewName($"{context.Stack}_{MountContext.Slug(path.Place)}", path.Place, path.Uses), FindFiles(path.Place));
         var record = Describe(MountKind.Folder, path, files) with { Volume = name };
@@ -247,7 +257,7 @@ internal sealed class SourcePlan
         return new(kind, path.Place) { FileName = path.Stated.Entry == CheckoutEntry.File ? NameOf(path.Place) : null };
     }
 
-    // Rule 4.
+    // Rule 4: the names of volumes.
     private void AddAlias(string name, List<PathUse> uses)
     {
         var stated = uses.Select(use => context.FindPath(use.Service, use.Mount)).FirstOrDefault(one => one.MovedFrom is not null);
@@ -278,12 +288,12 @@ internal sealed class SourcePlan
         }
     }
 
-    private static bool MayTakeOver(MountRecord record, MountKind kind, IReadOnlyList<PathUse> uses)
+    private static bool MayTakeOver(MountRecord record, MountKind kind, IReadOnlyList<PathUse> uses) => (record.Kind, kind) switch
     {
-        var isOtherFolder = kind == MountKind.Folder && record.Kind == MountKind.Folder;
-        var isOfOneSlot = record.Kind == MountKind.Anonymous; // only a user who means it writes such a name
-        return !isOtherFolder && (isOfOneSlot || HasUserOf(record, uses));
-    }
+        (MountKind.Folder, MountKind.Folder) => false,
+        (MountKind.Anonymous, _) => true, // only a user who means that volume writes such a name
+        _ => HasUserOf(record, uses),
+    };
 
     private BoundPath At(BoundPath path, string nodePath) => path.At(nodePath, Query.Paths.Contains(nodePath) ? reports : [], context);
 

@@ -31,7 +31,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
 {
     /// <summary>The paths that an image of this host declares as volumes.</summary>
     internal async Task<IEnumerable<string>> ListImageVolumesAsync(string image, CancellationToken stop) =>
-        (await services.Images.ResolveAsync(image, stop))?.Config?.Volumes.Keys ?? [];
+        (await services.Images.ResolveAsync(image, stop))?.Config?.Volumes?.Keys ?? [];
 
     /// <summary>People read these lists. A directory can have millions of files.</summary>
     internal const int MaxListed = 5000;
