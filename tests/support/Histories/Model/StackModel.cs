@@ -54,7 +54,7 @@ internal sealed class StackModel
     internal Violation? RecordDeploy(Project project, string? only, ShellResult result)
     {
         if (result.ExitCode != 0)
-            return RecordFailedDeploy(project);
+            return RecordFailedDeploy(project, only);
         if (project.Broken is { } broken)
             return new("exit:deploy", $"the deploy has succeeded although {broken} fails");
 
@@ -120,9 +120,15 @@ internal sealed class StackModel
             Files.Accept(seen);
     }
 
-    private Violation? RecordFailedDeploy(Project project)
+    private Violation? RecordFailedDeploy(Project project, string? only)
     {
         Files.RecordDeploy(project, []);
+
+        // The migration depends on the database, which such a deploy does not start.
+        var lacksDatabase = project.Services.IsSupersetOf(["migrate", "db"]) && !Running.Contains("db");
+        if (only is not null && lacksDatabase)
+            return null;
+
         var lacksImage = IsRegistryAway && project.Mounts.Values.Any(mount => mount.Kind == SourceKind.ImageVolume);
         if (project.Broken is null && !lacksImage)
             return Files.Endangers(project) ? null : new("E:deploy", "the deploy has failed, and endangers no data");
