@@ -173,7 +173,12 @@ internal sealed class VolumeFilesPlan
         return [.. versions.Where((image, index) => index >= versions.Count - MaxVersions || uses.Exists(use => use.Image == image))];
     }
 
-    private bool IsRollingBackAlone(Service service) => Deploy?.Status.State != DeployState.RollingBack && IsRollingBack(service);
+    /// <summary>The rollback of a stack can fail while its services still roll back.</summary>
+    private bool IsRollingBackAlone(Service service)
+    {
+        var isWithStack = Deploy is { Status.Step.State: DeployState.RollingBack } deploy && deploy.PhaseIn(state).IsOpen;
+        return !isWithStack && IsRollingBack(service);
+    }
 
     private bool IsRollingBack(Service service) => service.UpdateStatus?.State == UpdateState.RollbackStarted
         && ImageOf(service.PreviousSpec?.TaskTemplate) != ImageOf(service.Spec.TaskTemplate);
