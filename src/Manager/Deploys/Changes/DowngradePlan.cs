@@ -26,7 +26,8 @@ internal sealed class DowngradePlan(ClusterState before, ClusterState after)
         {
             if (old is null || service is not { PendingDelete: false })
                 continue;
-            if (ImageOf(old) == ImageOf(service) || !IsServing(old) || RunsApplication(old))
+            var replacesServingImage = ImageOf(old) != ImageOf(service) && IsServing(old);
+            if (!replacesServingImage || RunsApplication(old))
                 continue;
             var records = StoredMounts.Read(before, StackNames.FromLabels(old.Spec.Labels) ?? "");
             var unwritten = records.Where(record => record.IsWritten == false).Select(record => record.Volume ?? record.NodePath).ToList();

@@ -57,7 +57,7 @@ internal sealed class VolumeFilesPlan
             .OfType<string>().Distinct(StringComparer.Ordinal),
     ];
 
-    /// <summary>The uses that are not on trial. If there are none, no other task needs protection from the trial.</summary>
+    /// <summary>The services that are not on trial. When every service is on trial, no task needs the earlier files.</summary>
     private List<(Service Service, string Image)> Settled => field ??= uses.FindAll(use => !IsOnTrial(use.Service, use.Image)) switch
     {
         [] when CanaryImage is null => uses,

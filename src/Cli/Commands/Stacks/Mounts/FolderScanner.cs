@@ -43,7 +43,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     /// <summary>There is no data to protect, so the files become exactly those of the checkout.</summary>
     internal bool IsMirrored => folder.Record.Volume is null || folder.IsNew;
 
-    /// <summary>Returns the changes in ordinal order, each with Git's present word.</summary>
+    /// <summary>Returns the changes in ordinal order, each with its current Git status.</summary>
     /// <exception cref="IOException">A file cannot be read or sent, or the path is too large.</exception>
     internal List<FileChange> Scan(CancellationToken stop)
     {
@@ -53,7 +53,8 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             Visit(top, folder.Record.FileName ?? "", isInIgnored: false, stop);
         }
 
-        var isAbsent = IsMirrored ? found.Count == 0 : ignored.Count == 0 && found.Keys.All(name => name.Length == 0);
+        var isEmpty = ignored.Count == 0 && found.Keys.All(name => name.Length == 0);
+        var isAbsent = IsMirrored ? found.Count == 0 : isEmpty;
         foreach (var name in folder.Excluded.Append("").Where(name => !ignored.Contains(name) || !before.ContainsKey(name)))
             AddDirectory(name);
         var written = from file in found.Values.ToList()
@@ -66,7 +67,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         return [.. written.Concat(deleted).OrderBy(change => change.Name, StringComparer.Ordinal)];
     }
 
-    /// <summary>Git's present word on a file that stays as it is.</summary>
+    /// <summary>Updates the Git status of an unchanged file.</summary>
     internal FileEntry Reclassify(FileEntry entry)
     {
         if (entry.Origin == FileOrigin.Application)
@@ -223,7 +224,8 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
                 + "mount a named volume there, and fill that with \"orch volume cp\"");
         }
 
-        if (!IsValidUnicode(entry.Name) || Path.GetFileName(entry.Name).StartsWith(Whiteouts.Prefix, StringComparison.Ordinal))
+        var isWhiteout = Path.GetFileName(entry.Name).StartsWith(Whiteouts.Prefix, StringComparison.Ordinal);
+        if (isWhiteout || !IsValidUnicode(entry.Name))
             throw new IOException($"the name of {entry.Name} is not UTF-8, or begins with {Whiteouts.Prefix}: rename the file");
     }
 }

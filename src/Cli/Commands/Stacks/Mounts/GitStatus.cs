@@ -58,7 +58,7 @@ internal sealed class GitStatus
 
     private bool TracksAll { get; }
 
-    /// <summary>The top folder of the repository that has the path; null if there is none.</summary>
+    /// <summary>Returns the root of the path's Git repository, or null outside a repository.</summary>
     internal static string? FindRepository(string path) => ListAbove(path).FirstOrDefault(above => Path.Exists(Path.Join(above, ".git")));
 
     /// <summary>True for the topmost ignored entry. The caller passes that on to the entries below it.</summary>

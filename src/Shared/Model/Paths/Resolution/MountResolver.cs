@@ -35,7 +35,7 @@ public sealed class MountResolver
         sources = new(stated, context);
     }
 
-    /// <summary>The question to the nodes; null if there is none.</summary>
+    /// <summary>The paths and volumes that the nodes must inspect, or null when the stack needs no inspection.</summary>
     public PathQuery? Query => HasPaths && sources.Query is not { Paths.Count: 0, Volumes.Count: 0 } ? sources.Query : null;
 
     /// <summary>While a node runs a release before 0.13.0, every path is one of a node.</summary>
