@@ -189,7 +189,7 @@ internal sealed class StackLab : TimeProvider
         for (var i = 0; i < seconds; i++)
         {
             Now += TimeSpan.FromSeconds(1);
-            foreach (var volume in State.Volumes.Values.Where(volume => !volume.IsActive))
+            foreach (var volume in State.Volumes.Values.Where(volume => !volume.IsActive || LacksFiles(volume)))
                 ReportActive(volume);
             foreach (var task in State.Tasks.Scan().Where(t => t.Status.State is >= TaskState.Assigned and <= TaskState.Running).ToList())
             {
@@ -231,11 +231,14 @@ internal sealed class StackLab : TimeProvider
         (State, queue, (Finder, deploys)) = (loaded, new(), NewLeader());
     }
 
+    private static bool LacksFiles(OwnedVolume volume) => volume.Files is { } order && order.Number != volume.Status.Files?.Number;
+
     private void ReportActive(OwnedVolume volume)
     {
+        var files = volume.Files is { } order ? new VolumeFilesStatus { Number = order.Number, Image = order.Image } : null;
         var report = new VolumeReport
         {
-            Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = new() { ActiveEpoch = volume.Epoch },
+            Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = new() { ActiveEpoch = volume.Epoch, Files = files },
         };
         Apply(new ReportVolumes([new(volume.Primary, report)]) { At = Now });
     }

@@ -16,7 +16,7 @@ internal static class AutomaticRollbackSteps
         var target = new StackTarget(deploy.Name, deploy.Before, command.ServiceIds, update);
         if (draft.Has(ClusterCapabilities.Releases))
         {
-            var kept = new KeptServicePlan(before, deploy, command);
+            var kept = new KeptServicePlan(before, deploy, command) { KnowsFolderVersions = draft.Has(ClusterCapabilities.MountRecords) };
             if (kept.FindBlocker() is { } blocker)
                 draft.Refuse(RefusalKind.Conflict, blocker);
             target = target with { Items = kept.ListItems(), Specs = new() { Scales = deploy.Before.ToDictionary(item => item.Key) } };

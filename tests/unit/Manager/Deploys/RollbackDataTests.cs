@@ -2,6 +2,8 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Doubles;
 using static Orchestrator.Tests.Doubles.StackLab;
 
@@ -42,6 +44,24 @@ public sealed class RollbackDataTests
         Assert.EndsWith(
             "it is not rolled back: app_postgres has written volume app_data, which app_db may no longer read", lab.Status.Failure!.Message,
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_stack_is_not_rolled_back_if_a_writer_with_a_new_image_shares_its_changed_folder()
+    {
+        Deploy(WithFolder(Database(8), 'a'), WithFolder(WebServer("web", 1), 'a'));
+        Assert.Equal(DeployState.Failed, Deploy(WithFolder(Database(9), 'b'), WithFolder(WebServer("web", 2, "crash", Needs("db")), 'b')));
+        Assert.EndsWith(
+            "app_db has written data with its new version, and shares the files of app_src with app_web", lab.Status.Failure!.Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_database_whose_part_of_a_shared_folder_is_unchanged_stays_while_the_others_go_back()
+    {
+        Deploy(WithFolder(Database(8), 'a'), WithFolder(WebServer("web", 1), 'a'));
+        var state = Deploy(WithFolder(Database(9), 'a'), WithFolder(WebServer("web", 2, "crash", Needs("db")), 'b'));
+        Assert.Equal((DeployState.RolledBack, "9", "1"), (state, lab.Serving("db"), lab.Serving("web")));
     }
 
     [Fact]
@@ -110,6 +130,16 @@ public sealed class RollbackDataTests
     }
 
     private static ServiceSpec Database(int version) => WithData(WebServer("db", version));
+
+    private static ServiceSpec WithFolder(ServiceSpec spec, char version)
+    {
+        var files = PathMounts.ImageName(Stack, $"sha256:{new string(version, 64)}");
+        var labels = new Dictionary<string, string> { [PathMounts.FilesLabel] = files, [VolumeLabels.Data] = "follow" };
+        var folder = new Mount { Type = "volume", Source = $"{Stack}_src", Target = "/src", VolumeOptions = new() { Labels = labels } };
+        var container = spec.TaskTemplate.ContainerSpec!;
+        container = container with { Mounts = [.. container.Mounts, folder] };
+        return spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container } };
+    }
 
     private DeployState Deploy(params ServiceSpec[] services)
     {
