@@ -53,8 +53,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             Visit(top, folder.Record.FileName ?? "", isInIgnored: false, stop);
         }
 
-        var isEmpty = ignored.Count == 0 && found.Keys.All(name => name.Length == 0);
-        var isAbsent = IsMirrored ? found.Count == 0 : isEmpty;
+        var presence = FindPresence();
         foreach (var name in folder.Excluded.Append("").Where(name => !ignored.Contains(name) || !before.ContainsKey(name)))
             AddDirectory(name);
         var written = from file in found.Values.ToList()
@@ -63,7 +62,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
                       let getsNewOwner = IsMirrored && Chowned.Contains(entry.Name)
                       where getsNewOwner || !entry.IsSameAs(old)
                       select new FileChange(entry.Name, old, entry);
-        var deleted = ListDeleted(isAbsent).Select(entry => new FileChange(entry.Name, entry, null));
+        var deleted = ListDeleted(presence).Select(entry => new FileChange(entry.Name, entry, null));
         return [.. written.Concat(deleted).OrderBy(change => change.Name, StringComparer.Ordinal)];
     }
 
@@ -85,29 +84,28 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     private bool IsSynced(string name) => sync?.Any(named => FileManifest.IsIn(named, name)) == true;
 
-    /// <param name="isAbsent">The checkout lacks the whole path, or has emptied it. That deletes only what a commit has deleted.</param>
-    private List<FileEntry> ListDeleted(bool isAbsent)
+    private List<FileEntry> ListDeleted(FolderPresence presence)
     {
         var missing = before.Values.Where(entry => !found.ContainsKey(entry.Name) && !IsIgnored(entry.Name)).ToList();
-        if (IsMirrored && !isAbsent)
+        if (IsMirrored && presence == FolderPresence.Present)
             return missing;
-        missing.RemoveAll(entry => entry.Origin == FileOrigin.Ignored && !IsSynced(entry.Name));
-        ignored.UnionWith(Git.ListIgnored(missing.Select(entry => entry.Name).Where(name => !IsSynced(name) && !Git.IsTracked(name))));
-        missing.RemoveAll(entry => ignored.Contains(entry.Name));
-        var former = new Lazy<HashSet<string>>(Git.ListFormer);
-        if (isAbsent && folder.Record.FileName is not null)
-            return [];
-        if (isAbsent)
-            missing.RemoveAll(entry => Git.IsTracked(entry.Name) || !former.Value.Contains(entry.Name));
-        missing = missing.ConvertAll(entry => WasTracked(entry) ? entry with { Tracking = FileTracking.Tracked } : entry);
+        var untracked = missing.Select(entry => entry.Name).Where(name => !IsSynced(name) && !Git.IsTracked(name));
+        ignored.UnionWith(Git.ListIgnored(untracked.Where(name => before[name].Origin != FileOrigin.Ignored)));
+        var committed = new Lazy<HashSet<string>>(Git.ListFormer);
+        var rules = new DeletionRules(presence, Git, IsSynced, name => committed.Value.Contains(name));
+        var deletions = missing.Where(entry => !ignored.Contains(entry.Name)).ToLookup(rules.Decide);
+        Kept.AddRange(deletions[Deletion.Withheld].Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name));
+        var tracked = deletions[Deletion.OfTrackedFile].Select(entry => entry with { Tracking = FileTracking.Tracked });
+        return [.. tracked, .. deletions[Deletion.OfUntrackedFile]];
+    }
 
-        // No other checkout has what the first deploy has brought untracked, so its absence says nothing.
-        var unknown = missing.FindAll(entry => Git.IsCheckout && entry.Tracking == FileTracking.Unknown);
-        Kept.AddRange(unknown.Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name));
-        return [.. missing.Except(unknown)];
-
-        bool WasTracked(FileEntry entry) =>
-            entry.Tracking == FileTracking.Tracked || IsSynced(entry.Name) || former.Value.Contains(entry.Name);
+    private FolderPresence FindPresence()
+    {
+        var isEmpty = ignored.Count == 0 && found.Keys.All(name => name.Length == 0);
+        var isAbsent = IsMirrored ? found.Count == 0 : isEmpty;
+        if (!isAbsent)
+            return FolderPresence.Present;
+        return folder.Record.FileName is null ? FolderPresence.AbsentFolder : FolderPresence.AbsentFile;
     }
 
     private void AddDirectory(string name)
