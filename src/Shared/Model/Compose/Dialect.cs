@@ -22,4 +22,10 @@ public sealed class Dialect
 
     /// <summary>Returns null for a service that another client or a release before 0.14.0 has deployed.</summary>
     public static Dialect? FromLabels(IReadOnlyDictionary<string, string> labels) => Find(labels.GetValueOrDefault(Label));
+
+    /// <summary>Release 0.13.0 has stored no dialect, but has given its words for Compose's defaults only to such services.</summary>
+    /// <param name="labels">Those of a service.</param>
+    public static bool IsCompose(IReadOnlyDictionary<string, string> labels) => FromLabels(labels) is { } stored
+        ? stored == Compose
+        : ComposeRules.Has(labels, ComposeRules.SlowStart) || ComposeRules.Has(labels, ComposeRules.OneShot);
 }
