@@ -26,10 +26,12 @@ internal static class OwnImages
         var (scope, found) = (new DeployerScope(state, user), new List<string>());
         foreach (var name in specs.Select(spec => RegistryLogin.ImageOf(spec.TaskTemplate)).Distinct(StringComparer.Ordinal))
         {
+            if (name.Split('@') is not [var tag, var digest] || !ImageReference.TryParse(name, out var image, out _))
+                continue;
+
             // Only the cluster resolves a name of the user. Any other registry could claim a digest without having its content.
-            if (name.Split('@') is [var tag, var digest] && ImageReference.TryParse(name, out var image, out _)
-                && ImagePolicy.IsOwn(scope, image!) && ImagePolicy.RefuseUse(scope, name) is not null
-                && (await pin(tag, RegistryAuth.Anonymous, stop))?.Digest == digest)
+            var needsProof = ImagePolicy.IsOwn(scope, image!) && ImagePolicy.RefuseUse(scope, name) is not null;
+            if (needsProof && (await pin(tag, RegistryAuth.Anonymous, stop))?.Digest == digest)
                 found.Add(name);
         }
 

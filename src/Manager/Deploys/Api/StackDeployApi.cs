@@ -41,8 +41,9 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var reply = Unchanging(planned, deploy) is { } same
             ? await RepeatAsync(request, deploy with { Effects = planned.ListEffects() }, planned.Complete(same))
             : await planned.ProposeStackAsync();
-        if (access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
-            && own.Id == reply.DeployId && overtaken.Id == present?.Id && !present.HasEnded)
+        var follows = access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
+            && (own.Id, overtaken.Id) == (reply.DeployId, present?.Id);
+        if (follows && present is { HasEnded: false })
             warnings.Add($"this deploy has taken over from {DeployText.Describe(present)}");
         if (!request.Flag("plan") && planned.Plan.Changes.Count > 0)
             warnings.AddRange(VariablePolicy.Warn(planned.Before, deploy));

@@ -35,9 +35,11 @@ internal sealed class DeployerSpecPlan(ClusterState state, UserSpec user, List<s
     /// <summary>A tag that has moved is no change by the deployer, so it must not refuse the deploy.</summary>
     private ServiceSpec KeepImage(ServiceSpec spec)
     {
-        if (state.ServiceIndex.Named(spec.Name) is not { Spec.TaskTemplate: var old } stored || !user.Owns(stored.Spec.Labels)
-            || Parse(spec.TaskTemplate) is not { } wanted || Parse(old) is not { } present
-            || (wanted.Repository, wanted.Tag) != (present.Repository, present.Tag))
+        if (state.ServiceIndex.Named(spec.Name) is not { Spec.TaskTemplate: var old } stored || !user.Owns(stored.Spec.Labels))
+            return spec;
+        if ((Parse(spec.TaskTemplate), Parse(old)) is not ({ } wanted, { } present))
+            return spec;
+        if ((wanted.Repository, wanted.Tag) != (present.Repository, present.Tag))
             return spec;
         if (wanted == present)
             return spec with { TaskTemplate = spec.TaskTemplate with { ImageDigest = old.ImageDigest } };

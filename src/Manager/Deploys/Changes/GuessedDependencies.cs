@@ -21,9 +21,12 @@ internal static class GuessedDependencies
         return result is { Outcome.Refusal: null, Changes.IsEmpty: true } ? kept : deploy;
     }
 
-    private static ServiceSpec Keep(ServiceSpec spec, ServiceExtension? stored) =>
-        spec.Orch is { RunsBeforeDeploy: true } own && stored is not null && !stored.DependsOn.SequenceEqual(own.DependsOn)
-        && stored.DependsOn.Select(need => need with { Optional = true }).SequenceEqual(own.DependsOn)
-            ? spec with { Orch = own with { DependsOn = stored.DependsOn } }
-            : spec;
+    private static ServiceSpec Keep(ServiceSpec spec, ServiceExtension? stored)
+    {
+        if (spec.Orch is not { RunsBeforeDeploy: true } own || stored is null)
+            return spec;
+        var differsOnlyInOptional = !stored.DependsOn.SequenceEqual(own.DependsOn)
+            && stored.DependsOn.Select(need => need with { Optional = true }).SequenceEqual(own.DependsOn);
+        return differsOnlyInOptional ? spec with { Orch = own with { DependsOn = stored.DependsOn } } : spec;
+    }
 }

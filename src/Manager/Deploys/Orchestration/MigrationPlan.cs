@@ -15,9 +15,7 @@ internal static class MigrationPlan
     internal static Decision Plan(ServiceContext context)
     {
         var (state, service) = (context.State, context.Service);
-        if (service is { Migration: { Due: { IsAutomatic: true } due, Hold: null }, IsStopped: false }
-            && service.ScheduleStatus is not ({ Running: not null } or { Queued: not null }) && context.Index.Counts.Unfinished == 0
-            && Migrations.HasCompleted(state, service) && IsServed(state, service, due.Volume))
+        if (IsDueAgain(context))
             return new([new RepeatMigration(service.Id) { At = context.Now }]);
 
         // A run on request has a record, which JobRunPlan ends.
@@ -38,4 +36,15 @@ internal static class MigrationPlan
         (migration.Spec.Orch?.DependsOn ?? []).Select(need => state.ServiceIndex.Named(need.Service)).OfType<Service>()
             .Where(other => state.VolumeIndex.UsedBy(other.Id).Contains(volume, StringComparer.Ordinal) && !Migrations.IsRecorded(other))
             .All(other => state.Tasks.OfService(other.Id).Any(task => task.IsServing && !TaskVolumes.MustFollow(state, task)));
+
+    private static bool IsDueAgain(ServiceContext context)
+    {
+        var (state, service) = (context.State, context.Service);
+        if (service is not { Migration: { Due: { IsAutomatic: true } due, Hold: null }, IsStopped: false })
+            return false;
+        var hasRequestedRun = service.ScheduleStatus is { Running: not null } or { Queued: not null };
+        if (hasRequestedRun || context.Index.Counts.Unfinished > 0)
+            return false;
+        return Migrations.HasCompleted(state, service) && IsServed(state, service, due.Volume);
+    }
 }

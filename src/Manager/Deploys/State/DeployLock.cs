@@ -48,9 +48,12 @@ internal static class DeployLock
             return;
         foreach (var (id, old, service) in draft.Services.ChangesSince(before.Services))
         {
-            if (old?.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack
-                && before.Deploys.GetValueOrDefault(stack) is { Pending: not null } present
-                && (present.Status.Step.Services.Any(member => member.Id == id) || !SpecEquivalence.HasSameTasks(old.Spec, service!.Spec)))
+            if (old?.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is not { } stack)
+                continue;
+            if (before.Deploys.GetValueOrDefault(stack) is not { Pending: not null } present)
+                continue;
+            var isInStep = present.Status.Step.Services.Any(member => member.Id == id);
+            if (isInStep || !SpecEquivalence.HasSameTasks(old.Spec, service!.Spec))
                 RefuseHeld(draft, present);
         }
     }

@@ -23,7 +23,8 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
             .Where(service => Migrations.Includes(after, service) && (runsAll || IsDue(service))).ToList();
 
         // A new stack has no old version to protect, and its dependencies alone give the order.
-        if (!due.Exists(RunsBeforeDeploy) && !(command.HoldsDependents && before.ServiceIndex.InStack(command.Name).Any()))
+        var protectsOldVersion = command.HoldsDependents && before.ServiceIndex.InStack(command.Name).Any();
+        if (!due.Exists(RunsBeforeDeploy) && !protectsOldVersion)
             return [];
         var needs = due.ToDictionary(migration => migration.Spec.Name, m => Needs(m, _ => true), StringComparer.Ordinal);
         var (steps, taken) = (new List<DeployStep>(), new HashSet<string>(needs.Keys, StringComparer.Ordinal));
@@ -34,18 +35,24 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
                 .ToHashSet(StringComparer.Ordinal);
 
             // Apply has refused cycles, so at least one migration needs no other.
-            var next = due.FindAll(m => !needs[m.Spec.Name].Overlaps(waiting) && (first.Count == 0 || first.Contains(m.Spec.Name)));
+            var ready = due.FindAll(migration => !needs[migration.Spec.Name].Overlaps(waiting));
+            var next = first.Count == 0 ? ready : ready.FindAll(migration => first.Contains(migration.Spec.Name));
             var required = next.SelectMany(m => Needs(m, need => !need.Optional || !hasMigrationRuns)).ToHashSet(StringComparer.Ordinal);
             var updatesFirst = hasMigrationRuns || first.Count == 0;
             var prepared = next.SelectMany(m => needs[m.Spec.Name]).Order(StringComparer.Ordinal)
                 .Where(name => !command.UpdatedLast.Contains(name)).Select(name => after.ServiceIndex.Named(name)!)
-                .Where(service => (updatesFirst && IsChanged(service)) || IsUnproven(service)
-                    || (required.Contains(service.Spec.Name) && IsMissing(service)))
-                .Where(service => taken.Add(service.Spec.Name)).ToList();
+                .Where(IsPrepared).Where(service => taken.Add(service.Spec.Name)).ToList();
             if (prepared.Count > 0)
                 steps.Add(Step(DeployState.Preparing, prepared));
             steps.Add(Step(DeployState.Migrating, next));
             due.RemoveAll(next.Contains);
+
+            bool IsPrepared(Service service)
+            {
+                if (updatesFirst && IsChanged(service))
+                    return true;
+                return required.Contains(service.Spec.Name) ? IsMissing(service) : IsUnproven(service);
+            }
         }
 
         return steps;
@@ -59,9 +66,13 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
             IsUnchanged = hasMigrationRuns && state == DeployState.Preparing && !IsChanged(service),
         }));
 
-    private bool ChangesAnything() => after.Services.ChangesSince(before.Services).Any(change => change.After is not { } service
-            || IsChanged(service) || service.PendingDelete != change.Before!.PendingDelete)
-        || !ReferenceEquals(before.Secrets, after.Secrets) || !ReferenceEquals(before.Configs, after.Configs);
+    private bool ChangesAnything()
+    {
+        var keepsPayloads = ReferenceEquals(before.Secrets, after.Secrets) && ReferenceEquals(before.Configs, after.Configs);
+        return !keepsPayloads || after.Services.ChangesSince(before.Services).Any(change => Differs(change.Before, change.After));
+
+        bool Differs(Service? old, Service? service) => old?.PendingDelete != service?.PendingDelete || IsChanged(service!);
+    }
 
     private bool IsDue(Service migration) =>
         !Migrations.HasCompleted(after, migration) || IsNoLongerHeld(migration) || migration.Migration?.Due is not null;
@@ -94,7 +105,11 @@ internal sealed class DeployOrder(ClusterState before, ClusterState after, Deplo
         || old.SpecVersion != service.SpecVersion || old.IsStopped != service.IsStopped;
 
     /// <summary>A service that is down has no old version to protect, and the deploy may be its repair.</summary>
-    private bool IsMissing(Service service) => before.Services.GetValueOrDefault(service.Id) is not { } old
-        || (!old.Spec.Mode.IsJob && old.AutoscaleStatus is not { Replicas: 0 } && !Migrations.Includes(before, old)
-            && before.Tasks.IndexFor(old.Id).Counts.Serving == 0);
+    private bool IsMissing(Service service)
+    {
+        if (before.Services.GetValueOrDefault(service.Id) is not { } old)
+            return true;
+        var needsNoTask = old is { Spec.Mode.IsJob: true } or { AutoscaleStatus.Replicas: 0 } || Migrations.Includes(before, old);
+        return !needsNoTask && before.Tasks.IndexFor(old.Id).Counts.Serving == 0;
+    }
 }

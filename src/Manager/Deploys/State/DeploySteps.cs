@@ -118,9 +118,11 @@ internal static class DeploySteps
     {
         foreach (var (name, _, history) in draft.State.StackHistories.ChangesSince(before.StackHistories))
         {
-            if (history?.Revisions is not [.., var newest]
-                || StoredDeploy.FindUnproven(before, name) is not { Phase: not (DeployPhase.Reverted or DeployPhase.Holding) } deploy
-                || deploy.Status.Version >= newest.Stamp.Number || newest.Stamp.Cause != RevisionCause.Update)
+            if (history?.Revisions is not [.., { Stamp.Cause: RevisionCause.Update } newest])
+                continue;
+            if (StoredDeploy.FindUnproven(before, name) is not { Phase: not (DeployPhase.Reverted or DeployPhase.Holding) } deploy)
+                continue;
+            if (deploy.Status.Version >= newest.Stamp.Number)
                 continue;
             var isRelease = ReleaseContent.KindOf(history, newest) == VersionKind.Release;
             draft.Put(StoredKinds.Deploys, deploy with { NewestVersion = newest.Stamp.Number - (isRelease ? 1 : 0) });

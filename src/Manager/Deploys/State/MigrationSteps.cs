@@ -20,15 +20,16 @@ internal static class MigrationSteps
             return;
         var hasRuns = draft.Has(ClusterCapabilities.MigrationRuns);
         var isOfFile = command is DeployStack or AdvanceDeploy || ChangeSteps.IsFromFile(before, command);
+        var runsWithFile = hasRuns && isOfFile;
         foreach (var (_, old, service) in draft.Services.ChangesSince(before.Services))
         {
-            if (service is not { PendingDelete: false }
-                || (old?.SpecVersion == service.SpecVersion && old.JobStatus?.JobIteration == service.JobStatus?.JobIteration
-                    && command is not RunJob))
+            if (service is not { PendingDelete: false } || IsSameRun(old, service, command))
                 continue;
             var hasOtherTasks = old is null || !SpecEquivalence.HasSameTasks(old.Spec, service.Spec);
             var isRollback = hasOtherTasks && IsRollback(command);
-            var isNewVersion = hasOtherTasks && (old is null || isOfFile || !IsBehindFailedRun(draft, before, old));
+            var isEditByHand = old is not null && !isOfFile;
+            var isHotfix = isEditByHand && IsBehindFailedRun(draft, before, old!);
+            var isNewVersion = hasOtherTasks && !isHotfix;
 
             // A version that comes back by a rollback counts as older than every run, so its tasks wait for none.
             var next = service with
@@ -39,7 +40,7 @@ internal static class MigrationSteps
             {
                 next = next with { Migration = null };
             }
-            else if (isRollback || (!(hasRuns && isOfFile) && HasOnlyOtherSecrets(draft, before, old, service)))
+            else if (isRollback || RenewsSecretsByHand(old, service))
             {
                 var isAlone = isRollback && command is UpdateService or RestoreService;
                 if (isAlone)
@@ -48,7 +49,7 @@ internal static class MigrationSteps
                 next = Hold(WithNewRun(draft, before, old, next), hold);
                 next = next with { Migration = next.Migration! with { Due = old?.Migration?.Due } };
             }
-            else if (RunsAgain(old, service, hasOtherTasks, command) || (hasRuns && old is null))
+            else if (old is null ? hasRuns : RunsAgain(old, service, hasOtherTasks, command))
             {
                 next = WithNewRun(draft, before, old, next);
             }
@@ -57,10 +58,13 @@ internal static class MigrationSteps
                 draft.Put(StoredKinds.Services, next);
 
             // The stock client deploys service by service, so only the migration's own request can begin its run.
-            if (hasRuns && isOfFile && command is UpdateService && next.Migration is { } status
-                && (hasOtherTasks || status.Hold == MigrationHold.Failed))
+            var isOwnRequest = runsWithFile && command is UpdateService;
+            var needsRun = hasOtherTasks ? next.Migration is not null : next.Migration?.Hold == MigrationHold.Failed;
+            if (isOwnRequest && needsRun)
                 MigrationRunSteps.Begin(draft, before, next);
         }
+
+        bool RenewsSecretsByHand(Service? old, Service service) => !runsWithFile && HasOnlyOtherSecrets(draft, before, old, service);
     }
 
     /// <summary>A job that is held waits for a request, as a job does between the times of its schedule.</summary>
@@ -76,14 +80,19 @@ internal static class MigrationSteps
         command is RestoreStack or RestoreService or UpdateService { Rollback: true } or Turn or RollBackService
             or AdvanceDeploy { Action: not DeployAction.Continue };
 
-    private static bool RunsAgain(Service? old, Service service, bool hasOtherTasks, Command command) => old is not null
-        && (command is RunJob
-            || (service.Spec.Mode.IsJob ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration : hasOtherTasks));
+    private static bool IsSameRun(Service? old, Service service, Command command) =>
+        command is not RunJob && (old?.SpecVersion, old?.JobStatus?.JobIteration) == (service.SpecVersion, service.JobStatus?.JobIteration);
+
+    private static bool RunsAgain(Service old, Service service, bool hasOtherTasks, Command command) =>
+        command is RunJob || (service.Spec.Mode.IsJob ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration : hasOtherTasks);
 
     /// <summary>An update would repeat a completed service for a new version of a secret or config. A job knows that rule itself.</summary>
-    private static bool HasOnlyOtherSecrets(Draft draft, ClusterState before, Service? old, Service service) =>
-        old is { Spec.Mode.IsJob: false } && !SpecEquivalence.HasSameTasks(old.Spec, service.Spec)
-        && SpecEquivalence.HasSameWork(draft, old.Spec, service.Spec) && Migrations.HasCompleted(before, old);
+    private static bool HasOnlyOtherSecrets(Draft draft, ClusterState before, Service? old, Service service)
+    {
+        if (old is not { Spec.Mode.IsJob: false } || SpecEquivalence.HasSameTasks(old.Spec, service.Spec))
+            return false;
+        return SpecEquivalence.HasSameWork(draft, old.Spec, service.Spec) && Migrations.HasCompleted(before, old);
+    }
 
     /// <summary>
     /// If the migration's last run had succeeded, that run stays valid for the versions that exist so far.

@@ -48,8 +48,12 @@ internal static class Migrations
     internal static bool IsRecorded(Service service) => service is { Spec.Orch.RunsBeforeDeploy: true } or { Migration: not null };
 
     /// <summary>The task is that of a migration that runs, or serves one. It stays on its node until the migration has ended.</summary>
-    internal static bool Needs(ClusterState state, ServiceTask task) => MayBeRunning(task)
-        && state.Services.GetValueOrDefault(task.ServiceId) is { PendingDelete: false } service
-        && (IsRecorded(service) || state.ServiceIndex.DependentsOf(service.Spec.Name)
-            .Any(dependent => IsRecorded(dependent) && state.Tasks.OfService(dependent.Id).Any(MayBeRunning)));
+    internal static bool Needs(ClusterState state, ServiceTask task)
+    {
+        if (!MayBeRunning(task) || state.Services.GetValueOrDefault(task.ServiceId) is not { PendingDelete: false } service)
+            return false;
+        return IsRecorded(service) || state.ServiceIndex.DependentsOf(service.Spec.Name).Any(IsRunningMigration);
+
+        bool IsRunningMigration(Service dependent) => IsRecorded(dependent) && state.Tasks.OfService(dependent.Id).Any(MayBeRunning);
+    }
 }

@@ -18,9 +18,11 @@ internal static class OutdatedMigrationSteps
             return;
         foreach (var (name, old, volume) in draft.State.Volumes.ChangesSince(before.Volumes))
         {
-            if (volume is not { IsActive: true, Origin: { } origin }
-                || origin.Kind is not (VolumeOriginKind.Failover or VolumeOriginKind.Restore or VolumeOriginKind.Empty)
-                || old is null || old.Status.ActiveEpoch == volume.Epoch)
+            if (volume is not { IsActive: true, Origin: { } origin })
+                continue;
+            var hasOlderData = origin.Kind is VolumeOriginKind.Failover or VolumeOriginKind.Restore or VolumeOriginKind.Empty;
+            var beginsEpoch = old is not null && old.Status.ActiveEpoch != volume.Epoch;
+            if (!hasOlderData || !beginsEpoch)
                 continue;
             var due = new MigrationDue(name, IsAutomatic: origin is { Kind: VolumeOriginKind.Failover, Copy: null });
             foreach (var migration in ListMigrations(draft.State, volume).Where(one => !(volume.Status.DataFrom > EndOf(draft, one))))

@@ -16,8 +16,11 @@ namespace Orchestrator.Manager.Deploys.State;
 internal static class PruneSteps
 {
     /// <summary>The two may name the same route or port: the pruned one has it until its removal.</summary>
-    internal static bool MayShareAddress(Service? a, Service? b) => a is not null && b is not null && a.IsPruned != b.IsPruned
-        && StackNames.FromLabels(a.Spec.Labels) == StackNames.FromLabels(b.Spec.Labels);
+    internal static bool MayShareAddress(Service? a, Service? b)
+    {
+        var isOnePruned = (a?.IsPruned, b?.IsPruned) is (true, false) or (false, true);
+        return isOnePruned && StackNames.FromLabels(a!.Spec.Labels) == StackNames.FromLabels(b!.Spec.Labels);
+    }
 
     /// <summary>Takes back those removals of the entry that can wait. All checks have seen the stack without these services.</summary>
     internal static void Defer(Draft draft, ClusterState before, IReadOnlyList<StackChange> changes)
@@ -44,10 +47,14 @@ internal static class PruneSteps
     }
 
     /// <summary>A successor that has never got its routes or ports has nothing to hand over.</summary>
-    private static bool IsServing(ClusterState state, Service service) =>
-        state.Tasks.IndexFor(service.Id).Counts.Serving > 0 && !state.ServiceIndex.Endpoints.AwaitingPorts.ContainsKey(service.Id)
-        && !(state.RouteIndex.ByService.GetValueOrDefault(service.Id) is { } routed
-            && routed.All.Any(route => state.RouteIndex.IsHeldFrom(routed, route)));
+    private static bool IsServing(ClusterState state, Service service)
+    {
+        if (state.ServiceIndex.Endpoints.AwaitingPorts.ContainsKey(service.Id))
+            return false;
+        var awaitsRoutes = state.RouteIndex.ByService.GetValueOrDefault(service.Id) is { } routed
+            && routed.All.Any(route => state.RouteIndex.IsHeldFrom(routed, route));
+        return !awaitsRoutes && state.Tasks.IndexFor(service.Id).Counts.Serving > 0;
+    }
 
     /// <summary>The service holds nothing that its successor may need for its start, and does not ask to stop first.</summary>
     private static bool MayOverlap(Service service)
@@ -55,8 +62,12 @@ internal static class PruneSteps
         var (spec, order) = (service.Spec, service.Spec.UpdateConfig?.Order);
         var reserves = spec.TaskTemplate.Resources?.Reservations
             is { NanoCpus: > 0 } or { MemoryBytes: > 0 } or { GenericResources.Count: > 0 };
-        return !spec.Mode.IsJob && order != "stop-first" && (order == "start-first" || !reserves) && TaskSteps.HostPorts(spec).Count == 0
-            && !KeptAddresses.HasFixed(spec.TaskTemplate) && !ClusterMounts.AreIn(spec.TaskTemplate)
-            && !spec.TaskTemplate.Networks.Any(network => PredefinedNetworks.Find(network.Target) is not null);
+        var stopsFirst = reserves ? order != "start-first" : order == "stop-first";
+        if (spec.Mode.IsJob || stopsFirst)
+            return false;
+        var holdsAddress = TaskSteps.HostPorts(spec).Count > 0 || KeptAddresses.HasFixed(spec.TaskTemplate);
+        if (holdsAddress || ClusterMounts.AreIn(spec.TaskTemplate))
+            return false;
+        return !spec.TaskTemplate.Networks.Any(network => PredefinedNetworks.Find(network.Target) is not null);
     }
 }

@@ -96,8 +96,12 @@ internal static class StackHistorySteps
             .OrderBy(item => item.Key, StringComparer.Ordinal)];
     }
 
-    private static bool IsSame(StackItem a, StackItem b) => a.Id == b.Id
-        && (a.Service is not { } old || old.Stamp.Number == b.Service!.Stamp.Number || SpecEquivalence.IsSame(old.Spec, b.Service.Spec));
+    private static bool IsSame(StackItem a, StackItem b)
+    {
+        if (a.Id != b.Id || a.Service is not { } old)
+            return a.Id == b.Id;
+        return old.Stamp.Number == b.Service!.Stamp.Number || SpecEquivalence.IsSame(old.Spec, b.Service.Spec);
+    }
 
     /// <summary>The items that the entry wrote, each with the stack that it was in and the one that it is in.</summary>
     private static List<(string Stack, string Key)> Written(ClusterState before, ClusterState now)

@@ -24,7 +24,8 @@ internal static class StackPayloads
         }
 
         // An early step of this deploy may have created the payload with the wanted id.
-        if ((existing.Id == wanted.Id && !draft.Has(ClusterCapabilities.Deploys)) || existing.Version == draft.Version)
+        var hasRepeatedId = existing.Id == wanted.Id && !draft.Has(ClusterCapabilities.Deploys);
+        if (hasRepeatedId || existing.Version == draft.Version)
             draft.Refuse(RefusalKind.Invalid, $"{noun} {name} is named twice in stack {stack}", where);
         else if (!StackSteps.InStack(existing.Content.Labels, stack))
             draft.Refuse(RefusalKind.Conflict, $"{noun} {name} exists and is not part of stack {stack}", where);
@@ -47,11 +48,8 @@ internal static class StackPayloads
         List<StoredPayload> gone =
         [
             .. draft.Secrets.Values.Concat<StoredPayload>(draft.Configs.Values)
-                .Where(p => StackSteps.InStack(p.Content.Labels, stack) && !kept.Contains((p.Noun, p.Content.Name))
-                    && PayloadSteps.Users(draft, p).Count == 0 && ClusterVolumeSteps.UsersOf(draft, p).Count == 0
-                    && !(p is Secret && draft.Has(ClusterCapabilities.BackupChecks)
-                    && BackupSecretUsers.List(draft.State, p.Content.Name).Concat(ProxySecrets.ListUsers(draft.State, p.Content.Name))
-                    .Any())),
+                .Where(payload => StackSteps.InStack(payload.Content.Labels, stack))
+                .Where(payload => !kept.Contains((payload.Noun, payload.Content.Name)) && !IsUsed(draft, payload)),
         ];
         foreach (var payload in gone)
         {
@@ -62,6 +60,16 @@ internal static class StackPayloads
         }
 
         return [.. gone.Select(p => new StackChange(p.Noun, p.Content.Name, p.Id, StackAction.Removed))];
+    }
+
+    private static bool IsUsed(Draft draft, StoredPayload payload)
+    {
+        if (PayloadSteps.Users(draft, payload).Count > 0 || ClusterVolumeSteps.UsersOf(draft, payload).Count > 0)
+            return true;
+        if (payload is not Secret || !draft.Has(ClusterCapabilities.BackupChecks))
+            return false;
+        var name = payload.Content.Name;
+        return BackupSecretUsers.List(draft.State, name).Concat(ProxySecrets.ListUsers(draft.State, name)).Any();
     }
 
     private static string Changed(string noun, string name, string what) =>

@@ -122,12 +122,14 @@ internal sealed class KeptServicePlan(ClusterState state, StoredDeploy deploy, A
     /// <summary>A task that is still starting may be in the middle of its upgrade.</summary>
     private bool HasStarted(Service service)
     {
-        if (service.Spec.Mode.IsJob || service.IsPruned || service.UpdateStatus is { IsPaused: true } || Migrations.Includes(state, service)
-            || service.Spec.Name == deploy.Status.Step.Failure?.Service)
+        var isServer = service is { Spec.Mode.IsJob: false, IsPruned: false } && !Migrations.Includes(state, service);
+        var hasFailed = service.UpdateStatus is { IsPaused: true } || service.Spec.Name == deploy.Status.Step.Failure?.Service;
+        if (!isServer || hasFailed)
             return false;
         var tasks = state.Tasks.OfService(service.Id).Where(task => ReferenceEquals(task.Spec, service.Spec.TaskTemplate)).ToList();
-        return tasks.Exists(task => task.IsServing)
-            || (tasks.Exists(task => task.IsLive && task.MayRun) && !tasks.Exists(task => task.Status.Err is { Length: > 0 }));
+        var hasError = tasks.Exists(task => task.Status.Err is { Length: > 0 });
+        var isStarting = !hasError && tasks.Exists(task => task is { IsLive: true, MayRun: true });
+        return isStarting || tasks.Exists(task => task.IsServing);
     }
 
     private IEnumerable<Service> ListNewDependencies(Service service) =>

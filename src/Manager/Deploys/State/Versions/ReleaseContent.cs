@@ -44,9 +44,13 @@ internal static class ReleaseContent
         spec with { TaskTemplate = spec.TaskTemplate with { ForceUpdate = other.TaskTemplate.ForceUpdate } };
 
     /// <summary>Services are compared by what they mean. The same revision of one service needs no comparison.</summary>
-    internal static bool IsSame(StackItem a, StackItem b) => (a.Service, b.Service) is ({ } old, { } now)
-        ? (a.Id == b.Id && old.Stamp.Number == now.Stamp.Number) || IsSame(old.Spec, now.Spec)
-        : a.Key == b.Key && a.Id == b.Id;
+    internal static bool IsSame(StackItem a, StackItem b)
+    {
+        if ((a.Service, b.Service) is not ({ } old, { } now))
+            return (a.Key, a.Id) == (b.Key, b.Id);
+        var isSameRevision = (a.Id, old.Stamp.Number) == (b.Id, now.Stamp.Number);
+        return isSameRevision || IsSame(old.Spec, now.Spec);
+    }
 
     /// <summary>The version's items without its migrations, in the order of their keys.</summary>
     internal static List<StackItem> ListItems(StackHistory history, int number)

@@ -66,7 +66,8 @@ internal static class VersionVerdicts
                        where service is not null
                        select KeyValuePair.Create(service, item.Service!.Spec)).ToList();
         var down = changed.Count(pair => state.Tasks.IndexFor(pair.Key.Id).Counts is { Serving: 0, Complete: 0, Failed: > 0 });
-        if (changed.Exists(pair => HasFailedUpdate(pair.Key, pair.Value)) || (down > 0 && (worked is not null || down == changed.Count)))
+        var isDown = down >= (worked is null ? Math.Max(1, changed.Count) : 1);
+        if (isDown || changed.Exists(pair => HasFailedUpdate(pair.Key, pair.Value)))
             return VersionVerdict.Failed;
         var isUnfinished = worked is not null && changed.Exists(pair => IsOnItsWay(state, pair.Key));
         return isUnfinished ? VersionVerdict.Unfinished : VersionVerdict.Worked;
