@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Paths;
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
 /// <summary>Whether the checkout has a mounted path. A writable folder that it has emptied counts as absent.</summary>
-internal enum FolderPresence
+internal enum SourceState
 {
     Present,
     AbsentFolder,
@@ -22,14 +22,14 @@ internal enum Deletion
 
 /// <summary>Decides what it means that the checkout lacks a file which the cluster has. The first rule that applies decides.</summary>
 /// <param name="wasCommitted">Whether any commit has had the name. It reads the whole history, so it is asked last.</param>
-internal sealed class DeletionRules(FolderPresence presence, GitStatus git, Predicate<string> isSynced, Predicate<string> wasCommitted)
+internal sealed class DeletionRules(SourceState source, GitStatus git, Predicate<string> isSynced, Predicate<string> wasCommitted)
 {
     internal Deletion Decide(FileEntry missing)
     {
         var wasSentOnce = missing.Origin == FileOrigin.Ignored && !isSynced(missing.Name);
-        if (wasSentOnce || presence == FolderPresence.AbsentFile)
+        if (wasSentOnce || source == SourceState.AbsentFile)
             return Deletion.None;
-        if (presence == FolderPresence.AbsentFolder)
+        if (source == SourceState.AbsentFolder)
             return IsDeletedByCommit(missing.Name) ? Deletion.OfTrackedFile : Deletion.None;
         var isOfProject = missing.Tracking == FileTracking.Tracked || isSynced(missing.Name);
         if (isOfProject || wasCommitted(missing.Name))

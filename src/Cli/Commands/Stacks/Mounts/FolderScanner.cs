@@ -53,7 +53,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             Visit(top, folder.Record.FileName ?? "", isInIgnored: false, stop);
         }
 
-        var presence = FindPresence();
+        var source = FindSourceState();
         foreach (var name in folder.Excluded.Append("").Where(name => !ignored.Contains(name) || !before.ContainsKey(name)))
             AddDirectory(name);
         var written = from file in found.Values.ToList()
@@ -62,7 +62,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
                       let getsNewOwner = IsMirrored && Chowned.Contains(entry.Name)
                       where getsNewOwner || !entry.IsSameAs(old)
                       select new FileChange(entry.Name, old, entry);
-        var deleted = ListDeleted(presence).Select(entry => new FileChange(entry.Name, entry, null));
+        var deleted = ListDeleted(source).Select(entry => new FileChange(entry.Name, entry, null));
         return [.. written.Concat(deleted).OrderBy(change => change.Name, StringComparer.Ordinal)];
     }
 
@@ -84,28 +84,28 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     private bool IsSynced(string name) => sync?.Any(named => FileManifest.IsIn(named, name)) == true;
 
-    private List<FileEntry> ListDeleted(FolderPresence presence)
+    private List<FileEntry> ListDeleted(SourceState source)
     {
         var missing = before.Values.Where(entry => !found.ContainsKey(entry.Name) && !IsIgnored(entry.Name)).ToList();
-        if (IsMirrored && presence == FolderPresence.Present)
+        if (IsMirrored && source == SourceState.Present)
             return missing;
         var untracked = missing.Select(entry => entry.Name).Where(name => !IsSynced(name) && !Git.IsTracked(name));
         ignored.UnionWith(Git.ListIgnored(untracked.Where(name => before[name].Origin != FileOrigin.Ignored)));
         var committed = new Lazy<HashSet<string>>(Git.ListFormer);
-        var rules = new DeletionRules(presence, Git, IsSynced, name => committed.Value.Contains(name));
+        var rules = new DeletionRules(source, Git, IsSynced, name => committed.Value.Contains(name));
         var deletions = missing.Where(entry => !ignored.Contains(entry.Name)).ToLookup(rules.Decide);
         Kept.AddRange(deletions[Deletion.Withheld].Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name));
         var tracked = deletions[Deletion.OfTrackedFile].Select(entry => entry with { Tracking = FileTracking.Tracked });
         return [.. tracked, .. deletions[Deletion.OfUntrackedFile]];
     }
 
-    private FolderPresence FindPresence()
+    private SourceState FindSourceState()
     {
         var isEmpty = ignored.Count == 0 && found.Keys.All(name => name.Length == 0);
         var isAbsent = IsMirrored ? found.Count == 0 : isEmpty;
         if (!isAbsent)
-            return FolderPresence.Present;
-        return folder.Record.FileName is null ? FolderPresence.AbsentFolder : FolderPresence.AbsentFile;
+            return SourceState.Present;
+        return folder.Record.FileName is null ? SourceState.AbsentFolder : SourceState.AbsentFile;
     }
 
     private void AddDirectory(string name)
