@@ -201,7 +201,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         if (last?.IsProtected != deploy.Spec.IsProtected)
             return null;
         var hasSameAction = last is null ? deploy.Spec.OnFailure is null : DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
-        if (!hasSameAction)
+        if (!hasSameAction || last is { Unawaited.Count: > 0 })
             return null;
         return last switch
         {

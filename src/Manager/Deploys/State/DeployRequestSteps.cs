@@ -77,7 +77,7 @@ internal static class DeployRequestSteps
         var unproven = failed is { Before.Count: > 0, Changed.Count: > 0 } ? failed : null;
 
         // The services of a first deploy that has failed must work too before a later one succeeds, although that leaves them alone.
-        var unverified = draft.Has(ClusterCapabilities.ChangePlans) ? failed : unproven;
+        var changed = (draft.Has(ClusterCapabilities.ChangePlans) ? failed : unproven)?.Changed ?? [];
         var worked = draft.Has(ClusterCapabilities.Releases) ? RollbackTarget.FindLastWorked(history) ?? 0 : history.NewestNumber;
         var items = worked switch
         {
@@ -88,7 +88,8 @@ internal static class DeployRequestSteps
         var previous = unproven?.Status.PreviousVersion ?? worked;
         return deploy with
         {
-            Before = unproven?.Before ?? items, Changed = unverified?.Changed ?? [], NewestVersion = history.NewestNumber,
+            Before = unproven?.Before ?? items, NewestVersion = history.NewestNumber,
+            Changed = [.. changed, .. deploy.Unawaited.Except(changed)],
             Status = deploy.Status with { PreviousVersion = previous > 0 ? previous : null },
         };
     }
@@ -126,6 +127,7 @@ internal static class DeployRequestSteps
         return new(name, new() { Id = draft.Version.Index, By = command.By, StartedAt = draft.At, Steps = steps })
         {
             RequestedAt = draft.At - ((command as DeployStack)?.Waited ?? TimeSpan.Zero),
+            Unawaited = last?.Unawaited ?? [],
             Earlier = last is null ? [] : [Brief(last.Status), .. last.Earlier.Take(StoredDeploy.MaxEarlier - 1)],
         };
 

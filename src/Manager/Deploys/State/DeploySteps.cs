@@ -94,7 +94,8 @@ internal static class DeploySteps
             var awaited = deploy.Changed.ExceptBy(deploy.Pending.Unawaited, service => service.Name, StringComparer.Ordinal);
             step = step with { Services = Merge(draft, awaited.Concat(retried), own) };
             PruneSteps.Defer(draft, before, reply?.Changes ?? []);
-            deploy = deploy with { Pending = null, FormerMigrations = [], Changed = step.Services };
+            var unawaited = Merge(draft, deploy.Changed.Except(awaited), []);
+            deploy = deploy with { Pending = null, FormerMigrations = [], Changed = step.Services, Unawaited = unawaited };
         }
 
         return deploy with

@@ -29,6 +29,9 @@ internal sealed record StoredDeploy(string Name, DeployStatus Status)
     /// <summary>The services that this deploy and the failed deploys before it have changed. Migrations are not among them.</summary>
     public IReadOnlyList<DeployedService> Changed { get; init => field = value ?? []; } = [];
 
+    /// <summary>The services that a failed deploy has changed and <c>--only</c> has left out. The next deploy waits for them.</summary>
+    public IReadOnlyList<DeployedService> Unawaited { get; init => field = value ?? []; } = [];
+
     /// <summary>By rules before 10: the specs that the migrations of the present step get back if they fail.</summary>
     public IReadOnlyList<StackItem> FormerMigrations { get; init => field = value ?? []; } = [];
 
