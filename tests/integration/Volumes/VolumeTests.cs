@@ -33,6 +33,13 @@ public sealed class VolumeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_volume_with_two_targets_is_filled_from_the_one_that_the_image_has()
+    {
+        await LoadAsync();
+        Assert.Equal("hello\n", (await RunAsync("-v", "data:/a:ro", "-v", "data:/srv", "seeded", "cat", "/a/www/page")).Output);
+    }
+
+    [Fact]
     public async Task An_image_s_volume_is_anonymous_and_goes_with_rm_v_and_with_run_rm_but_not_with_rm()
     {
         await LoadAsync();

@@ -25,11 +25,11 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         try
         {
             foreach (var mount in Volumes(container))
-            {
                 await store.HoldAsync(Request(mount), container.Id, stop);
-                if (!mount.NoCopy)
-                    await store.FillAsync(mount.Name, Fill(mount, layers));
-            }
+
+            // Of several targets of one volume, the first at which the image has files fills it.
+            foreach (var mount in container.Volumes.Where(mount => mount is { Type: "volume", NoCopy: false }))
+                await store.FillAsync(mount.Name, Fill(mount, layers));
         }
         catch (VolumeException e)
         {
