@@ -75,8 +75,14 @@ internal sealed record ComposeService
     /// <summary><c>host</c> or <c>none</c>, or null if the service is attached to networks.</summary>
     public string? NetworkMode { get; init; }
 
-    /// <summary>The service that <c>network_mode</c> names.</summary>
-    public ComposeDependency? NetworkOwner { get; init; }
+    /// <summary>The namespaces of others that the file asks for. <see cref="JoinedNamespaces"/> applies those that can work.</summary>
+    public IReadOnlyList<ComposeJoin> Joins { get; init; } = [];
+    public string? ContainerName { get; init; }
+    public ComposeNode? MacAddress { get; init; }
+
+    /// <summary>The deploy ignores <c>mac_address</c> and all joins but <c>network_mode: service:</c>, as Swarm does.</summary>
+    public bool FollowsSwarm { get; init; }
+    public IReadOnlyList<ComposePreStart> PreStart { get; init; } = [];
     public IReadOnlyList<ComposeReference> Secrets { get; init; } = [];
     public IReadOnlyList<ComposeReference> Configs { get; init; } = [];
     public ServiceMode Mode { get; init; } = new();
@@ -130,9 +136,23 @@ internal sealed record ComposeDependency(string Service, SourceLocation At, Depe
     public bool IsImplied { get; init; }
 }
 
+/// <summary>A value <c>service:NAME</c> or <c>container:NAME</c>.</summary>
+/// <param name="Key"><c>network_mode</c>, <c>pid</c> or <c>ipc</c>.</param>
+internal sealed record ComposeJoin(string Key, SourceLocation At, string Name, bool NamesContainer)
+{
+    internal bool IsNetwork => Key == "network_mode";
+}
+
+/// <summary>An entry of <c>pre_start</c>.</summary>
+/// <param name="Image">Null: that of the service.</param>
+internal sealed record ComposePreStart(SourceLocation At, string? Image, LifecycleHook Hook);
+
 /// <summary>An entry of a Compose service's <c>networks</c>: the network that the service joins, with its aliases there.</summary>
 internal sealed record ComposeAttachment(
-    string Network, SourceLocation At, IReadOnlyList<string> Aliases, IReadOnlyDictionary<string, string> DriverOpts);
+    string Network, SourceLocation At, IReadOnlyList<string> Aliases, IReadOnlyDictionary<string, string> DriverOpts)
+{
+    public ComposeNode? MacAddress { get; init; }
+}
 
 /// <summary>An entry of the top-level <c>networks</c> section of a Compose file.</summary>
 internal sealed record ComposeNetwork

@@ -32,9 +32,18 @@ public sealed record ContainerExtension
     public long MemorySwap { get; init; }
     public long? MemorySwappiness { get; init; }
     public bool OomKillDisable { get; init; }
+    public long? CpuRealtimePeriod { get; init; }
+    public long? CpuRealtimeRuntime { get; init; }
+    public BlockIoLimits? BlockIo { get; init; }
 
     /// <summary>The service of the same stack whose container on the task's node has the network that this one joins.</summary>
     public string? NetworkOf { get; init; }
+
+    /// <summary>The same for the PID namespace.</summary>
+    public string? PidOf { get; init; }
+
+    /// <summary>The same for the IPC namespace, with <c>/dev/shm</c>.</summary>
+    public string? IpcOf { get; init; }
 
     /// <summary>While this check fails, the task gets no traffic and runs on. Containers outside of services have none.</summary>
     public HealthConfig? Readiness { get; init; }

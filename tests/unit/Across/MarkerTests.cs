@@ -23,6 +23,7 @@ public sealed partial class MarkerTests
         AppArmorOptions.Mode BasicAuthConfig.Realm BasicAuthConfig.Secret BindOptions.Propagation ConfigReference.ConfigID
         ConfigReference.ConfigName ContainerExtension.CgroupnsMode ContainerExtension.CpusetCpus ContainerExtension.DeviceCgroupRules
         ContainerExtension.IpcMode ContainerExtension.NetworkOf ContainerExtension.PidMode ContainerExtension.UTSMode
+        ContainerExtension.IpcOf ContainerExtension.PidOf ThrottleDevice.Path WeightDevice.Path
         ContainerSpec.Args ContainerSpec.CapabilityAdd
         ContainerSpec.CapabilityDrop ContainerSpec.Command ContainerSpec.Dir ContainerSpec.Groups ContainerSpec.Hostname
         ContainerSpec.Hosts ContainerSpec.Image ContainerSpec.Isolation ContainerSpec.Labels ContainerSpec.StopSignal

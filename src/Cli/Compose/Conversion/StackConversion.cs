@@ -115,9 +115,7 @@ internal static class StackConversion
                 {
                     Image = image,
                     Labels = Labelled(service.Labels, stack),
-                    Orch = service.Container.Orch is { NetworkOf: { } joined } own
-                        ? own with { NetworkOf = $"{stack}_{joined}" }
-                        : service.Container.Orch,
+                    Orch = service.Container.Orch is { } own ? NameJoined(own, stack) : null,
                     Mounts = [.. service.Container.Mounts.Select(m => Mount(m, stack, volumes, payloads))],
                     Env = [.. service.Environment.OrderBy(e => e.Key, StringComparer.Ordinal)
                         .Select(e => e.Value is null ? e.Key : $"{e.Key}={ForeignTemplates.Escape(e.Value)}")],
@@ -146,6 +144,13 @@ internal static class StackConversion
                     .ThenBy(p => p.Protocol, StringComparer.Ordinal)],
             },
         };
+    }
+
+    private static ContainerExtension NameJoined(ContainerExtension own, string stack)
+    {
+        return own with { NetworkOf = FullName(own.NetworkOf), PidOf = FullName(own.PidOf), IpcOf = FullName(own.IpcOf) };
+
+        string? FullName(string? key) => key is null ? null : $"{stack}_{key}";
     }
 
     private static ServiceExtension Extension(ComposeService service, string stack, PayloadNames payloads) => new()

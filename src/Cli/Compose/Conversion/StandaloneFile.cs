@@ -37,6 +37,7 @@ internal static class StandaloneFile
         body = WithPairs(body, "labels", Valued(service.Labels));
         if (service.Build is { } build)
             body = body.Change("build", node => node is MappingNode map ? WithPairs(map, "args", Valued(build.Args)) : node);
+        body = Hooks(body, "pre_start", [.. service.PreStart.Select(step => step.Hook)]);
         return Hooks(Hooks(body, "post_start", service.Container.Hooks?.PostStart), "pre_stop", service.Container.Hooks?.PreStop);
     }
 

@@ -15,15 +15,15 @@ internal sealed class MountExpansion(MappingNode services, ProblemList problems,
     private readonly Dictionary<string, MappingNode> expanded = new(StringComparer.Ordinal);
     private readonly HashSet<string> open = new(StringComparer.Ordinal);
 
-    internal static MappingNode Apply(MappingNode file, ProblemList problems, StackBudget budget) => file.Change(
-        "services", section => section is MappingNode all ? new MountExpansion(all, problems, budget).ExpandAll() : section);
+    internal static MappingNode Apply(MappingNode file, ProblemList problems, StackBudget budget) => SharedAnonymousVolumes.Name(file)
+        .Change("services", section => section is MappingNode all ? new MountExpansion(all, problems, budget).ExpandAll() : section);
 
     private MappingNode ExpandAll() => services with
     {
         Entries = [.. services.Entries.Select(entry => IsService(entry) ? entry with { Value = Expand(entry) } : entry)],
     };
 
-    private static bool IsService(MappingEntry entry) =>
+    internal static bool IsService(MappingEntry entry) =>
         entry.Value is MappingNode && !entry.Key.StartsWith("x-", StringComparison.Ordinal);
 
     private MappingNode Expand(MappingEntry service)
@@ -101,9 +101,9 @@ internal sealed class MountExpansion(MappingNode services, ProblemList problems,
             return Fail($"the volumes of '{name}' come from a cycle of services, or from a chain of more than {MaxDepth}");
         var mounts = (Expand(other).Find("volumes")?.Value as SequenceNode)?.Items.Where(item => !IsOfType(item, "tmpfs")).ToList() ?? [];
         if (mounts.Count == 0)
-            return Fail($"'{name}' has no 'volumes', and those that only its image declares cannot be shared: give it named volumes");
+            return Fail($"'{name}' has no 'volumes', and those that only its image declares cannot be shared: list their paths there");
         if (mounts.Find(IsAnonymous) is { } anonymous)
-            return Fail($"the volume at {ComposeMerge.VolumeIdentity(anonymous)} of '{name}' can be shared only if it has a name");
+            return Fail($"each task of '{name}' has its own volume at {ComposeMerge.VolumeIdentity(anonymous)}: give it a name");
         return (name, parts is [_, "ro"] ? mounts.ConvertAll(AsReadOnly) : mounts, null);
 
         static (string, List<ComposeNode>, string?) Fail(string problem) => ("", [], problem);
@@ -112,7 +112,7 @@ internal sealed class MountExpansion(MappingNode services, ProblemList problems,
     private static bool IsOfType(ComposeNode mount, string type) =>
         mount is MappingNode map && map.Find("type")?.Value is ScalarNode scalar && scalar.Text == type;
 
-    private static bool IsAnonymous(ComposeNode mount) => mount is ScalarNode scalar
+    internal static bool IsAnonymous(ComposeNode mount) => mount is ScalarNode scalar
         ? !scalar.Text.Contains(':')
         : IsOfType(mount, "volume") && mount is MappingNode map && (map.Find("source") ?? map.Find("src")) is null;
 

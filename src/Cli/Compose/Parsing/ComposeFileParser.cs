@@ -33,8 +33,10 @@ internal sealed class ComposeFileParser(ParserContext context)
         if (top.Map("services") is { } all)
         {
             dialect = ChooseDialect(all, own.Dialect, version);
-            services = new JoinedNetworks(ReadServices(all, declared, dialect, own.OnFailure), volumes, problems).Apply();
+            services = new JoinedNamespaces(ReadServices(all, declared, dialect, own.OnFailure), volumes, problems).Apply();
             CheckNetworks(services, networks);
+            services = [.. services.Select(new MacAddressRule(networks, problems).Apply)];
+            services = new PreStartJobs(context, services, volumes).Add();
             CountUses(services, volumes, networks, [.. secrets, .. configs]);
             services = MigrationDependencies.Add(new DependencyChecks(leftOut, problems).Check(services));
             payloads.Check("secrets", "secret", services, s => s.Secrets, secrets);

@@ -7,13 +7,15 @@ namespace Orchestrator.Cli.Compose.Parsing;
 /// </summary>
 internal static class IgnoredKeys
 {
-    internal static readonly string[] Unsupported = ["annotations", "attach", "cgroup_parent", "develop", "mac_address"];
+    internal const string AsInSwarm = "the service follows Swarm; \"x-orch: {dialect: compose}\" applies the key";
+
+    internal static readonly string[] Unsupported = ["annotations", "attach", "cgroup_parent", "cpu_count", "cpu_percent", "develop"];
 
     /// <summary>
     /// Keys of a service's attachment to a network for which Swarm has no field. A container's default route goes through the network
     /// whose name sorts first.
     /// </summary>
-    internal static readonly string[] AttachmentKeys = ["gw_priority", "link_local_ips", "mac_address", "priority"];
+    internal static readonly string[] AttachmentKeys = ["gw_priority", "link_local_ips", "priority"];
 
     internal static readonly KeyValuePair<string, string>[] Deprecated =
     [
@@ -25,20 +27,12 @@ internal static class IgnoredKeys
     /// </summary>
     internal static readonly KeyValuePair<string, string>[] Refused =
     [
-        new("blkio_config", "does not work: it names devices of one host, and a service may run on any"),
-        new("cpu_count", "does not work: set deploy.resources.limits.cpus"),
-        new("cpu_percent", "does not work: set deploy.resources.limits.cpus"),
-        new("cpu_rt_period", "does not work: real-time scheduling cannot be given to a service"),
-        new("cpu_rt_runtime", "does not work: real-time scheduling cannot be given to a service"),
         new("credential_spec", "does not work: it is for Windows containers"),
         new("isolation", "does not work: it is for Windows containers"),
         new("models", "does not work: orch runs containers only"),
-        new("pre_start",
-            "does not work yet: make it a separate service, and wait for that service with depends_on (service_completed_successfully)"),
         new("provider", "does not work: orch runs containers only"),
-        new("runtime", "does not work, unless it is runc: orch has one runtime, its own"),
-        new("storage_opt", "does not work: the size of a container's own files has no limit"),
-        new("use_api_socket", "does not work: mount the daemon's socket as a volume"),
+        new("runtime", "does not work, unless it is runc: orch has one runtime, its own. For nvidia, write gpus: all"),
+        new("storage_opt", "does not work: a container's own files lie on its node's file system, on which orch sets no quotas"),
         new("volume_driver", "does not work: name the driver with the volume, in 'volumes' at the top of the file"),
     ];
 
@@ -47,8 +41,7 @@ internal static class IgnoredKeys
     {
         "runtime" => text is "runc" or "io.containerd.runc.v2" or "orch",
         "isolation" => text == "default",
-        "use_api_socket" => MapReader.Boolean(text) == false,
         "volume_driver" => text == "local",
-        _ => key.StartsWith("cpu_", StringComparison.Ordinal) && text == "0",
+        _ => false,
     };
 }

@@ -37,6 +37,27 @@ internal sealed partial class MapReader
         }
     }
 
+    /// <summary>Reads and closes each mapping of a list.</summary>
+    /// <param name="mainKey">The key that the error about any other item names.</param>
+    internal List<T> Mappings<T>(string key, string mainKey, Func<MapReader, T> read)
+    {
+        var values = new List<T>();
+        foreach (var item in Items(key))
+        {
+            if (item is not MappingNode mapping)
+            {
+                Wrong(item, key, $"a list of mappings with a '{mainKey}'");
+                continue;
+            }
+
+            var inner = Nested(mapping, key);
+            values.Add(read(inner));
+            inner.Close();
+        }
+
+        return values;
+    }
+
     private IReadOnlyList<ScalarNode> Scalars(string key, bool oneIsAList)
     {
         switch (Take(key, ScalarType.Text))

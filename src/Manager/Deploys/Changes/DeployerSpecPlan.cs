@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Users;
 namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>Completes a deployer's specs so that a service that the request leaves alone stays exactly as it is.</summary>
-/// <param name="warnings">Receives one for each service that keeps its image.</param>
+/// <param name="warnings">Receives one for each service that keeps its image, or its own namespaces.</param>
 internal sealed class DeployerSpecPlan(ClusterState state, UserSpec user, List<string> warnings)
 {
     private readonly DeployerScope scope = new(state, user);
@@ -17,7 +17,21 @@ internal sealed class DeployerSpecPlan(ClusterState state, UserSpec user, List<s
     internal UpdateService Adjust(UpdateService update) => Adjust([update.Spec], specs => update with { Spec = specs[0] });
 
     internal DeployStack Adjust(DeployStack deploy) =>
-        Adjust(deploy.Spec.Services, specs => deploy with { Spec = deploy.Spec with { Services = specs } });
+        Adjust([.. deploy.Spec.Services.Select(KeepNamespaces)], specs => deploy with { Spec = deploy.Spec with { Services = specs } });
+
+    /// <summary>
+    /// A shared namespace needs a grant, because it opens whatever an admin gives the other service later. Swarm ignores the keys, so a
+    /// file with them is deployed without the grant too.
+    /// </summary>
+    private ServiceSpec KeepNamespaces(ServiceSpec spec)
+    {
+        var isStored = state.ServiceIndex.Named(spec.Name) is { } stored && JoinedServices.HasPidOrIpc(stored.Spec);
+        var isAdded = JoinedServices.HasPidOrIpc(spec) && !isStored;
+        if (!isAdded || UserGrants.Refuse(user, "the namespace of another service", UserGrants.HostNamespaces) is not { } refusal)
+            return spec;
+        warnings.Add($"{spec.Name}: pid and ipc are ignored: {refusal}");
+        return JoinedServices.RemovePidAndIpc(spec);
+    }
 
     /// <summary>The user's constraints go only into the services that change: they would restart and move the others.</summary>
     private T Adjust<T>(IReadOnlyList<ServiceSpec> sent, Func<List<ServiceSpec>, T> build) where T : Command

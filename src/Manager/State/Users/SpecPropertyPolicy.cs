@@ -68,9 +68,13 @@ internal static class SpecPropertyPolicy
         [typeof(LifecycleHook)] = $"Command User Privileged={UserGrants.Privileged} Dir Env",
         [typeof(ContainerExtension)] =
             $"Privileged={UserGrants.Privileged} Devices DeviceCgroupRules={UserGrants.Privileged} ShmSize IpcMode? PidMode? UTSMode? "
-            + "DeviceRequests NetworkOf? "
+            + $"DeviceRequests NetworkOf? PidOf={UserGrants.HostNamespaces} IpcOf={UserGrants.HostNamespaces} "
+            + $"CpuRealtimePeriod CpuRealtimeRuntime={UserGrants.HostResources} BlockIo={UserGrants.HostResources} "
             + $"CgroupnsMode? CpusetCpus CpuShares MemorySwap MemorySwappiness OomKillDisable={UserGrants.HostResources} Readiness",
         [typeof(Shared.Model.Engine.DeviceMapping)] = "PathOnHost? PathInContainer CgroupPermissions",
+        [typeof(BlockIoLimits)] = "Weight DeviceWeights ReadBps WriteBps ReadIops WriteIops",
+        [typeof(Shared.Model.Engine.WeightDevice)] = "Path Weight",
+        [typeof(Shared.Model.Engine.ThrottleDevice)] = "Path Rate",
         [typeof(ResourceRequirements)] = "Limits Reservations",
         [typeof(ResourceAmounts)] = "NanoCPUs MemoryBytes Pids GenericResources",
         [typeof(GenericResource)] = "NamedResourceSpec DiscreteResourceSpec",

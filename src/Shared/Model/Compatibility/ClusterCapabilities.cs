@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Routes;
 
@@ -72,6 +73,25 @@ public static partial class ClusterCapabilities
     {
         IsUsedBy = spec => Extension(spec).NetworkOf is not null,
         StoredProperties = ["Orch.NetworkOf"],
+    });
+
+    public static ClusterCapability SharedNamespaces { get; } = Add(new("the PID or IPC namespace of another service", Release14, AllNodes)
+    {
+        IsUsedBy = JoinedServices.HasPidOrIpc,
+        Remove = JoinedServices.RemovePidAndIpc,
+        StoredProperties = ["Orch.PidOf", "Orch.IpcOf"],
+    });
+
+    public static ClusterCapability MacAddresses { get; } = Add(new("a service's mac_address", Release14, AllNodes)
+    {
+        IsUsedBy = spec => FixedMac.List(spec).Any(),
+        Remove = FixedMac.Remove,
+    });
+
+    public static ClusterCapability IoAndRealtimeLimits { get; } = Add(new("blkio_config or cpu_rt_runtime", Release14, AllNodes)
+    {
+        IsUsedBy = spec => Extension(spec) is not { BlockIo: null, CpuRealtimePeriod: null, CpuRealtimeRuntime: null },
+        StoredProperties = ["Orch.BlockIo", "Orch.CpuRealtimePeriod", "Orch.CpuRealtimeRuntime"],
     });
 
     /// <summary>A node announces its shutdown, and its tasks and volumes leave before it does.</summary>

@@ -49,8 +49,10 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add("dns_opt", container.DnsConfig?.Options)
             .Add("devices", own.Devices.Select(device => device.Format()))
                 .Add("device_cgroup_rules", own.DeviceCgroupRules)
-            .Add("shm_size", own.ShmSize).Add("ipc", own.IpcMode).Add("pid", own.PidMode).Add("uts", own.UtsMode)
-                .Add("cgroup", own.CgroupnsMode)
+            .Add("shm_size", own.ShmSize).Add("ipc", Joined(own.IpcOf) ?? own.IpcMode).Add("pid", Joined(own.PidOf) ?? own.PidMode)
+                .Add("uts", own.UtsMode).Add("cgroup", own.CgroupnsMode)
+            .Add("cpu_rt_period", own.CpuRealtimePeriod ?? 0).Add("cpu_rt_runtime", own.CpuRealtimeRuntime ?? 0)
+            .Add("blkio_config", BlockIo(own.BlockIo ?? new()))
             .Add("cpuset", own.CpusetCpus).Add("cpu_shares", own.CpuShares).Add("memswap_limit", own.MemorySwap)
             .Add("mem_swappiness", own.MemorySwappiness is { } swappiness ? YamlMap.Number(swappiness) : null)
                 .Add("oom_kill_disable", own.OomKillDisable)
@@ -123,6 +125,15 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             amounts is { NanoCpus: > 0 } ? (amounts.NanoCpus / Billion).ToString("0.#########", CultureInfo.InvariantCulture) : null)
         .Add("memory", Bytes(amounts?.MemoryBytes ?? 0)).Add("pids", amounts?.Pids ?? 0);
 
+    private static YamlMap BlockIo(BlockIoLimits limits) => new YamlMap().Add("weight", limits.Weight)
+        .Add("weight_device", YamlMap.List(
+            limits.DeviceWeights.Select(device => new YamlMap().Add("path", device.Path).Add("weight", device.Weight).Node)))
+        .Add("device_read_bps", Rates(limits.ReadBps)).Add("device_write_bps", Rates(limits.WriteBps))
+        .Add("device_read_iops", Rates(limits.ReadIops)).Add("device_write_iops", Rates(limits.WriteIops));
+
+    private static SequenceNode Rates(IEnumerable<ThrottleDevice> devices) =>
+        YamlMap.List(devices.Select(device => new YamlMap().Add("path", device.Path).Add("rate", device.Rate).Node));
+
     private static string? Bytes(long bytes) => bytes switch
     {
         0 => null,
@@ -147,12 +158,9 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
 
     private bool HasMode => task.Networks is [{ Target: "host" or "none", Aliases.Count: 0 }];
 
-    private string? Mode()
-    {
-        if (container.Orch?.NetworkOf is { } joined)
-            return $"service:{file.Service(joined)}";
-        return HasMode ? task.Networks[0].Target : null;
-    }
+    private string? Mode() => Joined(container.Orch?.NetworkOf) ?? (HasMode ? task.Networks[0].Target : null);
+
+    private string? Joined(string? owner) => owner is null ? null : $"service:{file.Service(owner)}";
 
     /// <summary>Null if the service has the stack's network alone, which it also gets without the key.</summary>
     private ComposeNode? Networks()
@@ -168,6 +176,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 (map, a) => map.Add(a.Key, new YamlMap().Add("aliases", a.Aliases)
                     .Add("ipv4_address", a.DriverOpts.GetValueOrDefault(KeptAddresses.FixedOption))
                     .Add("ipv6_address", a.DriverOpts.GetValueOrDefault(KeptAddresses.FixedOption6))
+                    .Add("mac_address", a.DriverOpts.GetValueOrDefault(FixedMac.Option))
                     .Add("driver_opts", a.DriverOpts.Where(o => !KeptAddresses.IsFixedOption(o.Key)).ToDictionary(StringComparer.Ordinal))
                     .Node)).Node;
     }

@@ -29,7 +29,7 @@ public static class KeptAddresses
 
     public static string OptionOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? FixedOption6 : FixedOption;
 
-    public static bool IsFixedOption(string option) => option is FixedOption or FixedOption6;
+    public static bool IsFixedOption(string option) => option is FixedOption or FixedOption6 or FixedMac.Option;
 
     public static bool HasFixed(NetworkAttachmentConfig attachment) =>
         attachment.DriverOpts.ContainsKey(FixedOption) || attachment.DriverOpts.ContainsKey(FixedOption6);

@@ -31,6 +31,11 @@ public static class ContainerExtensionValidation
         found.When(
             own.CpusetCpus is { Length: > 0 } set
                 && LimitValidation.HighestOf(set) is null, nameof(own.CpusetCpus), $"Invalid value {own.CpusetCpus} for cpuset cpus");
+        found.Add(LimitValidation.RealtimeProblems(own.CpuRealtimePeriod ?? 0, own.CpuRealtimeRuntime ?? 0));
+        foreach (var problem in own.BlockIo is { } limits ? IoLimitValidation.Problems(limits.ToHostConfig()) : [])
+            found.Add(nameof(own.BlockIo), problem.Message);
+        found.When(own is { PidOf: not null, PidMode.Length: > 0 }, nameof(own.PidMode), $"the tasks have the namespace of {own.PidOf}");
+        found.When(own is { IpcOf: not null, IpcMode.Length: > 0 }, nameof(own.IpcMode), $"the tasks have the namespace of {own.IpcOf}");
         return found.Problems;
     }
 

@@ -21,6 +21,16 @@ public static class LimitValidation
             yield return new("CpuShares", $"invalid CPU shares ({cpuShares}): value must be a positive integer");
     }
 
+    /// <inheritdoc cref="Problems"/>
+    public static IEnumerable<Problem> RealtimeProblems(long period, long runtime)
+    {
+        if (period < 0 || runtime < 0)
+            yield return new(period < 0 ? "CpuRealtimePeriod" : "CpuRealtimeRuntime",
+                "real-time period and runtime are microseconds and cannot be negative");
+        if (runtime > (period > 0 ? period : 1_000_000))
+            yield return new("CpuRealtimeRuntime", "cpu real-time runtime cannot be higher than cpu real-time period");
+    }
+
     /// <summary>The highest number of a set such as <c>0-2,7</c>; null when the text is not a set.</summary>
     public static int? HighestOf(string set)
     {

@@ -40,6 +40,8 @@ public static class ServiceSpecValidation
         ScheduleValidation.Check(found, spec);
         AutoscaleValidation.Check(found, spec);
         StableAddressValidation.Check(found, spec);
+        foreach (var blocker in FixedMac.List(spec).Select(address => FixedMac.FindBlocker(spec, address)).OfType<string>())
+            found.Add("TaskTemplate.Networks.DriverOpts", blocker);
         MigrationValidation.Check(found, spec);
         Endpoint(found, spec);
         found.When(spec.Labels.ContainsKey(DeregistrationDelay.Label) && DeregistrationDelay.Read(spec) is null, "Labels",

@@ -148,9 +148,9 @@ internal sealed class ContainerTaskExecutor(
         var found = containers.TryFind(TaskContainerPlan.NameOf(task.Task))
             ?? throw new TaskFailedException("starting container failed: its container was removed");
         var earlier = found.State.Status != ContainerStatus.Created;
-        if (!earlier && task.Task.Spec.ContainerSpec?.Orch?.NetworkOf is { } service)
+        if (!earlier && JoinedServices.List(task.Task.Spec).Any())
         {
-            var joining = JoinedNetwork.Join(RequestOf(task), service, containers.Snapshots());
+            var joining = JoinedContainers.Join(RequestOf(task), task.Task.Spec, containers.Snapshots());
             await RemoveAsync(found.Id, stop);
             await CreateAsync(task, joining, stop);
             found = containers.TryFind(found.Container.Name) ?? found;
@@ -207,7 +207,7 @@ internal sealed class ContainerTaskExecutor(
         {
             var running = containers.TryFind(name) ?? throw new ContainerNotFoundException(name);
             var id = running.Id;
-            await JoinedNetwork.WaitAsync(containers, running, stop);
+            await JoinedContainers.WaitAsync(containers, running, stop);
 
             // Report the end only after the container has released its address: the manager assigns the address to the next task at once.
             await containers.SettledAsync(id, stop);

@@ -122,7 +122,7 @@ internal static class TaskContainerPlan
             ? [new DeviceRequest { Driver = DeviceRequest.CdiDriver, DeviceIds = names }]
             : [];
 
-    private static HostConfig FromExtension(ContainerExtension own) => new()
+    private static HostConfig FromExtension(ContainerExtension own) => (own.BlockIo ?? new()).ToHostConfig() with
     {
         Privileged = own.Privileged,
         Devices = own.Devices,
@@ -134,6 +134,8 @@ internal static class TaskContainerPlan
         CgroupnsMode = own.CgroupnsMode,
         CpusetCpus = own.CpusetCpus,
         CpuShares = own.CpuShares,
+        CpuRealtimePeriod = own.CpuRealtimePeriod ?? 0,
+        CpuRealtimeRuntime = own.CpuRealtimeRuntime ?? 0,
         MemorySwap = own.MemorySwap,
         MemorySwappiness = own.MemorySwappiness,
         OomKillDisable = own.OomKillDisable ? true : null,
@@ -182,6 +184,8 @@ internal static class TaskContainerPlan
             endpoints[IdOf(attachment)] = new EndpointSettings
             {
                 Links = attachment.Network?.Name == ContainerNetworkPlan.DefaultNetwork ? [] : links,
+                MacAddress = task.Spec.Networks.FirstOrDefault(network => network.Target == IdOf(attachment))
+                    ?.DriverOpts.GetValueOrDefault(FixedMac.Option) ?? "",
                 IpamConfig = attachment.Addresses.Count == 0 ? null : new EndpointIpamConfig
                 {
                     Ipv4Address = attachment.Addresses.FirstOrDefault(cidr => !NetworkFamilies.IsV6(cidr))?.Split('/')[0],

@@ -34,6 +34,11 @@ internal static class OneOffContainerPlan
             OpenStdin = wanted.OpenStdin,
             StdinOnce = wanted.OpenStdin,
             Healthcheck = new() { Test = ["NONE"] },
+            NetworkingConfig = new()
+            {
+                EndpointsConfig = task.NetworkingConfig!.EndpointsConfig.ToDictionary(
+                    network => network.Key, EndpointSettings? (network) => network.Value! with { MacAddress = "" }, StringComparer.Ordinal),
+            },
             HostConfig = task.HostConfig! with
             {
                 LogConfig = new() { Type = LogOptions.None }, // a console or a dump is only for its client

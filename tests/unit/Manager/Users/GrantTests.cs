@@ -49,6 +49,29 @@ public sealed class GrantTests
     public Task A_deployer_cannot_run_a_privileged_hook() => NeedsAsync(
         "privileged", Service("'Hooks':{'PostStart':[{'Command':['id'],'Privileged':true}]}"));
 
+    [Theory]
+    [InlineData("'CpuRealtimeRuntime':400")]
+    [InlineData("'BlockIo':{'ReadBps':[{'Path':'/dev/sda','Rate':1}]}")]
+    public Task A_deployer_cannot_take_real_time_or_tune_the_disks(string member) => NeedsAsync(
+        "host-resources", Service($"'Orch':{{{member}}}"));
+
+    [Theory]
+    [InlineData("PidOf")]
+    [InlineData("IpcOf")]
+    public async Task A_deployer_cannot_join_the_namespace_of_a_service_and_its_stack_runs_without(string member)
+    {
+        var (scene, service) = (await CreateAsync(), Service($"'Orch':{{'{member}':'shop_db'}}"));
+        await scene.RefusedAsync("POST", "/services/create", service, "host-namespaces");
+        var deploy = await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(service));
+        Assert.Contains("host-namespaces", deploy.Text, StringComparison.Ordinal);
+        Assert.Null(scene.Spec("shop_web").TaskTemplate.ContainerSpec!.Orch);
+        await scene.RefusedAsync("POST", $"/services/shop_web/update?version={scene.State.Index}", service, "host-namespaces");
+
+        var granted = await CreateAsync("host-namespaces");
+        await granted.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(service));
+        Assert.NotNull(granted.Spec("shop_web").TaskTemplate.ContainerSpec!.Orch);
+    }
+
     [Fact]
     public Task A_deployer_cannot_add_a_capability() => NeedsAsync(
         "capability:CAP_SYS_ADMIN", Service("'CapabilityAdd':['sys_admin']"));

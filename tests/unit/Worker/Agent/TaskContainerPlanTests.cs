@@ -31,6 +31,14 @@ public sealed class TaskContainerPlanTests
         Assert.Null(Plan(new() { Image = "web:1" }).HostConfig!.OomKillDisable);
     }
 
+    [Fact]
+    public void A_container_has_the_limits_of_block_io_and_real_time()
+    {
+        var limits = new BlockIoLimits { Weight = 300, WriteIops = [new() { Path = "/dev/a", Rate = 7 }] };
+        var host = Plan(new() { Image = "web:1", Orch = new() { BlockIo = limits, CpuRealtimeRuntime = 400 } }).HostConfig;
+        Assert.True(host is { BlkioWeight: 300, BlkioDeviceWriteIops: [{ Rate: 7 }], CpuRealtimeRuntime: 400 });
+    }
+
     [Theory]
     [InlineData(4 << 20, 0)]
     [InlineData(6 << 20, 6 << 20)]

@@ -28,7 +28,7 @@ internal static class AttachmentParser
     /// </summary>
     internal static string? Mode(MapReader body)
     {
-        if (body.Take("network_mode") is not { } node || JoinedNetworkParser.IsJoining(node))
+        if (body.Take("network_mode") is null || JoinParser.Find(body, "network_mode") is not null)
             return null;
         if (body.Take("ports") is null && ModeWithoutPorts(body) is { } mode)
             return mode;
@@ -64,7 +64,10 @@ internal static class AttachmentParser
 
         FixedAddress(map, "ipv4_address", KeptAddresses.FixedOption, options);
         FixedAddress(map, "ipv6_address", KeptAddresses.FixedOption6, options);
-        var attachment = new ComposeAttachment(network.Key, network.At, map.Texts("aliases"), options);
+        var attachment = new ComposeAttachment(network.Key, network.At, map.Texts("aliases"), options)
+        {
+            MacAddress = map.Take("mac_address"),
+        };
         map.Close();
         return attachment;
     }

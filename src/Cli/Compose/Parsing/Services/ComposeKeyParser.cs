@@ -10,8 +10,6 @@ namespace Orchestrator.Cli.Compose.Parsing.Services;
 /// <param name="services">The keys of the file's services.</param>
 internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack, DialectChoice dialect, IReadOnlySet<string> services)
 {
-    private const string Mac = "a task gets its MAC address from its network, on whichever node it runs";
-
     /// <summary>The keys that <see cref="HostOptionParser"/> leaves out if it cannot apply them.</summary>
     private static readonly (string Key, Func<ContainerExtension, string?> Value)[] Namespaces =
     [
@@ -30,7 +28,7 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
         {
             source = WithoutVoidKeys(source, written, rules);
         }
-        else if (JoinedNetworkParser.IsJoining(source.Find("network_mode")?.Value))
+        else if (JoinParser.Find(written, "network_mode") is { NamesContainer: false })
         {
             source = source.Without("network_mode");
             skipped.Add("network_mode");
@@ -57,7 +55,8 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
                 + $"change that, which replaces its tasks, add deploy: {{labels: {{{ComposeRules.Label}: {ComposeRules.Keys}}}}}");
         }
 
-        return rules.Apply(service, OnFailure);
+        service = rules.Apply(service, OnFailure);
+        return service with { FollowsSwarm = rules.IgnoresKeys || !Dialect.IsCompose(service.ServiceLabels) };
     }
 
     /// <summary>An empty entrypoint removes that of the image, so the command is the program.</summary>
@@ -77,11 +76,12 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
     private static void ExplainIgnored(MapReader body, ComposeService service)
     {
         var own = service.Container.Orch ?? new();
-        body.WarnOfIgnored("cgroup_parent", "the daemon of each node chooses the parent of its containers' cgroups");
-        body.WarnOfIgnored("mac_address", Mac);
-        foreach (var (key, _) in Namespaces.Where(space => space.Value(own) is null))
-            body.WarnOfIgnored(key, WhyNoNamespace(body.Take(key)));
-        var isModeIgnored = service is { NetworkMode: null, NetworkOwner: null };
+        body.WarnOfIgnored("cgroup_parent", "a cgroup belongs to one host, so each node's daemon chooses it, with --cgroup-parent");
+        foreach (var key in (string[])["cpu_count", "cpu_percent"])
+            body.WarnOfIgnored(key, "Docker applies it only to Windows containers; the limit on Linux is cpus");
+        foreach (var (key, _) in Namespaces.Where(space => space.Value(own) is null && JoinParser.Find(body, space.Key) is null))
+            body.WarnOfIgnored(key, "it is not valid, or conflicts with the service's other keys");
+        var isModeIgnored = service.NetworkMode is null && !service.Joins.Any(join => join.IsNetwork);
         if (isModeIgnored && body.Take("network_mode") is ScalarNode { Text: var mode } && WhyNoNetwork(mode) is { } reason)
             body.WarnOfIgnored("network_mode", reason);
         foreach (var network in (body.Take("networks") as MappingNode)?.Entries ?? [])
@@ -89,23 +89,17 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
             if (network.Value is not MappingNode settings)
                 continue;
             var attachment = body.Nested(settings, $"networks.{network.Key}");
-            attachment.WarnOfIgnored("mac_address", Mac);
             attachment.WarnOfIgnored("link_local_ips", "a task has only the addresses that the managers give it");
             if (service.Networks.Count > 1)
                 attachment.WarnOfIgnored("gw_priority", "the default route goes through the network whose name sorts first");
         }
     }
 
-    private static string WhyNoNamespace(ComposeNode? value) => value is ScalarNode scalar && scalar.Text.Contains(':')
-        ? "tasks share no namespace, because they are replaced one by one, and may run on different nodes"
-        : "it is not valid, or conflicts with the service's other keys";
-
     /// <summary>Null for a mode that means the stack's default network.</summary>
     private static string? WhyNoNetwork(string mode) => mode switch
     {
         "" or "bridge" or "default" => null,
         "host" or "none" => $"it cannot be {mode} beside networks, ports or a sysctl of net.*",
-        _ when mode.StartsWith("container:", StringComparison.Ordinal) => "it cannot name a container; write service:NAME",
         _ => $"it cannot name a network; join '{mode}' under 'networks'",
     };
 }

@@ -19,7 +19,7 @@ internal sealed class ContainerParser(ParserContext context, HashSet<string> dec
         Tty = body.Flag("tty") ?? false,
         OpenStdin = body.Flag("stdin_open") ?? false,
         ReadOnly = body.Flag("read_only") ?? false,
-        Mounts = [.. new MountParser(context, declaredVolumes, body).Read(), .. TmpfsParser.Read(body)],
+        Mounts = [.. WithApiSocket(body, new MountParser(context, declaredVolumes, body).Read()), .. TmpfsParser.Read(body)],
         StopSignal = body.TextOrNumber("stop_signal"),
         Healthcheck = HealthCheckParser.Read(body),
         Hosts = [.. Hosts(body).Select(host => $"{host.Address} {host.Name}")], // like a line of /etc/hosts
@@ -33,6 +33,19 @@ internal sealed class ContainerParser(ParserContext context, HashSet<string> dec
         Privileges = SecurityParser.Read(body, context),
         Hooks = HookParser.Read(body, context),
     };
+
+    /// <summary>Compose also copies the user's registry logins into the container. The cluster would store them for others.</summary>
+    private List<Mount> WithApiSocket(MapReader body, List<Mount> mounts)
+    {
+        const string Key = "use_api_socket", Socket = "/var/run/docker.sock";
+        if (body.Flag(Key) != true)
+            return mounts;
+        var at = body.Take(Key)!.At;
+        body.Problems.Warn($"{at}: {body.Subject}.{Key} mounts the socket without your registry logins; pass those as a secret");
+        return mounts.Exists(mount => mount.Target == Socket)
+            ? mounts
+            : [.. mounts, new() { Type = "bind", Source = context.Paths.AddBind(Socket, isRelative: false, new(at)), Target = Socket }];
+    }
 
     private static long OomScore(MapReader body)
     {

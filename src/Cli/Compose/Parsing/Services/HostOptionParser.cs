@@ -20,11 +20,13 @@ internal static class HostOptionParser
         [nameof(ContainerExtension.CpuShares)] = "cpu_shares",
         [nameof(ContainerExtension.MemorySwap)] = "memswap_limit",
         [nameof(ContainerExtension.MemorySwappiness)] = "mem_swappiness",
+        [nameof(ContainerExtension.CpuRealtimePeriod)] = "cpu_rt_period",
+        [nameof(ContainerExtension.CpuRealtimeRuntime)] = "cpu_rt_runtime",
+        [nameof(ContainerExtension.BlockIo)] = "blkio_config",
     };
 
     /// <summary>
-    /// Docker ignores these keys. Orch applies them, and ignores one whose value is invalid, refers to another container or conflicts with
-    /// the rest of the service.
+    /// Docker ignores these keys. Orch applies them, and ignores one whose value is invalid or conflicts with the rest of the service.
     /// </summary>
     private static readonly (string Key, Func<ContainerExtension, string, ContainerExtension?> With)[] Dispensable =
     [
@@ -51,7 +53,12 @@ internal static class HostOptionParser
             MemorySwap = body.Take("memswap_limit") is ScalarNode { Text: "-1" } ? -1 : body.Bytes("memswap_limit") ?? 0,
             MemorySwappiness = body.Integer("mem_swappiness"),
             OomKillDisable = body.Flag("oom_kill_disable") ?? false,
+            CpuRealtimePeriod = Microseconds(body, "cpu_rt_period"),
+            CpuRealtimeRuntime = Microseconds(body, "cpu_rt_runtime"),
+            BlockIo = BlockIoParser.Read(body),
         };
+        if (own.CpuRealtimeRuntime is null)
+            own = own with { CpuRealtimePeriod = null }; // it allows nothing by itself, and a node with cgroup v2 would refuse it
         if (body.IsRefused("mem_limit", "deploy"))
             own = own with { MemorySwap = 0 }; // the check compares it with the memory limit, which is unknown here
         IReadOnlyList<Problem> Check(ContainerExtension with) =>
@@ -62,7 +69,7 @@ internal static class HostOptionParser
             body.Problems.Add(body.LocationOf(KeyOf[problem.Where]) ?? body.At, $"{body.Subject}.{KeyOf[problem.Where]}: {problem.Message}");
         foreach (var (key, with) in Dispensable)
         {
-            if (body.Take(key) is not { } node)
+            if (body.Take(key) is not { } node || JoinParser.Find(body, key) is not null)
                 continue;
             if (node is ScalarNode scalar && with(own, scalar.Text) is { } more && Check(more).Count == problems.Count)
                 own = more;
@@ -72,6 +79,13 @@ internal static class HostOptionParser
 
         own = own with { DeviceRequests = requests ?? [] };
         return own.IsEmpty ? container : container with { Orch = own };
+    }
+
+    /// <summary>A number, or a duration with its unit. Null for 0.</summary>
+    private static long? Microseconds(MapReader body, string key)
+    {
+        var value = body.Take(key) is ScalarNode { Text: [.., 's'] } ? (long?)body.Duration(key)?.TotalMicroseconds : body.Integer(key);
+        return value == 0 ? null : value;
     }
 
     private static DeviceMapping? Device(ComposeNode node, MapReader body)

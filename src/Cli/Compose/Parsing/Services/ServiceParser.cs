@@ -8,6 +8,13 @@ namespace Orchestrator.Cli.Compose.Parsing.Services;
 /// <param name="declaredVolumes">The names in the top-level <c>volumes</c>.</param>
 internal sealed class ServiceParser(ParserContext context, HashSet<string> declaredVolumes)
 {
+    /// <summary>The keys that may have any value in a service that is not deployed.</summary>
+    private static readonly string[] Unchecked =
+    [
+        "profiles", "blkio_config", "cpu_rt_period", "cpu_rt_runtime", "pre_start", "use_api_socket",
+        .. IgnoredKeys.Refused.Select(refused => refused.Key),
+    ];
+
     internal ComposeService Read(MapReader body, MappingEntry entry)
     {
         context.Budget.At = entry.At;
@@ -35,7 +42,10 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
             Pull = pull,
             Container = HostOptionParser.Read(body, container, service.Resources, service.DeviceRequests),
             NetworkMode = AttachmentParser.Mode(body),
-            NetworkOwner = JoinedNetworkParser.Read(body),
+            Joins = JoinParser.Read(body),
+            ContainerName = (body.Take("container_name") as ScalarNode)?.Text,
+            MacAddress = body.Take("mac_address"),
+            PreStart = HookParser.ReadPreStart(body, context),
             Environment = environment.Variables(),
             Labels = environment.Labels(),
             Ports = PortParser.Read(body, context.Budget),
@@ -53,7 +63,7 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
     /// <summary>Reports the mistakes of a service that is not deployed. It may use keys that orch refuses, as for another host.</summary>
     /// <returns>Its name.</returns>
     internal string Check(MapReader section, MappingNode source, MappingEntry entry) =>
-        Read(section.Nested(source.Without(["profiles", .. IgnoredKeys.Refused.Select(refused => refused.Key)]), entry.Key), entry).Name;
+        Read(section.Nested(source.Without(Unchecked), entry.Key), entry).Name;
 
     private static LogDriver? Logging(MapReader body)
     {

@@ -21,6 +21,10 @@ public static class AnonymousVolumePlan
             (StackSpec.NamespaceLabel, stack), (PathMounts.AnonymousLabel, "true")));
     }
 
+    /// <summary>The name of the first replica's volume at one of the service's targets.</summary>
+    public static string NameForFirstSlot(string service, string target, IEnumerable<string> targets) =>
+        NewName(service, target, targets.Select(other => new Mount { Type = "volume", Target = other })) + "_1";
+
     /// <summary>The image could not be read, and any volume that it declares would be a new one that is kept.</summary>
     internal static bool IsLeftToNodes(ServiceSpec service, MountContext context)
     {

@@ -10,18 +10,18 @@ internal static class ColocationPlan
     internal static List<ServiceSpec> Plan(List<ServiceSpec> services, MountContext context) =>
         ForEngine(ForNetworks(services, context), context);
 
-    private static string? NetworkOf(ServiceSpec service) => service.TaskTemplate.ContainerSpec?.Orch?.NetworkOf;
-
     private static ServiceSpec With(ServiceSpec service, string volume, MountContext context) =>
         MountContext.WithMounts(service, [.. MountContext.MountsOf(service), context.Placement(volume, PathMounts.GroupPlacement)]);
 
-    /// <summary>A global service has a task on every node, so a service that joins its network can run anywhere.</summary>
+    /// <summary>A global service has a task on every node, so a service that joins its namespaces can run anywhere.</summary>
     private static List<ServiceSpec> ForNetworks(List<ServiceSpec> services, MountContext context)
     {
         var volumes = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var group in ServiceGroups.Connect(services, service => [service.Name, NetworkOf(service) ?? service.Name]))
+        var everywhere = services.Where(service => service.Mode.IsGlobal).Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
+        IEnumerable<string> Owners(ServiceSpec spec) => JoinedServices.List(spec.TaskTemplate).Where(one => !everywhere.Contains(one));
+        foreach (var group in ServiceGroups.Connect(services, service => [service.Name, .. Owners(service)]))
         {
-            if (group.Count == 1 || group.Find(service => NetworkOf(service) is null) is not { Mode.IsGlobal: false } owner)
+            if (group.Count == 1 || group.Find(service => !Owners(service).Any()) is not { } owner)
                 continue;
             foreach (var member in group)
                 volumes[member.Name] = $"{context.Stack}_network-{context.KeyOf(owner)}";

@@ -34,11 +34,8 @@ public static class ResourcePlan
         if ((host.CpuRealtimePeriod != 0 || host.CpuRealtimeRuntime != 0) && !facts.Limits.Realtime)
             Refuse(host.CpuRealtimePeriod != 0 ? "CpuRealtimePeriod" : "CpuRealtimeRuntime",
                 "Your kernel does not support CPU real-time scheduler");
-        if (host.CpuRealtimePeriod < 0 || host.CpuRealtimeRuntime < 0)
-            Refuse(host.CpuRealtimePeriod < 0 ? "CpuRealtimePeriod" : "CpuRealtimeRuntime",
-                "real-time period and runtime are microseconds and cannot be negative");
-        if (host.CpuRealtimeRuntime > 0 && host.CpuRealtimeRuntime > (host.CpuRealtimePeriod > 0 ? host.CpuRealtimePeriod : 1_000_000))
-            Refuse("CpuRealtimeRuntime", "cpu real-time runtime cannot be higher than cpu real-time period");
+        foreach (var problem in LimitValidation.RealtimeProblems(host.CpuRealtimePeriod, host.CpuRealtimeRuntime))
+            Refuse(problem.Where, problem.Message);
         if (host.Memory > 0 && host.MemoryReservation > host.Memory)
             Refuse("MemoryReservation", "Minimum memory limit can not be less than memory reservation limit, see usage");
         if (host.NanoCpus > 0 && (host.CpuQuota > 0 || host.CpuPeriod > 0))
@@ -53,7 +50,8 @@ public static class ResourcePlan
             Refuse("OomScoreAdj", $"Invalid value {host.OomScoreAdj}, range for oom score adj is [-1000, 1000].");
         CheckCpuSet("CpusetCpus", host.CpusetCpus, facts.Cpus, problems);
         CheckCpuSet("CpusetMems", host.CpusetMems, facts.Limits.MemoryNodes, problems);
-        IoLimitPlan.Check(host, problems);
+        foreach (var problem in IoLimitValidation.Problems(host))
+            Refuse(problem.Where, problem.Message);
         CgroupParentPlan.Check(host.CgroupParent, problems);
         CheckUlimits(host.Ulimits, "HostConfig.Ulimits", problems);
     }

@@ -57,7 +57,7 @@ public sealed class ServicePartTests
     [Fact]
     public void Docker_s_ignored_keys_apply_only_with_a_valid_value()
     {
-        var container = HostOptionParser.Read(Body("{shm_size: 64m, pid: 'container:db'}"), new ContainerSpec(), resources: null);
+        var container = HostOptionParser.Read(Body("{shm_size: 64m, pid: private}"), new ContainerSpec(), resources: null);
 
         Assert.Equal((64L << 20, null), (container.Orch!.ShmSize, container.Orch.PidMode));
         Assert.Equal(["pid"], problems.Ignored);

@@ -38,7 +38,7 @@ public sealed class ServiceRulesTests
     [Theory]
     [InlineData("")]
     [InlineData("container_name: shop, links: ['db:store'], external_links: ['a:b'], domainname: shop.example")]
-    [InlineData("entrypoint: [], command: [run], mac_address: '02:42:ac:11:65:43', cgroup_parent: mine, pid: 'service:db'")]
+    [InlineData("entrypoint: [], command: [run], mac_address: '02:42:ac:11:65:43', cgroup_parent: mine")]
     [InlineData("network_mode: host, ports: ['80:80'], ipc: host, shm_size: 1G")]
     public void A_service_of_an_earlier_release_keeps_its_spec(string keys)
     {
@@ -53,6 +53,10 @@ public sealed class ServiceRulesTests
         Assert.Equal("app_db", Web(Read(Keys)).TaskTemplate.ContainerSpec!.Orch?.NetworkOf);
         Assert.Equal(ModelJson.Digest(Web(Read("", Released))), ModelJson.Digest(Web(Read(Keys, Released))));
     }
+
+    [Fact]
+    public void A_service_of_an_earlier_release_keeps_its_own_processes() =>
+        Assert.Equal(ModelJson.Digest(Web(Read("", Released))), ModelJson.Digest(Web(Read("pid: 'service:db'", Released))));
 
     [Fact]
     public void A_service_of_an_earlier_release_gets_one_line_that_names_the_switch()
@@ -112,9 +116,13 @@ public sealed class ServiceRulesTests
     [Theory]
     [InlineData("mac_address: '02:42:ac:11:65:43'", "", "mac_address is ignored")]
     [InlineData("cgroup_parent: mine", "", "cgroup_parent is ignored")]
-    [InlineData("pid: 'service:db'", "", "pid is ignored: tasks share no namespace")]
+    [InlineData("cpu_count: 2", "", "cpu_count is ignored: Docker applies it only to Windows containers")]
+    [InlineData("cpu_percent: 50", "", "cpu_percent is ignored: Docker applies it only to Windows containers")]
+    [InlineData("pid: 'service:db'", "deploy: {labels: {a: b}}", "pid is ignored: the service follows Swarm")]
+    [InlineData("ipc: 'service:db'", "", "ipc is ignored: db does not have ipc: shareable")]
+    [InlineData("network_mode: 'service:db'", "hostname: me", "network_mode is ignored: the service has a hostname")]
     [InlineData("domainname: shop.example", "uts: host", "domainname is ignored")]
-    [InlineData("network_mode: 'container:vpn'", "", "network_mode is ignored: it cannot name a container")]
+    [InlineData("network_mode: 'container:vpn'", "", "network_mode is ignored: no service of the deploy has the container_name")]
     [InlineData("network_mode: host", "networks: [default], ports: ['80:80']", "network_mode is ignored: it cannot be host")]
     [InlineData("network_mode: host", "deploy: {replicas: 2}, ports: ['80:80']", "network_mode is ignored: it cannot be host")]
     [InlineData("network_mode: 'service:db'", "ports: ['80:80']", "network_mode is ignored: the service has networks or ports")]

@@ -1,7 +1,7 @@
 services:
   web:
     image: app:1
-    pre_start: [{command: migrate}]
+    pre_start: [{user: root}]
     post_start:
       - ./register.sh
       - user: root

@@ -20,7 +20,7 @@ services:
     memswap_limit: 2g
     mem_swappiness: 10
     oom_kill_disable: true
-  beside:                       # what needs a certain other container, or a value that says nothing, is passed over
+  beside:                       # a container outside the file, or a value that says nothing, is passed over
     image: web:1
     hostname: me
     shm_size: much
