@@ -56,7 +56,7 @@ internal static class DeployFailurePlan
     /// <summary>A shutdown stops a task without a failure, and a migration with a single attempt gets no other task.</summary>
     private static ServiceTask? FindStopped(ClusterState state, Service migration) =>
         state.Tasks.OfService(migration.Id).FirstOrDefault(task =>
-            task is { IsGone: true, Status.State: TaskState.Shutdown or TaskState.Orphaned } && !RestartRule.MayMove(task)
+            task is { IsGone: true, Status.State: TaskState.Shutdown or TaskState.Orphaned } && !RestartRule.MayMove(state, task)
             && task.SpecVersion == migration.SpecVersion && task.JobIteration == migration.JobStatus?.JobIteration);
 
     private static DeployFailure Describe(ClusterState state, Service service, ClusterProblem problem, ulong since)

@@ -60,7 +60,7 @@ internal static class StopReplyPlan
     /// <summary>A migration and the quorum of a clustered program come first: without them a clean stop saves nothing.</summary>
     private static bool IsDue(ClusterState state, Node node, ServiceTask task, DateTimeOffset now) =>
         now - node.Status.ShutdownAt >= (TaskVolumes.MustFollow(state, task) ? MovingSignalTimeout : SignalTimeout)
-        && task is { IsServing: true, Slot: > 0, JobIteration: null } && TaskVolumes.WritesStorage(task.Spec) && !node.Evicts(task)
+        && task is { IsServing: true, Slot: > 0, JobIteration: null } && TaskVolumes.WritesStorage(task.Spec) && !node.Evicts(state, task)
         && !DelaysHandover(state, node, task);
 
     private static IEnumerable<OwnedVolume> Volumes(ClusterState state, NodeId node) =>
@@ -84,7 +84,7 @@ internal static class StopReplyPlan
     {
         if (Migrations.Needs(state, task))
             return true;
-        if (!node.Evicts(task))
+        if (!node.Evicts(state, task))
             return task.IsServing && HasStartingPeer(state, task);
         var others = state.Tasks.InSlot(task.ServiceId, SlotId.For(task)).Where(other => other.IsLive && other.Id != task.Id);
         return task.IsLive

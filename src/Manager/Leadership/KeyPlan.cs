@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Leadership;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Settings;
@@ -148,9 +149,13 @@ internal static class KeyPlan
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
         || RunPhase(before) != RunPhase(after) || before.Migration != after.Migration || before.IsStopped != after.IsStopped
-        || !ReferenceEquals(before.FormerWriters, after.FormerWriters)
+        || !ReferenceEquals(before.FormerWriters, after.FormerWriters) || RestartRules(before) != RestartRules(after)
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
+
+    /// <summary>Labels and routes decide these, and leave the template as it is.</summary>
+    private static (bool FollowsCompose, bool IsOneShot, bool MayLoop) RestartRules(Service service) =>
+        (RestartRule.FollowsCompose(service), OneShotRule.AppliesTo(service), Completion.MayLoop(service.Spec));
 
     /// <summary>The part of a job's runs that its slots read.</summary>
     private static (int? Running, ulong? FirstKept)? RunPhase(Service service) =>

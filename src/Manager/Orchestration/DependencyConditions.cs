@@ -1,8 +1,11 @@
 using System.Globalization;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
 
@@ -15,6 +18,26 @@ namespace Orchestrator.Manager.Orchestration;
 /// </remarks>
 internal static class DependencyConditions
 {
+    /// <summary>After a reboot the order is useful, but a dependency that stays broken must not keep others down.</summary>
+    private static readonly TimeSpan MaxRestartWait = LongWaits.FromSeconds(60);
+
+    private static readonly TimeSpan MaxRebootTime = TimeSpan.FromMinutes(10);
+
+    /// <summary>The time from which no dependency holds the task back; null if it is the first of its version in its slot.</summary>
+    internal static DateTimeOffset? FindEndOfWait(ClusterState state, Service service, ServiceTask task)
+    {
+        if (!RestartRule.FollowsCompose(service))
+            return null;
+        // A short history may have lost the task that ran, but only such a task leaves a delay to its successor.
+        var isRestart = task.NotBefore > task.CreatedAt
+            || state.Tasks.InSlot(service.Id, SlotId.For(task)).Any(t => t.RunningSince is not null && ReferenceEquals(t.Spec, task.Spec));
+        if (!isRestart || !state.Nodes.TryGetValue(task.NodeId, out var node))
+            return null;
+        // A shutdown makes the task long before its node is back. A node that keeps changing must not prolong the wait for ever.
+        var created = state.CountedFrom(task.CreatedAt);
+        return Decision.Earlier(Decision.Later(created, node.UpdatedAt), created + MaxRebootTime) + MaxRestartWait;
+    }
+
     /// <summary>Returns the reason why the service's tasks of this version may not start yet; null when they may.</summary>
     internal static string? HoldsStart(ClusterState state, Service service, ulong version) =>
         Needs(state, service, version).Select(need => Reason(state, service, need)).FirstOrDefault(reason => reason is not null);
@@ -76,7 +99,7 @@ internal static class DependencyConditions
         var (holds, words) = need.Condition switch
         {
             DependencyCondition.Started => (tasks.Counts.Started > 0, "be started"),
-            DependencyCondition.Healthy => (tasks.Counts.Serving > 0, "be healthy"),
+            DependencyCondition.Healthy => (tasks.Counts.Serving > 0 || HasDoneItsWork(state, other), "be healthy"),
             DependencyCondition.Completed => (Migrations.HasCompleted(state, other), "complete"),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
@@ -84,6 +107,10 @@ internal static class DependencyConditions
             ? null
             : $"waits for {name} to {words} ({Detail(state, service, other)})";
     }
+
+    /// <summary>A setup service that has ended will not be healthy again.</summary>
+    private static bool HasDoneItsWork(ClusterState state, Service other) => Dialect.IsCompose(other.Spec.Labels)
+        && state.Tasks.IndexFor(other.Id).Counts.Unfinished == 0 && Migrations.PresentRun(state, other).Exists(run => run.DoneSlots > 0);
 
     /// <summary>A migration waits for an optional dependency only while that is starting without an error.</summary>
     private static bool IsOutOfOrder(Service service, ServiceTasks dependency) => dependency.Counts.Failed > 0

@@ -1,7 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -16,6 +15,6 @@ internal static class FailureStreakPlan
             return null;
         if (!TaskFaults.HasFailed(last, slot.Service.Spec))
             return last.RunningSince is null ? last.EarlierFailures : null;
-        return last.Status.State == TaskState.Complete && ServiceProgress.IsPeriodic(slot.Service) ? null : FailureStreak.EndingWith(last);
+        return Completion.IsPeriodicRun(slot.Service, last) ? null : FailureStreak.EndingWith(last);
     }
 }

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -38,7 +39,7 @@ internal sealed class MemberSet
     private static bool IsMember(Slot slot) => ServiceTasks.IsHeld(slot.Tasks) && slot switch
     {
         { Id.Number: 0 } when !slot.Context.State.Nodes.ContainsKey(slot.Id.Node) => false,
-        { Live.IsEmpty: true } => !RestartRule.IsDone(slot.Tasks[^1]),
+        { Live.IsEmpty: true } => !Completion.IsDone(slot.Tasks[^1]),
         _ => slot.Tasks.Any(t => t.RunningSince is not null)
             || !slot.Live.All(t => t.Status is { State: < TaskState.Assigned, Err: not null }),
     };

@@ -88,8 +88,8 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private bool IsExclusive =>
         slot.IsExclusive(task) || (cause == ReplacementCause.Misplaced && slot.Service.Spec.UpdateConfig?.Order != "start-first");
 
-    /// <summary>With the restart condition <c>none</c> a task is never replaced: nobody knows whether a lost one has ended.</summary>
-    private bool MayMove => !slot.Service.Spec.Mode.IsGlobal && RestartRule.MayMove(task);
+    /// <summary>A task with a single attempt is never replaced: nobody knows whether a lost one has ended.</summary>
+    private bool MayMove => !slot.Service.Spec.Mode.IsGlobal && RestartRule.MayMove(Context.State, task);
 
     /// <summary>No other live task stands for the slot: neither a newer one, nor one that this task was to replace.</summary>
     private bool RepresentsSlot => slot.IsNewest(task) && slot.ReplacedBy(task) is null;
@@ -115,7 +115,10 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private bool IsRestarted => successor is null && slot.IsNewest(task)
         && (!slot.Service.Spec.Mode.IsGlobal || Context.State.Nodes.ContainsKey(slot.Id.Node))
         && (slot.ReplacedBy(task) is not { } old || !Context.MayStay(old))
-        && (HasFailed ? RestartRule.WantsAnother(task, slot.Tasks) : RestartRule.MayMove(task));
+        && (HasFailed ? WantsAnother : RestartRule.MayMove(Context.State, task));
+
+    private bool WantsAnother =>
+        RestartRule.WantsAnother(slot.Service, task, slot.Tasks) && !OneShotRule.GivesUp(Context.State, slot.Service, task, slot.Tasks);
 
     /// <summary>The replacement with which a rebalancing begins the move of a task that has no owned volume.</summary>
     internal static NewTask CreateMoved(Slot slot, ServiceTask old, RebalanceMove move)

@@ -117,7 +117,7 @@ internal static class ReplacementPlan
         && slot.Context.Index.EvictingSlots.Count == 0 && !TaskVolumes.MustFollow(slot.Context.State, task)
         && (task.NodeId.Value is not { Length: > 0 }
             || (slot.Context.NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node
-                && !node.Evicts(task) && PlacementConstraint.AllHold(task.Spec.Placement, node)));
+                && !node.Evicts(slot.Context.State, task) && PlacementConstraint.AllHold(task.Spec.Placement, node)));
 
     private static bool Applies(ReplacementCause cause, Slot slot, ServiceTask task)
     {

@@ -23,7 +23,7 @@ internal static class RunSlotPlan
 
         // A lost task that gets no replacement would keep its run from ending.
         var ended = slot.Live.Where(t =>
-            context.IsBetweenRuns || (context.IsLost(t) && (slot.Service.Spec.Mode.IsGlobal || !RestartRule.MayMove(t))));
+            context.IsBetweenRuns || (context.IsLost(t) && (slot.Service.Spec.Mode.IsGlobal || !RestartRule.MayMove(context.State, t))));
         return SlotDecision.Desire(TaskState.Shutdown, former.Concat(ended));
     }
 }

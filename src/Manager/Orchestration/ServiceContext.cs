@@ -47,10 +47,14 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// <summary>The reason why the tasks of its present spec may not start yet; null when they may.</summary>
     internal string? HoldsStart { get; } = DependencyConditions.HoldsStart(state, service, Migrations.VersionOf(service));
 
-    /// <summary>As <see cref="HoldsStart"/>, for a task that may have kept an older version.</summary>
-    internal string? HoldsStartOf(ServiceTask task) => ReferenceEquals(task.Spec, service.Spec.TaskTemplate)
-        ? HoldsStart
-        : DependencyConditions.HoldsStart(state, service, task.SpecVersion?.Index ?? 0);
+    /// <summary>As <see cref="HoldsStart"/>, for a task that may be a restart, or have kept an older version.</summary>
+    internal string? HoldsStartOf(ServiceTask task)
+    {
+        var reason = ReferenceEquals(task.Spec, service.Spec.TaskTemplate)
+            ? HoldsStart
+            : DependencyConditions.HoldsStart(state, service, task.SpecVersion?.Index ?? 0);
+        return reason is null || DependencyConditions.FindEndOfWait(state, service, task) <= now ? null : reason;
+    }
 
     /// <summary>The reason why no task may start while another service still writes its data; null without such a service.</summary>
     internal string? FormerWriterWait { get; } = FormerWriterPlan.FindWait(state, service);
@@ -153,7 +157,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// The task's node is drained or evicts it for a shutdown, and still receives commands to stop tasks. Both wait for a migration.
     /// </summary>
     internal bool IsOnDrainedNode(ServiceTask task) => NodeOf(task) is { Status.State: not NodeState.Down } node
-        && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task))
+        && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(state, task))
         && (node.StopsAllTasks || !Migrations.Needs(state, task)) && TaskVolumes.FindRestartNode(state, task) != node.Id;
 
     /// <summary>The time from which the task counts as lost with its node; null: the node is not down.</summary>

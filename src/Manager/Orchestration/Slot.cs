@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -44,7 +45,7 @@ internal sealed class Slot
 
     /// <summary>The slot has a live task, or its work is over: its newest task ended and its policy wants no other.</summary>
     internal bool IsFilled => !Live.IsEmpty || Completed is not null
-        || (Newest is { DesiredState: TaskState.Shutdown } newest && !RestartRule.WantsAnother(newest, Tasks));
+        || (Newest is { DesiredState: TaskState.Shutdown } newest && !RestartRule.WantsAnother(Service, newest, Tasks));
 
     /// <summary>
     /// An update works on the slot. A job is run again instead. An update does not wait for the slots of a global service whose nodes are
@@ -120,11 +121,11 @@ internal sealed class Slot
 
     /// <summary>The task failed as often as its restart policy allows, or may fail only once: nothing comes after it.</summary>
     internal bool IsGivenUp(ServiceTask task) =>
-        task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task) && !RestartRule.WantsAnother(task, Tasks);
+        task.DesiredState == TaskState.Shutdown && RestartRule.EndedByItself(task) && !RestartRule.WantsAnother(Service, task, Tasks);
 
     /// <summary>The task never ran, and the one that it was to replace has done the work: its silent node came back in time.</summary>
     internal bool IsUnusedReplacement(ServiceTask task) => task is { IsLive: false, RunningSince: null, Replaces: { } link }
-        && Tasks.Any(old => old.Id == link.TaskId && RestartRule.IsDone(old) && ReferenceEquals(old.Spec, task.Spec));
+        && Tasks.Any(old => old.Id == link.TaskId && Completion.IsDone(old) && ReferenceEquals(old.Spec, task.Spec));
 
     /// <summary>The live task that was created to replace this one.</summary>
     internal ServiceTask? ReplacementOf(ServiceTask task) => Live.FirstOrDefault(t => t.Replaces?.TaskId == task.Id);

@@ -2,6 +2,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -101,8 +102,8 @@ internal readonly record struct SlotProgress
         var (stage, stageEnds) = hasFailed ? default : FindStage(slot); // after a failure, the update goes on to the next slot
         var monitorEnds =
             Later(context, slot.Live.Where(t => IsOfThisUpdate(context, t)).Max(t => RunsSince(context, t)) + context.Rollout.Monitor);
-        var isOnProbation = !hasFailed && slot.Tasks.Any(t => t.CreatedAt < context.ResumedAt && EndedEarly(context, t))
-            && (monitorEnds is not null || !slot.Tasks.Any(t => IsOfThisUpdate(context, t) && (t.IsServing || RestartRule.IsDone(t))));
+        var isOnProbation = !hasFailed && slot.Tasks.Any(t => t.CreatedAt < context.ResumedAt && EndedEarly(slot, t))
+            && (monitorEnds is not null || !slot.Tasks.Any(t => IsOfThisUpdate(context, t) && (t.IsServing || HasSucceeded(slot, t))));
         var isRetried = isOnProbation && !slot.Live.Any(context.IsUpToDate);
         var progress = new SlotProgress
         {
@@ -124,7 +125,7 @@ internal readonly record struct SlotProgress
         task is { IsLive: true, Status: { State: TaskState.Pending, Err: not null }, Replaces: null };
 
     internal static ServiceTask? FailedTask(Slot slot) => slot.Tasks
-        .Where(t => EndedEarly(slot.Context, t) && !(t.CreatedAt < slot.Context.ResumedAt) && !TriesOtherNode(slot, t))
+        .Where(t => EndedEarly(slot, t) && !(t.CreatedAt < slot.Context.ResumedAt) && !TriesOtherNode(slot, t))
         .Where((task, earlier) => !IsRetriedFirstStart(slot, task, earlier)).FirstOrDefault();
 
     /// <summary>The update does not wait for what runs on a lost node.</summary>
@@ -132,9 +133,20 @@ internal readonly record struct SlotProgress
         slot.Live.FirstOrDefault(t => IsOfThisUpdate(slot.Context, t) && !slot.Context.IsLost(t));
 
     /// <summary>A canary is watched for as long as it is one.</summary>
-    private static bool EndedEarly(ServiceContext context, ServiceTask task) =>
-        RestartRule.EndedByItself(task) && !RestartRule.IsDone(task) && IsOfThisUpdate(context, task)
-        && (context.Canary is not null || task.RunTime <= context.Rollout.Monitor);
+    private static bool EndedEarly(Slot slot, ServiceTask task) =>
+        RestartRule.EndedByItself(task) && IsOfThisUpdate(slot.Context, task) && !HasSucceeded(slot, task)
+        && (slot.Context.Canary is not null || task.RunTime <= slot.Context.Rollout.Monitor);
+
+    private static bool HasSucceeded(Slot slot, ServiceTask task) => Completion.IsDone(task) || ContinuesLoop(slot, task);
+
+    /// <summary>A release that exits at once is broken if the version before it kept running.</summary>
+    private static bool ContinuesLoop(Slot slot, ServiceTask task)
+    {
+        if (!Completion.IsLoopRun(slot.Service, task))
+            return false;
+        var former = slot.Tasks.RemoveAll(slot.Context.IsUpToDate);
+        return former.Any(RestartRule.EndedByItself) && former.All(t => !t.IsLive && t.RunTime <= slot.Context.Rollout.Monitor);
+    }
 
     /// <summary>
     /// The fault may be the node's, such as a full disk, so the slot's next task decides. If the node had failed before, the scheduler had
@@ -143,7 +155,7 @@ internal readonly record struct SlotProgress
     private static bool TriesOtherNode(Slot slot, ServiceTask task) => task.Status.State == TaskState.Rejected
         && !slot.Service.Spec.Mode.IsGlobal && slot.Context.State.Nodes.Count > 1 && slot.Context.Has(ClusterCapabilities.NodePenalties)
         && (task.Penalties ?? []) is { Count: < MaxRejectingNodes - 1 } earlier && earlier.All(p => p.NodeId != task.NodeId)
-        && (task.Id != slot.Tasks[^1].Id || (task.IsLive && RestartRule.WantsAnother(task, slot.Tasks)));
+        && (task.Id != slot.Tasks[^1].Id || (task.IsLive && RestartRule.WantsAnother(slot.Service, task, slot.Tasks)));
 
     /// <summary>
     /// The update is the one that watches a new service which scales to zero. Failures are counted in the slot's history, so a short
@@ -184,7 +196,7 @@ internal readonly record struct SlotProgress
     private static (UpdateStage Stage, DateTimeOffset? Ends) FindStage(Slot slot)
     {
         var context = slot.Context;
-        if (NewTask(slot) is not { } task)
+        if (NewTask(slot) is not { } task || slot.Tasks.Any(t => IsOfThisUpdate(context, t) && ContinuesLoop(slot, t)))
             return default;
         var served = slot.Tasks.Where(t => HasServed(context, t)).ToList();
         if (task.Status.State >= TaskState.Assigned)

@@ -30,6 +30,7 @@ internal static class StartPlan
             {
                 if (task.Status.State == TaskState.Ready && task.Status.Err != reason)
                     return new() { Explain = new(task.Id, reason, ProblemTypes.TaskAwaitsService.Code) };
+                wake = Decision.Earlier(wake, DependencyConditions.FindEndOfWait(context.State, slot.Service, task));
             }
             else if (MountWaitPlan.Plan(slot, task) is { } wait)
             {

@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Manager.Problems;
 
@@ -16,18 +17,25 @@ internal sealed class NextAttempts(ClusterState state)
             return task;
         if (!task.Status.State.IsTerminal())
             return task.DesiredState == TaskState.Ready && task.NotBefore is { } due ? At(task, due) : task;
-        if (!RestartRule.EndedByItself(task) || RestartRule.IsDone(task))
+        if (!RestartRule.EndedByItself(task) || Completion.IsDone(task))
             return task;
         var slot = state.Tasks.InSlot(task.ServiceId, SlotId.For(task));
         if (slot is not [.., var newest] || newest.Id != task.Id)
             return task;
-        if (RestartRule.WantsAnother(task, slot))
+        if (RestartRule.WantsAnother(service, task, slot))
             return service.ScheduleStatus is { Running: null } ? task : At(task, task.UpdatedAt + RestartRule.Delay(task));
-        var policy = task.Spec.RestartPolicy ?? new();
-        var why = policy.Condition == RestartCondition.None ? "the restart condition is none"
-            : RestartRule.HasSingleAttempt(task) ? "a run is retried only with max_attempts"
-            : $"{policy.MaxAttempts} of {policy.MaxAttempts} restart attempts are used up";
-        return task with { Status = task.Status with { GivenUp = why } };
+        return task with { Status = task.Status with { GivenUp = ExplainEnd(task) } };
+    }
+
+    private static string ExplainEnd(ServiceTask task)
+    {
+        if (task.Spec.RestartPolicy?.Condition == RestartCondition.None)
+            return "the restart condition is none";
+        if (RestartRule.HasSingleAttempt(task))
+            return "a run is retried only with max_attempts";
+        return task.Spec.RestartPolicy?.MaxAttempts is { } max and > 0
+            ? $"{max} of {max} restart attempts are used up"
+            : "its file asks for no restart. Deploy again, or give it restart: on-failure";
     }
 
     private static ServiceTask At(ServiceTask task, DateTimeOffset next) =>

@@ -1,6 +1,8 @@
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Settings;
 
@@ -15,7 +17,7 @@ internal static class OutageProblems
     /// <param name="service">With its <see cref="Service.ServiceStatus"/>.</param>
     internal static bool HasNoServingTask(Service service) =>
         service is { Spec.Mode.IsJob: false, ServiceStatus: { RunningTasks: 0, DesiredTasks: > 0 } }
-        && !ServiceProgress.IsPeriodic(service);
+        && !Completion.HasPeriod(service);
 
     /// <summary>A service that has never served is not down. Its first start has the deadline of its deploy.</summary>
     internal static ClusterProblem? FindLateStart(ClusterState state, Service service, DateTimeOffset now)

@@ -1,11 +1,13 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Problems;
 
-/// <summary>Judges the published ports that other programs hold.</summary>
+/// <summary>Judges the published ports that other programs hold, or that the service's program does not use.</summary>
 internal static class PortProblems
 {
     /// <summary>Whether every ready node has a conflict. Only then can a service be blocked.</summary>
@@ -25,6 +27,20 @@ internal static class PortProblems
         condition.Type == ConditionTypes.PortConflict
         && state.Tasks.OnNode(node.Id)
             .Any(task => task is { IsLive: false, OccupiesNode: true } && task.HostPorts.Any(condition.IsConflictAt));
+
+    /// <summary>
+    /// The service is there for its dependents, and publishes only a port that it has never opened, such as that of a debugger.
+    /// </summary>
+    internal static bool IsUnused(ClusterState state, Service service, SlotFailure failure)
+    {
+        if (failure.Type != ProblemTypes.TaskWrongPort
+            || failure.Newest.Status is not { State: TaskState.Running, PortMismatch: { } ports })
+            return false;
+        var servesPeers = state.ServiceIndex.DependentsOf(service.Spec.Name).Any() && !state.RouteIndex.Forwards(service.Id);
+        var wasOpen = ports.IsOnFormerTarget || state.Tasks.InSlot(service.Id, SlotId.For(failure.Newest))
+            .Any(task => task.Status.Listens.Intersect(ports.Closed, StringComparer.Ordinal).Any());
+        return RestartRule.FollowsCompose(service) && servesPeers && !wasOpen;
+    }
 
     private static IEnumerable<Node> Troubled(ClusterState state) => state.NodeIndex.WithConditions.Values.Where(
         node => node.Status.State == NodeState.Ready && node.Status.Conditions.Any(c => c.Type == ConditionTypes.PortConflict));

@@ -21,7 +21,7 @@ internal sealed class ProgressCounts(ClusterState state, Service service)
     internal ServiceProgress Count()
     {
         var index = state.Tasks.IndexFor(service.Id);
-        var mayEnd = service.Spec.Mode.IsJob || service.Spec.TaskTemplate.RestartPolicy is { Condition: not RestartCondition.Any };
+        var mayEnd = Completion.MayEnd(service.Spec);
         int running = 0, finished = 0, outdated = 0;
         foreach (var counts in index.Templates)
         {
@@ -35,7 +35,9 @@ internal sealed class ProgressCounts(ClusterState state, Service service)
         }
 
         var isSettled = service.UpdateStatus is not { IsInProgress: true };
-        return service.FormerPorts is not null || (index.PreparedSlots.Count > 0 && ServiceProgress.IsPeriodic(service))
+        var mayBeBetweenRuns = (index.PreparedSlots.Count > 0 && Completion.HasPeriod(service))
+            || (index.Counts.Complete > 0 && Completion.MayLoop(service.Spec));
+        return service.FormerPorts is not null || mayBeBetweenRuns
             || (service.AutoscaleStatus is not null && index.SlotsWithErrors.Count > 0)
             || (service.Spec.Mode.IsGlobal && isSettled && outdated > 0)
             ? CountTasks()

@@ -53,8 +53,10 @@ internal sealed class ServiceProblems(VolumeDeadlines volumes)
         var suspect = PortProblems.Block(state, service) ? Suspect(service.Id) : suspects.GetValueOrDefault(service.Id);
         var progress = new ProgressCounts(state, service);
         var slots = suspect?.FindFailures(state, service, now).FindAll(slot => progress.IsUpToDate(slot.Newest)) ?? [];
+        var mayAwaitPeers = slots.Count > 0 && RestartRule.FollowsCompose(service);
+        var peersReadyAt = mayAwaitPeers ? ServiceDependencies.EstimateReadyTime(state, service) : null;
         var verdict = VerdictPlan.Judge(
-            service, new(progress.Count(), slots, suspect?.FindBlockedPorts(state, service, now)),
+            service, new(progress.Count(), slots, suspect?.FindBlockedPorts(state, service, now)) { PeersReadyAt = peersReadyAt },
             scope ?? new() { IsRollback = !SuspectService.WasRolledBackByFailure(state, service) }, now);
         var deadline = (verdict.State == VerdictState.Progressing ? Suspect(service.Id) : suspect)?.Deadline;
         return deadline?.Apply(verdict, new(state, service, now), scope?.Began ?? default, () => WaitsForOthers(state, service, now))

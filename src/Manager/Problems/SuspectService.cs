@@ -78,7 +78,7 @@ internal sealed class SuspectService
 
             if (!judges.TryGetValue(slot, out var judge))
                 judges[slot] = judge = new(slot.Number > 0 ? slot.Number.ToString(CultureInfo.InvariantCulture) : tasks[0].NodeId.Value);
-            if (judge.Find(tasks, service, state.NodeIndex.Down, now) is { } failure)
+            if (judge.Find(tasks, service, state.NodeIndex.Down, now) is { } failure && !PortProblems.IsUnused(state, service, failure))
                 failures.Add(failure);
             else if (judge.IsWaiting)
                 waiting++;

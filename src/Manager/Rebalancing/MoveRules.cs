@@ -25,7 +25,7 @@ internal static class MoveRules
         if (service.Spec.Mode.IsGlobal)
             return new("a global service runs on every node");
         if (service.Spec.TaskTemplate.RestartPolicy?.Condition == RestartCondition.None)
-            return new("its restart condition is none, so its tasks are never replaced");
+            return new("its restart condition is none, so its tasks are not interrupted");
         if (context.IsPaused)
             return new("its updates are paused", IsTemporary: true);
         if (service.UpdateStatus is { IsInProgress: true })

@@ -54,7 +54,7 @@ internal static class TaskOutcomePlan
             return "the managers have no quorum";
         if (live.FindLast(task => task.Status.Err is { Length: > 0 }) is { } explained)
             return explained.Status.Err!;
-        if (old is not null && !RestartRule.MayMove(old))
+        if (old is not null && !RestartRule.MayMove(run.Before, old))
             return "its restart condition is none, so it is not replaced";
         if (live.Exists(task => task.IsServing))
             return "it stays on its drained node until the other members of its set serve, or its data can move";

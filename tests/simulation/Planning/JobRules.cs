@@ -67,7 +67,7 @@ internal static class JobRules
             || job.ScheduleStatus?.Runs.FirstOrDefault(run => run.JobIteration == task.JobIteration)
                 is { State: RunState.TimedOut or RunState.Replaced }
             || state.Nodes.GetValueOrDefault(task.NodeId) is not { Status.State: not NodeState.Down } node
-            || node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task)
+            || node.Spec.Availability == NodeAvailability.Drain || node.Evicts(state, task)
             || !PlacementConstraint.AllHold(task.Spec.Placement, node)
             || state.Tasks.InSlot(job.Id, SlotId.For(task)).Any(t => t.Replaces?.TaskId == task.Id || task.Replaces?.TaskId == t.Id));
 

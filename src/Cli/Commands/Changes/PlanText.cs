@@ -62,7 +62,8 @@ internal static partial class PlanText
     private static IEnumerable<string> ListDetails(PlannedChange change) =>
     [
         .. change.Action == StackAction.Updated ? change.Settings.Select(setting => $"  {setting.Key}: {Values(setting)}") : [],
-        .. change.ReplacesTasks ? ["  its tasks are replaced"] : Array.Empty<string>(),
+        .. change.StartsAgain ? ["  it has ended, and starts again"] : Array.Empty<string>(),
+        .. change is { ReplacesTasks: true, StartsAgain: false } ? ["  its tasks are replaced"] : Array.Empty<string>(),
     ];
 
     private static string Values(ChangedSetting setting) => setting is { Before: null, After: null }

@@ -30,6 +30,9 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     /// <summary>A released manager calls a deploy done that has left the failing services of a failed deploy as they were.</summary>
     internal bool IsOfReleasedManager { get; init; }
 
+    /// <summary>The names of the services that had ended. They cannot fail the deploy, so only this client waits for them.</summary>
+    internal IReadOnlyList<string> StartedAgain { get; init; } = [];
+
     /// <summary>Returns whether the deploy has succeeded.</summary>
     internal async Task<bool> RunAsync(CancellationToken stop)
     {
@@ -103,6 +106,8 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
         if (IsOfReleasedManager)
             return feed.IsOver ? await services.ConcludeAsync(feed, offersRollback: true, stop) : null;
 
+        if (feed.Lines.Any(line => line.State == VerdictState.Progressing && StartedAgain.Contains(line.Name, StringComparer.Ordinal)))
+            return null;
         // A service that restarts with a dependency is updated after the deploy's end.
         if (!feed.HasSettled && (lag < SuccessLag || feed.Watch.Services.Any(service => service.UpdateStatus is { IsInProgress: true })))
             return null;

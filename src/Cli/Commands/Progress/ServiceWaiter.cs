@@ -74,7 +74,11 @@ internal sealed class ServiceWaiter(Invocation call)
 
         async Task<bool> FollowAsync(ulong id)
         {
-            await using var deploy = new DeployWaiter(call, this, Stack!, id, ids) { IsOfReleasedManager = reply.Plan is null };
+            await using var deploy = new DeployWaiter(call, this, Stack!, id, ids)
+            {
+                IsOfReleasedManager = reply.Plan is null,
+                StartedAgain = [.. (reply.Plan?.Changes ?? []).Where(change => change.StartsAgain).Select(change => change.Name)],
+            };
             return await deploy.RunAsync(stop);
         }
     }

@@ -38,7 +38,8 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
         await call.WarnAsync(watch.Services.Where(s => baseline.LeftOnPausedNodes(s, tasksOf[s.Id]).Count > 0)
             .Select(s => $"WARNING: {s.Spec.Name} keeps its old version on paused nodes, until they are active. See: orch node ls"));
-        var silent = services.Where(s => tasksOf[s.Id].All(t => t.Status.PortMismatch is { IsTotal: true }));
+        await call.WarnAsync(RestartWarningPlan.List(watch.Services, watch.Tasks.Where(t => !baseline.Ended.Contains(t.Id))));
+        var silent = services.Where(s => tasksOf[s.Id].All(t => t.Status.PortMismatch is { IsTotal: true } && !ServesPeers(s, t)));
         await call.WarnAsync(silent.Select(s => $"{s.Spec.Name} runs, but does NOT answer yet. {Remedy(s, watch)}"));
         var blocked = services.FindAll(s => s.ServiceStatus?.Verdict?.Problem?.Type == ProblemTypes.PortsBlocked);
         await call.WarnAsync(blocked.Select(s => $"{s.Spec.Name} is DOWN: no node can publish its ports. {Remedy(s, watch)}"));
@@ -89,6 +90,10 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         await call.WarnAsync(
             routes.SelectMany(route => route.Problems.Except(route.LabelProblems).Select(p => $"WARNING: {route.Url}: {p}")));
     }
+
+    /// <summary>The manager has accepted that the program listens only on ports that are not published.</summary>
+    private static bool ServesPeers(Service service, ServiceTask task) =>
+        task.Status.PortMismatch is { IsWrongPort: true } && service.ServiceStatus?.Verdict?.State == VerdictState.Running;
 
     private string Remedy(Service service, ClusterWatch watch) => !OffersRollback || Changed?.Contains(service.Spec.Name) == false
         ? $"See: orch service ps {ShellQuoting.Quote(service.Spec.Name)}"

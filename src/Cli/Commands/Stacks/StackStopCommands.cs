@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -32,6 +32,6 @@ export const changeList = changes =>
         h('span.tag', { class: { created: 'runs', removed: 'fails' }[change.Action] ?? 'starts' }, change.Action),
         ` ${change.Kind} `, h('b', change.Name),
         settingList(change.Action === 'updated' ? (change.Settings ?? []).map(describeSetting) : []),
-        change.ReplacesTasks && h('p.note', 'Its tasks are replaced.'))));
+        change.ReplacesTasks && h('p.note', change.StartsAgain ? 'It has ended, and starts again.' : 'Its tasks are replaced.'))));
 
 export const lossList = plan => (plan?.Losses ?? []).map(loss => h('p.away', `After this change ${loss.Message}.`));

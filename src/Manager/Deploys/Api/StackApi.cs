@@ -94,17 +94,29 @@ internal sealed class StackApi(ClusterAccess access)
     private IReadOnlyList<StackSummary> List(ApiRequest request) =>
         [.. List(access.State).Where(stack => request.Deployer?.Spec.HasStack(stack.Name) != false)];
 
+    /// <summary>A removal that would be refused stops nothing.</summary>
+    private async Task<IReadOnlyList<string>> StopDependentsAsync(ApiRequest request, RemoveStack remove)
+    {
+        if (DependentStops.ListWaves(access.State, remove.Name) is not [_, ..] waves)
+            return [];
+        var trial = new PlannedRequest(access, request, remove);
+        await trial.AdmitAsync();
+        return trial.DryRun is null ? [] : await DependentStops.RunAsync(access, request, waves);
+    }
+
     private async Task RemoveAsync(ApiRequest request)
     {
         var (state, remove) = (access.State, new RemoveStack(Name(request)) { At = access.Now, UserId = request.User?.User.Id });
         if (!state.Deploys.ContainsKey(remove.Name))
             _ = Inspect(state, remove.Name); // 404 without the stack
-        var planned = new PlannedRequest(access, request, remove);
         if (ClusterCapabilities.StackRemoval.IsAvailable(state.NodeIndex.Outdated.Values))
         {
-            // With "volumes", the client goes on to delete what the notices would call kept.
+            var warnings = await StopDependentsAsync(request, remove);
+            var planned = new PlannedRequest(access, request, remove with { At = access.Now });
             var reply = await planned.ProposeStackAsync();
-            await request.ReplyAsync(request.Flag("volumes") ? reply with { Warnings = [.. reply.Warnings.Except(planned.Plan.Notices)] } : reply);
+            // With "volumes", the client goes on to delete what the notices would call kept.
+            var own = request.Flag("volumes") ? reply.Warnings.Except(planned.Plan.Notices) : reply.Warnings;
+            await request.ReplyAsync(reply with { Warnings = [.. warnings, .. own] });
             return;
         }
 

@@ -189,7 +189,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
 
     /// <summary>
     /// The reply to a deploy that changes nothing, so that its data need not be written to the log again; null if it changes something.
-    /// Such a deploy joins the update that is under way. It is written after a failure, and if a migration is due.
+    /// Such a deploy joins the update that is under way. It is written after a failure, and if a migration or a start is due.
     /// </summary>
     private static StackReply? Unchanging(PlannedRequest planned, DeployStack deploy)
     {
@@ -198,7 +198,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
             return null;
         if (!ReferenceEquals(after.RegistryLogins, planned.Before.RegistryLogins))
             return null;
-        if (last?.IsProtected != deploy.Spec.IsProtected)
+        if (last?.IsProtected != deploy.Spec.IsProtected || planned.Plan.Changes.Any(change => change.StartsAgain))
             return null;
         var hasSameAction = last is null ? deploy.Spec.OnFailure is null : DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
         if (!hasSameAction || last is { Unawaited.Count: > 0 })

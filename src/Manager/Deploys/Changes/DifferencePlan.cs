@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Manager.Deploys.Changes;
@@ -25,7 +26,7 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
         var losses = new LossPlan(before, After, command);
         return new()
         {
-            Changes = [.. ListStack(), .. others.Select(Describe), .. services, .. ListRestarted(services)],
+            Changes = [.. ListStack(), .. others.Select(Describe), .. WithEnded([.. services, .. ListRestarted(services)])],
             Losses = [.. losses.List().Select(loss => loss.Rendered())],
             Orphans = [.. ListOrphans(After, command).Select(service => service.Spec.Name)],
             Notices = [.. losses.ListNotices(), .. ListKeptNetworks(), .. StackNotices.List(before, After, command)],
@@ -113,6 +114,18 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
         select dependent.Spec.Name)
         .Except(services.Select(change => change.Name), StringComparer.Ordinal)
         .Select(name => new PlannedChange(StackItem.ServiceKind, name, StackAction.Unchanged) { ReplacesTasks = true });
+
+    /// <summary>A dry run changes no task. Clients of older releases say only that the tasks are replaced.</summary>
+    private IEnumerable<PlannedChange> WithEnded(List<PlannedChange> services)
+    {
+        if (command is not DeployStack deploy || !ClusterCapabilities.ComposeRestarts.IsAvailable(before.NodeIndex.Managers.Values))
+            return services;
+        var ended = deploy.Spec.Services.Select(spec => spec.Name)
+            .Where(name => RetrySteps.ListEnded(After, After.ServiceIndex.Named(name)!).Count > 0).ToList();
+        var unchanged = ended.Select(name => new PlannedChange(StackItem.ServiceKind, name, StackAction.Unchanged));
+        return services.UnionBy(unchanged, change => change.Name, StringComparer.Ordinal)
+            .Select(change => ended.Contains(change.Name) ? change with { ReplacesTasks = true, StartsAgain = true } : change);
+    }
 
     /// <summary>Other differences of a network are refused.</summary>
     private IEnumerable<string> ListKeptNetworks() =>

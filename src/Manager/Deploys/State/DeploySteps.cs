@@ -90,7 +90,7 @@ internal static class DeploySteps
         {
             var own = (reply?.Changes ?? []).Where(c => c.Kind == StackItem.ServiceKind
                 && draft.Services.GetValueOrDefault(new(c.Id)) is { } service && StackSteps.InStack(service.Spec.Labels, deploy.Name));
-            var retried = RetrySteps.Retry(draft, before, deploy.Pending!.Spec.Services.Select(spec => spec.Name), deploy.Changed);
+            var retried = RetrySteps.Retry(draft, before, [.. deploy.Pending!.Spec.Services.Select(spec => spec.Name)], deploy);
             var awaited = deploy.Changed.ExceptBy(deploy.Pending.Unawaited, service => service.Name, StringComparer.Ordinal);
             step = step with { Services = Merge(draft, awaited.Concat(retried), own) };
             PruneSteps.Defer(draft, before, reply?.Changes ?? []);

@@ -31,7 +31,7 @@ internal static class EarlyDeploySteps
         var hasRuns = draft.Has(ClusterCapabilities.MigrationRuns);
         if (step.State == DeployState.Preparing)
         {
-            var retried = RetrySteps.Retry(draft, before, names.Order(StringComparer.Ordinal), deploy.Changed);
+            var retried = RetrySteps.Retry(draft, before, [.. names.Order(StringComparer.Ordinal)], deploy);
             var changed = reply!.Changes.Where(change => hasRuns || change.Action == StackAction.Updated);
             return deploy with { Changed = DeploySteps.Merge(draft, deploy.Changed.Concat(retried), changed) };
         }

@@ -10,10 +10,8 @@ namespace Orchestrator.Manager.Deploys.State;
 internal static class RetrySteps
 {
     /// <summary>Called when a deploy has stored the specs of these services.</summary>
-    /// <param name="unproven">The services that the failed deploys before it have changed.</param>
     /// <returns>The services that the deploy now has to wait for.</returns>
-    internal static List<DeployedService> Retry(
-        Draft draft, ClusterState before, IEnumerable<string> names, IReadOnlyList<DeployedService> unproven)
+    internal static List<DeployedService> Retry(Draft draft, ClusterState before, IReadOnlyList<string> names, StoredDeploy deploy)
     {
         var retried = new List<DeployedService>();
         foreach (var service in draft.Has(ClusterCapabilities.Releases) ? names.Select(draft.ServiceIndex.Named).OfType<Service>() : [])
@@ -22,14 +20,48 @@ internal static class RetrySteps
                 MigrationRunSteps.Begin(draft, before, service);
             else if (service is { UpdateStatus.State: UpdateState.Paused, UpdatesPaused: false })
                 ServiceSteps.Replace(draft, service, service.Spec, status: null); // as "service update" resumes it
-            else if (unproven.Any(member => member.Id == service.Id) && ListGivenUp(draft, service) is [_, ..] ended)
+            else if (deploy.Changed.Any(member => member.Id == service.Id) && ListGivenUp(draft, service) is [_, ..] ended)
                 StartAgain(draft, service, ended);
             else
                 continue;
             retried.Add(new(service.Spec.Name, service.Id));
         }
 
+        StartEnded(draft, names, deploy);
         return retried;
+    }
+
+    /// <summary>
+    /// Starts the services of the file that have ended, as Compose does. They stay out of the deploy's step: a seed that refuses to run
+    /// twice must not fail every later release, or roll it back.
+    /// </summary>
+    private static void StartEnded(Draft draft, IReadOnlyList<string> names, StoredDeploy deploy)
+    {
+        if (!draft.Has(ClusterCapabilities.ComposeRestarts))
+            return;
+        var state = draft.Finish();
+        foreach (var service in names.Select(state.ServiceIndex.Named).OfType<Service>())
+        {
+            // An earlier step of this deploy may have run it.
+            if (ListEnded(state, service) is [_, ..] ended && ended.TrueForAll(task => task.Version.Index < deploy.Status.Id))
+                StartAgain(draft, service, ended);
+        }
+    }
+
+    /// <summary>The tasks of the slots that a deploy starts again. A slot with another template gets its task from the update.</summary>
+    internal static List<ServiceTask> ListEnded(ClusterState state, Service service)
+    {
+        if (!RestartRule.FollowsCompose(service) || Migrations.Includes(state, service))
+            return [];
+        return
+        [
+            .. from id in state.Tasks.IndexFor(service.Id).Slots.Keys
+               let slot = state.Tasks.InSlot(service.Id, id)
+               where slot.All(task => task is { IsGone: true, DesiredState: TaskState.Shutdown })
+               where ReferenceEquals(slot[^1].Spec, service.Spec.TaskTemplate) && !RestartRule.WantsAnother(service, slot[^1], slot)
+               from task in slot
+               select task,
+        ];
     }
 
     /// <summary>A job begins a new run. The slots of a service get new tasks when these are gone, whose logs the nodes keep.</summary>

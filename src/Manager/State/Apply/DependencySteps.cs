@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -26,8 +27,7 @@ internal static class DependencySteps
             // A job of the same entry has refused by itself.
             if (other is not null && other.SpecVersion != draft.Version && ScheduleSteps.IsScheduled(draft, other.Spec))
                 RefuseScheduled(draft, spec.Name, need.Service, field);
-            if (other is not null && need.Condition == DependencyCondition.Completed && !other.Spec.Mode.IsJob
-                && (other.Spec.TaskTemplate.RestartPolicy?.Condition ?? RestartCondition.Any) == RestartCondition.Any)
+            if (other is not null && need.Condition == DependencyCondition.Completed && !Completion.MayEnd(other.Spec))
             {
                 draft.Refuse(
                     RefusalKind.Invalid,

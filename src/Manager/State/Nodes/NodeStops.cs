@@ -20,7 +20,7 @@ internal static class NodeStops
         /// Whether its shutdown treats the task as a drain does. A task that gains nothing by leaving early stays to the last stage: the
         /// others may still use it. One with owned volumes leaves by their move.
         /// </summary>
-        internal bool Evicts(ServiceTask task) => node.Status.ShutdownAt is not null && (node.StopsAllTasks
-            || (task is { Slot: > 0, JobIteration: null } && RestartRule.MayMove(task) && !LocalVolumes.Names(task.Spec).Any()));
+        internal bool Evicts(ClusterState state, ServiceTask task) => node.Status.ShutdownAt is not null && (node.StopsAllTasks
+            || (task is { Slot: > 0, JobIteration: null } && RestartRule.MayMove(state, task) && !LocalVolumes.Names(task.Spec).Any()));
     }
 }

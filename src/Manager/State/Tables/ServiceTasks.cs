@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Manager.State.Tables;
 
@@ -134,7 +135,7 @@ internal sealed record ServiceTasks
             return;
         ref var template = ref templates[Find(templates, newest)];
         var completed = newest.Status.State == TaskState.Complete ? sign : 0;
-        var done = RestartRule.IsDone(newest) && !slot.Any(static t => t.IsLive) ? sign : 0;
+        var done = Completion.IsDone(newest) && !slot.Any(static t => t.IsLive) ? sign : 0;
         template = template with
         {
             Slots = template.Slots + sign, CompletedSlots = template.CompletedSlots + completed, DoneSlots = template.DoneSlots + done,

@@ -1,4 +1,7 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.State.Tasks;
 
@@ -7,15 +10,13 @@ namespace Orchestrator.Manager.State.Tasks;
 /// </summary>
 internal static class RestartRule
 {
-    private static readonly TimeSpan DefaultDelay = TimeSpan.FromSeconds(5);
-
     /// <summary>The shortest delay after a rejected task, even if the policy has none: nothing has changed on its node yet.</summary>
     private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(1);
 
     /// <summary>The delay between the task's end and the next attempt.</summary>
     internal static TimeSpan Delay(ServiceTask ended)
     {
-        var delay = ended.Spec.RestartPolicy?.Delay ?? DefaultDelay;
+        var delay = ended.Spec.RestartPolicy?.Delay ?? Completion.DefaultDelay;
         return ended.Status.State == TaskState.Rejected && delay < AfterRejection ? AfterRejection : delay;
     }
 
@@ -29,21 +30,23 @@ internal static class RestartRule
     /// </summary>
     internal static bool WasAttempt(ServiceTask task) => EndedByItself(task) && !task.Status.RangeTaken;
 
-    /// <summary>The task has done its work: it was a job's, or it is restarted only after a failure, and it succeeded.</summary>
-    internal static bool IsDone(ServiceTask task) => task.Status.State == TaskState.Complete
-        && (task.JobIteration is not null || task.Spec.RestartPolicy?.Condition is RestartCondition.OnFailure or RestartCondition.None);
+    /// <summary>The service restarts, moves and waits by Compose's rules. Jobs and migrations have their own in both dialects.</summary>
+    internal static bool FollowsCompose(Service service) =>
+        service is { Spec.Mode.IsJob: false, Migration: null } && Dialect.IsCompose(service.Spec.Labels);
 
     /// <summary>A scheduled or requested run repeats a task only within a limit. Without one, a failing run would never end.</summary>
     internal static bool HasSingleAttempt(ServiceTask task) => task is { Run: > 0, Spec.RestartPolicy: null or { MaxAttempts: null or 0 } };
 
-    /// <summary>Whether a task that ended by itself is followed by another one.</summary>
+    /// <summary>Whether a task that has ended is followed by another one.</summary>
     /// <param name="slot">All tasks of the slot, oldest first.</param>
-    internal static bool WantsAnother(ServiceTask task, IReadOnlyList<ServiceTask> slot)
+    internal static bool WantsAnother(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot)
     {
-        if (task.Status.RangeTaken)
+        if (task.Status.RangeTaken || (WasInterrupted(task) && FollowsCompose(service)))
             return true;
+        if (OneShotRule.IsGivenUp(service, task, slot))
+            return false;
         var policy = task.Spec.RestartPolicy ?? new();
-        if (policy.Condition == RestartCondition.None || IsDone(task) || HasSingleAttempt(task))
+        if (policy.Condition == RestartCondition.None || Completion.IsDone(task) || HasSingleAttempt(task))
             return false;
         return policy.MaxAttempts is not ({ } max and > 0) || CountRestarts(slot, task, policy.Window ?? TimeSpan.Zero) < max;
     }
@@ -51,7 +54,12 @@ internal static class RestartRule
     /// <summary>
     /// Whether a task that has to leave its node, or was lost with it, is replaced on another one. This does not count as a restart.
     /// </summary>
-    internal static bool MayMove(ServiceTask task) => task.Spec.RestartPolicy?.Condition != RestartCondition.None;
+    internal static bool MayMove(ClusterState state, ServiceTask task) => task.Spec.RestartPolicy?.Condition != RestartCondition.None
+        || (state.Services.TryGetValue(task.ServiceId, out var service) && FollowsCompose(service));
+
+    /// <summary>The cluster has stopped the task, or its node has lost the running container, as in a power cut.</summary>
+    private static bool WasInterrupted(ServiceTask task) =>
+        !EndedByItself(task) || task is { RunningSince: not null, Status.Cause: nameof(ProblemTypes.TaskFailed) };
 
     /// <summary>
     /// Counts the tasks of this spec version that were made because the one before ended by itself. Only the time in which tasks ran uses

@@ -75,7 +75,7 @@ internal static class TaskVolumes
         Used(state, task).FirstOrDefault(volume => volume.Move is { IsRestart: true, IsCancelled: false })?.Primary;
 
     /// <summary>Whether a task that <see cref="MustFollow"/> gets a successor. An operator's request does not count as a restart.</summary>
-    internal static bool IsReplaced(ClusterState state, ServiceTask task) => RestartRule.MayMove(task) || !task.MayRun
+    internal static bool IsReplaced(ClusterState state, ServiceTask task) => RestartRule.MayMove(state, task) || !task.MayRun
         || (task.JobIteration is null && Used(state, task).Any(volume => volume is { Reset: not null } or { Move.IsRequested: true }));
 
     /// <summary>The live tasks of the slot that can take the place of one that <see cref="MustFollow"/>.</summary>

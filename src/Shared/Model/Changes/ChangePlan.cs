@@ -41,4 +41,7 @@ public sealed record PlannedChange(string Kind, string Name, StackAction Action)
     public IReadOnlyList<ChangedSetting> Settings { get; init => field = value ?? []; } = [];
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ReplacesTasks { get; init; }
+
+    /// <summary>The service has ended, and the deploy starts it with the tasks' present settings.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool StartsAgain { get; init; }
 }

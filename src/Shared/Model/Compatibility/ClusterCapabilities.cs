@@ -63,6 +63,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Service.IsStopped", "(kind=stack-stopped-set)"],
     });
 
+    /// <summary>An older node does not report the ports of a task whose image has a health check, so its failed tasks restart.</summary>
+    public static ClusterCapability ComposeRestarts { get; } = Add(new("a deploy that starts ended services", Release14, Managers)
+    {
+        StoredProperties = ["Changes[].StartsAgain"],
+    });
+
     /// <summary>An older node would neither mount the files of a version, nor fill a volume with them.</summary>
     public static ClusterCapability StackPaths { get; } = Add(new("a path that travels with its stack", Release13, AllNodes)
     {

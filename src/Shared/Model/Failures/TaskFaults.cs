@@ -21,10 +21,9 @@ public static class TaskFaults
         : task.Status.State == TaskState.Complete ? "the program ends by itself, but the service must keep running"
         : task.Status.Message ?? "the task failed";
 
-    /// <summary>A job's tasks are meant to end, and so are those of a service that is not always restarted.</summary>
+    /// <summary>The task has ended with an error, or although it was not meant to end.</summary>
     public static bool HasFailed(ServiceTask task, ServiceSpec service) => task.Status.State is TaskState.Failed or TaskState.Rejected
-        || (task.Status.State == TaskState.Complete && !service.Mode.IsJob
-            && service.TaskTemplate.RestartPolicy is not { Condition: not RestartCondition.Any });
+        || (task.Status.State == TaskState.Complete && !Completion.MayEnd(service));
 
     /// <summary>The task is meant to run on a node that is down. Its state is the last that the node reported.</summary>
     public static bool IsLost(ServiceTask task, IReadOnlyDictionary<NodeId, Node> downNodes) =>

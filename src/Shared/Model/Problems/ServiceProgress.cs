@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
 
@@ -7,19 +8,12 @@ namespace Orchestrator.Shared.Model.Problems;
 /// <param name="Finished">Their tasks have done their work, for good or until their next period.</param>
 public sealed record ServiceProgress(ulong Running, ulong Finished, ulong Desired)
 {
-    /// <summary>Swarm's default delay of a restart.</summary>
-    private static readonly TimeSpan DefaultDelay = TimeSpan.FromSeconds(5);
-
-    /// <summary>A service without ports whose tasks are restarted after more than the default delay may end well each time.</summary>
-    public static bool IsPeriodic(Service service) =>
-        service.Spec.TaskTemplate.RestartPolicy?.Delay > DefaultDelay && !service.Spec.Mode.IsJob && service.Endpoint.Ports.Count == 0;
-
     /// <param name="service">With its <see cref="Service.ServiceStatus"/>.</param>
     /// <param name="slots">The tasks of the present spec and run, by slot.</param>
     public static ServiceProgress Count(Service service, IEnumerable<IReadOnlyList<ServiceTask>> slots)
     {
         var isJob = service.Spec.Mode.IsJob;
-        var mayEnd = isJob || service.Spec.TaskTemplate.RestartPolicy is { Condition: not RestartCondition.Any };
+        var mayEnd = Completion.MayEnd(service.Spec);
         ulong running = 0, finished = 0, unplaced = 0;
         foreach (var slot in slots)
         {
@@ -30,7 +24,7 @@ public sealed record ServiceProgress(ulong Running, ulong Finished, ulong Desire
                 .MaxBy(t => t.Version.Index);
             if (live.Exists(t => t is { Status: { State: TaskState.Running, NotReady: false }, DesiredState: >= TaskState.Running }))
                 running++;
-            else if (last?.Status.State == TaskState.Complete && (IsPeriodic(service) || (mayEnd && live.Count == 0)))
+            else if (last?.Status.State == TaskState.Complete && (Completion.IsPeriodicRun(service, last) || (mayEnd && live.Count == 0)))
                 finished++;
             else if (live.Exists(t => t.Status is { State: TaskState.Pending, Err.Length: > 0 }))
                 unplaced++;

@@ -100,13 +100,12 @@ public sealed class SlotJudge(string slot)
     /// <summary>Failures of an older spec say nothing about the present one, nor those before a periodic task's last success.</summary>
     private void Remember(IReadOnlyList<ServiceTask> tasks, ServiceTask newest, Service service)
     {
-        var isPeriodic = ServiceProgress.IsPeriodic(service);
         failures =
         [
             .. failures.Concat(tasks).Where(t => t.SpecVersion == newest.SpecVersion && t.JobIteration == newest.JobIteration
                     && TaskFaults.HasFailed(t, service.Spec))
                 .DistinctBy(t => t.Id).OrderByDescending(t => t.Status.Timestamp)
-                .TakeWhile(t => !(isPeriodic && t.Status.State == TaskState.Complete)).Take(MaxFailures),
+                .TakeWhile(t => !Completion.IsPeriodicRun(service, t)).Take(MaxFailures),
         ];
     }
 

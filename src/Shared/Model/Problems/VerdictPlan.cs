@@ -7,7 +7,11 @@ namespace Orchestrator.Shared.Model.Problems;
 /// <summary>The facts about a service's present spec from which its verdict follows.</summary>
 /// <param name="Slots">The failures of the slots whose newest task has that spec.</param>
 /// <param name="PortsBlocked">The service's problem of that type, if it has one.</param>
-public sealed record ServiceFindings(ServiceProgress Progress, IReadOnlyList<SlotFailure> Slots, ClusterProblem? PortsBlocked = null);
+public sealed record ServiceFindings(ServiceProgress Progress, IReadOnlyList<SlotFailure> Slots, ClusterProblem? PortsBlocked = null)
+{
+    /// <summary>The crash of a task that began earlier is not counted, because the services that it needs were still starting.</summary>
+    public DateTimeOffset? PeersReadyAt { get; init; }
+}
 
 /// <summary>Decides whether a service's change has succeeded, may still succeed, or has failed by one of its problems.</summary>
 public static class VerdictPlan
@@ -75,7 +79,7 @@ public static class VerdictPlan
         var isComplete = !hasNoTask && progress.Finished + (isJob ? 0 : progress.Running) >= progress.Desired;
         foreach (var slot in isComplete ? [] : slots)
         {
-            if (FindFinal(service, progress, slot, scope, Lasted(slot.Since)) is { } final)
+            if (FindFinal(service, findings, slot, scope, Lasted(slot.Since)) is { } final)
                 return Verdict(VerdictState.Failed, ServiceProblemPlan.Describe(service, [final]));
         }
 
@@ -100,10 +104,10 @@ public static class VerdictPlan
     /// <summary>
     /// The slot's failure if waiting longer is of no use. While an update goes on, its own rules judge the tasks that end.
     /// </summary>
-    private static SlotFailure? FindFinal(Service service, ServiceProgress progress, SlotFailure slot, ChangeScope scope, TimeSpan lasted)
+    private static SlotFailure? FindFinal(Service service, ServiceFindings findings, SlotFailure slot, ChangeScope scope, TimeSpan lasted)
     {
         var status = slot.Newest.Status;
-        if (slot.Type == TaskNodeDown ? lasted >= NodeGrace : IsFinalWait(service, progress, slot, lasted))
+        if (slot.Type == TaskNodeDown ? lasted >= NodeGrace : IsFinalWait(service, findings.Progress, slot, lasted))
             return slot with { Failures = [] };
 
         // A change repairs no slot that has failed for good, unless it soon gives the slot another task.
@@ -115,7 +119,9 @@ public static class VerdictPlan
         var rejected = ended.FindAll(t => t.Status.State == TaskState.Rejected);
         var isGivenUp = status.GivenUp is not null || (status.State.IsTerminal()
             && (policy.Condition == RestartCondition.None || (policy.MaxAttempts > 0 && (ulong)ended.Count > policy.MaxAttempts)));
-        return isGivenUp || ended.Count - rejected.Count >= MaxCrashes || rejected.Count >= MaxRejections
+        var crashes = ended.Count - rejected.Count - ended.Count(t =>
+            t.Status.Cause == TaskExited.Code && (t.RunningSince ?? t.UpdatedAt) < findings.PeersReadyAt);
+        return isGivenUp || crashes >= MaxCrashes || rejected.Count >= MaxRejections
             || rejected.CountBy(t => t.NodeId).Any(node => node.Value >= MaxRejectionsByNode)
             || (policy.Delay > MaxRestartDelay && (status.State.IsTerminal() || slot.Newest.DesiredState < TaskState.Running))
             ? slot with { Type = SlotJudge.CauseOf(last.Status), Error = TaskFaults.FailureReason(last), Failures = ended }

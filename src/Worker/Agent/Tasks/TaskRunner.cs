@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
@@ -261,7 +262,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
 
     private async Task WatchListeningAsync(CancellationToken stop)
     {
-        if (health.State != HealthState.Unchecked)
+        // The managers do not know an image's health check, so only its ports show them that such a task is a server.
+        var mayBeImport = ComposeRules.Has(assignment.ServiceLabels, ComposeRules.OneShot) && !Completion.HasCheck(assignment.Task.Spec);
+        if (health.State != HealthState.Unchecked && !mayBeImport)
             return;
         if (listening is { } wait)
             await PassOnAsync($"waiting until the program of task {Id} listens", wait.WatchAsync(stop));

@@ -1,17 +1,16 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Commands.Stacks;
+namespace Orchestrator.Shared.Model.Scheduling;
 
 /// <summary>Orders the stop of a stack, so that a program can finish its work with the services that it uses.</summary>
-internal static class StopOrderPlan
+public static class StopOrderPlan
 {
     /// <summary>
     /// The names of the services that stop together, dependents first. Many files state no dependency on their databases, so a service that
     /// writes a volume and depends on nothing comes last.
     /// </summary>
-    internal static List<List<string>> Plan(List<ServiceSpec> services)
+    public static List<List<string>> Plan(List<ServiceSpec> services)
     {
         var waves = new List<List<string>>();
         while (services.Count > 0)

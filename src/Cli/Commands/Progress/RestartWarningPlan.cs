@@ -1,0 +1,26 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Cli.Commands.Progress;
+
+/// <summary>Names the restarts that a successful change has tolerated by Compose's rules.</summary>
+internal static class RestartWarningPlan
+{
+    /// <param name="tasks">Without those that had ended before the change.</param>
+    internal static IEnumerable<string> List(IEnumerable<Service> services, IEnumerable<ServiceTask> tasks)
+    {
+        var tasksOf = tasks.ToLookup(task => task.ServiceId);
+        var working = services.Where(s => s.ServiceStatus?.Verdict?.State == VerdictState.Running && Dialect.IsCompose(s.Spec.Labels));
+        foreach (var service in working.OrderBy(s => s.Spec.Name, StringComparer.Ordinal))
+        {
+            var (name, logs) = (service.Spec.Name, $"See: orch service logs {ShellQuoting.Quote(service.Spec.Name)}");
+            if (tasksOf[service.Id].Any(task => Completion.IsLoopRun(service, task)))
+                yield return $"WARNING: {name} exits with 0, and its restart policy starts it again each time. {logs}";
+            else if (tasksOf[service.Id].Any(task => task.Status.State == TaskState.Failed))
+                yield return $"WARNING: {name} failed at first, and worked after a restart. {logs}";
+        }
+    }
+}

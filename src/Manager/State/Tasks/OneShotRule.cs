@@ -1,0 +1,60 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Manager.State.Tasks;
+
+/// <summary>
+/// Keeps a failed import from repeating. Its file has no <c>restart</c>, but neither have many databases and workers, which must come back.
+/// So any sign of a server, or of a start that came too early, restarts the task.
+/// </summary>
+internal static class OneShotRule
+{
+    /// <summary>A program that has run for longer counts as a worker.</summary>
+    private static readonly TimeSpan MaxRunTime = TimeSpan.FromMinutes(5);
+
+    /// <summary>A deploy that changes nothing may end before the control loop has made the tasks that it starts.</summary>
+    private static readonly TimeSpan CreationLag = TimeSpan.FromSeconds(5);
+
+    /// <summary>The exit codes of a program that a signal has ended.</summary>
+    private const int FirstSignalCode = 129, LastSignalCode = 192;
+
+    /// <summary>Decides once, when the task has failed. It is then stopped without a successor.</summary>
+    /// <param name="slot">All tasks of the slot, oldest first.</param>
+    internal static bool GivesUp(ClusterState state, Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot)
+    {
+        if (!IsCandidate(service, task, slot)
+            || !state.Deploys.TryGetValue(StackNames.FromLabels(service.Spec.Labels) ?? "", out var deploy))
+            return false;
+        // Servers often crash until their peers are up. A deploy that judges the service reports the failures that last.
+        var isJudged = deploy.Changed.Any(member => member.Id == service.Id);
+        var isOfDeploy = slot.Any(t => ReferenceEquals(t.Spec, task.Spec) && !(t.CreatedAt > deploy.Status.EndedAt + CreationLag));
+        var hasFullHistory = (task.EarlierFailures?.Count ?? 0) < slot.Count;
+        var hadItsPeers = ServiceDependencies.List(state, service)
+            .All(peer => ServiceDependencies.FindReadyTime(state, peer) <= (task.RunningSince ?? task.UpdatedAt));
+        return !isJudged && isOfDeploy && hasFullHistory && hadItsPeers && ArePortsObserved(state, task);
+    }
+
+    /// <summary>Reads the decision of <see cref="GivesUp"/> from the slot, so that later changes of the peers do not alter it.</summary>
+    internal static bool IsGivenUp(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
+        !task.IsLive && IsCandidate(service, task, slot);
+
+    private static bool IsCandidate(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot) =>
+        task is { Status.State: TaskState.Failed, Slot: > 0 } && slot[^1].Id == task.Id && slot.All(IsShortRun) && AppliesTo(service);
+
+    internal static bool AppliesTo(Service service) => ComposeRules.Has(service.Spec.Labels, ComposeRules.OneShot)
+        && RestartRule.FollowsCompose(service) && !Completion.DescribesServer(service.Spec);
+
+    private static bool IsShortRun(ServiceTask task) => task.Status.Listens.Count == 0 && task.RunTime < MaxRunTime && task.Status is
+        { State: TaskState.Complete }
+        or { Cause: nameof(ProblemTypes.TaskExited), OomKills: 0, ContainerStatus.ExitCode: < FirstSignalCode or > LastSignalCode };
+
+    private static bool ArePortsObserved(ClusterState state, ServiceTask task) =>
+        task.Spec.Networks.Any(network => PredefinedNetworks.Find(network.Target) is null)
+        && state.Nodes.TryGetValue(task.NodeId, out var node) && ClusterCapabilities.ComposeRestarts.IsSupportedBy(node)
+        && ClusterCapabilities.ComposeRestarts.IsAvailable(state.NodeIndex.Managers.Values);
+}

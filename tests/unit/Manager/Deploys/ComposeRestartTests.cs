@@ -1,0 +1,230 @@
+using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Tests.Doubles;
+using static Orchestrator.Tests.Doubles.StackLab;
+
+namespace Orchestrator.Tests.Unit.Manager.Deploys;
+
+public sealed class ComposeRestartTests
+{
+    private readonly StackLab lab = new(nodes: 2);
+
+    [Theory]
+    [InlineData("compose", "drain", "1")]
+    [InlineData("compose", "shutdown", "1")]
+    [InlineData("compose", "power cut", "1")]
+    [InlineData("compose", "crash", "")]
+    [InlineData("swarm", "drain", "")]
+    [InlineData("swarm", "power cut", "")]
+    public void Restart_no_governs_only_the_exit_of_the_program(string dialect, string incident, string serving)
+    {
+        Deploy(WithLabel(Spec("web", RestartCondition.None), Dialect.Label, dialect));
+        if (incident == "drain")
+            lab.SetAvailability(Newest("web").NodeId, NodeAvailability.Drain);
+        else if (incident == "shutdown")
+            lab.Report(Newest("web"), TaskState.Shutdown);
+        else
+            Fail("web", cause: incident == "crash" ? ProblemTypes.TaskExited : ProblemTypes.TaskFailed);
+        lab.Pass(20);
+        Assert.Equal(serving, lab.Serving("web"));
+    }
+
+    [Fact]
+    public void An_unchanged_deploy_starts_ended_services_but_no_job_or_migration_and_makes_no_version()
+    {
+        ServiceSpec[] file =
+        [
+            OneShot("seed", "work 1 0"), OneShot("schema", "work 1 0"), WithLabel(Job("job", 1), Dialect.Label, "compose"),
+            WithLabel(Spec("old", RestartCondition.None, "work 1 0"), Dialect.Label, "swarm"),
+            OneShot("web", "serve", Needs("schema", DependencyCondition.Completed)),
+        ];
+        Deploy([.. file, OneShot("skipped", "work 1 0")]);
+        lab.Started.Clear();
+        var request = Request(file);
+        var plan = new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, request), request).Build();
+        Assert.Equal([("app_seed", true)], plan.Changes.Select(change => (change.Name, change.StartsAgain)));
+
+        Assert.Equal(DeployState.Done, Deploy(file));
+        lab.Pass(20);
+        Assert.Equal(["seed:1"], lab.Started);
+        Assert.Equal(1, lab.State.StackHistories[Stack].NewestNumber);
+    }
+
+    [Fact]
+    public void A_setup_service_that_a_migration_needs_runs_once_in_a_deploy()
+    {
+        Deploy(OneShot("setup", "work 1 0"), Migration(1, "work 3 0", Needs("setup")));
+        lab.Started.Clear();
+        Assert.Equal(DeployState.Done, Deploy(OneShot("setup", "work 1 0"), Migration(2, "work 3 0", Needs("setup"))));
+        lab.Pass(10);
+        Assert.Equal(["setup:1", "migrate:2"], lab.Started);
+    }
+
+    [Fact]
+    public void A_seed_that_refuses_a_second_run_neither_fails_the_release_nor_repeats()
+    {
+        Deploy(OneShot("seed", "work 4 0"), WebServer("web", 1));
+        lab.Apply(Request(OneShot("seed", "work 4 0"), WebServer("web", 2)));
+        lab.Pass(2);
+        Fail("seed");
+        Assert.Equal(DeployState.Done, lab.Finish());
+        Assert.Equal(TaskState.Failed, Newest("seed").Status.State);
+    }
+
+    [Theory]
+    [InlineData(TaskState.Complete, "1")]
+    [InlineData(TaskState.Failed, "")]
+    public void A_dependency_that_has_ended_holds_no_restart_for_good(TaskState end, string servingAtFirst)
+    {
+        Deploy(Spec("setup", RestartCondition.None), Spec("web", RestartCondition.Any, "serve", Needs("setup")));
+        lab.Report(Newest("setup"), end);
+        Fail("web");
+        lab.Pass(10);
+        Assert.Equal(servingAtFirst, lab.Serving("web"));
+        lab.Pass(60);
+        Assert.Equal("1", lab.Serving("web"));
+    }
+
+    [Fact]
+    public void A_first_start_waits_for_its_dependency_without_that_limit()
+    {
+        lab.Apply(Request(OneShot("db", "hang"), OneShot("web", "serve", Needs("db"))));
+        lab.Pass(100);
+        Assert.Empty(lab.Started);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failed_import_stays_down_until_its_advice_is_followed(bool addsPolicy)
+    {
+        Deploy(OneShot("db"));
+        Listen("db");
+        Deploy(OneShot("db"), OneShot("import", "serve", Needs("db")));
+        Fail("import");
+        Fail("db");
+        await lab.ChangeLeaderAsync();
+        lab.Pass(30);
+        Assert.Equal(("1", ""), (lab.Serving("db"), lab.Serving("import")));
+        Assert.Contains("restart: on-failure", Assert.Single(lab.Finder.Report().Problems).Argument("givenUp"), StringComparison.Ordinal);
+
+        Deploy(addsPolicy ? Spec("import", RestartCondition.OnFailure, "serve", Needs("db")) : OneShot("import", "serve", Needs("db")));
+        lab.Pass(5);
+        Assert.Equal("1", lab.Serving("import"));
+    }
+
+    [Theory]
+    [InlineData("serve", 0, 139)]
+    [InlineData("serve", 301, 1)]
+    [InlineData("serve db:5432", 0, 1)]
+    public void A_signal_a_long_run_or_an_unready_peer_restarts_a_service_without_a_policy(string program, int seconds, int code)
+    {
+        Deploy(OneShot("db"), OneShot("worker", program));
+        lab.Pass(seconds);
+        for (var crashes = 0; crashes < 8; crashes++)
+        {
+            Fail("worker", crashes == 0 ? code : 1);
+            lab.Pass(8);
+            Assert.Equal("1", lab.Serving("worker"));
+        }
+    }
+
+    [Theory]
+    [InlineData(false, 5, DeployState.Done)]
+    [InlineData(false, 15, DeployState.Failed)]
+    [InlineData(true, 3, DeployState.Failed)]
+    public void Crashes_do_not_fail_a_deploy_while_a_peer_may_be_starting(bool isPeerReady, int crashes, DeployState result)
+    {
+        Deploy(OneShot("db"));
+        if (isPeerReady)
+            Listen("db");
+        lab.Apply(Request(OneShot("web", "serve", Needs("db"))));
+        lab.Pass(1);
+        for (var i = 0; i < crashes; i++)
+        {
+            Fail("web");
+            lab.Pass(7);
+        }
+
+        Assert.Equal(result, lab.Finish());
+    }
+
+    [Theory]
+    [InlineData("work 2 0", DeployState.Done)]
+    [InlineData("serve", DeployState.Failed)]
+    public void A_loop_is_deployed_and_updated_but_replaces_no_program_that_kept_running(string former, DeployState result)
+    {
+        Assert.Equal(DeployState.Done, Deploy(Spec("loop", RestartCondition.Any, former)));
+        lab.Pass(60);
+        Assert.Empty(lab.Finder.Report().Problems);
+        Assert.Equal(result, Deploy(Spec("loop", RestartCondition.Any, "work 1 0")));
+    }
+
+    [Theory]
+    [InlineData(true, DeployState.Done)]
+    [InlineData(false, DeployState.Failed)]
+    public void An_unused_port_passes_only_in_a_service_that_others_depend_on(bool hasDependent, DeployState result)
+    {
+        lab.Apply(Request(OneShot("api"), OneShot("web", "serve", hasDependent ? [Needs("api")] : [])));
+        lab.Pass(1);
+        var mismatch = new PortMismatch { Closed = ["9229/tcp"], Open = ["80/tcp"], IsTotal = true };
+        Report("api", new() { State = TaskState.Running, PortMismatch = mismatch });
+        Assert.Equal(result, lab.Finish());
+    }
+
+    [Fact]
+    public void A_removal_first_stops_the_services_whose_dependencies_run()
+    {
+        Deploy(
+            OneShot("db"), OneShot("api", "serve", Needs("db")), OneShot("web", "serve", Needs("api")), OneShot("setup", "work 1 0"),
+            OneShot("search", "serve", Needs("setup")), WebServer("swarm", 1, "serve", Needs("db")));
+        Assert.Equal(["app_web", "app_api"], DependentStops.ListWaves(lab.State, Stack).Select(wave => string.Join(' ', wave)));
+    }
+
+    private static ServiceSpec WithLabel(ServiceSpec spec, string name, string value) =>
+        spec with { Labels = new Dictionary<string, string>(spec.Labels) { [name] = value } };
+
+    private static ServiceSpec Spec(string name, RestartCondition restart, string program = "serve", params ServiceDependency[] needs)
+    {
+        var spec = WithLabel(WebServer(name, 1, program, needs), Dialect.Label, "compose");
+        var template = spec.TaskTemplate with { RestartPolicy = new() { Condition = restart }, Networks = [new() { Target = "app_net" }] };
+        return spec with { TaskTemplate = template };
+    }
+
+    private static ServiceSpec OneShot(string name, string program = "serve", params ServiceDependency[] needs) =>
+        WithLabel(Spec(name, RestartCondition.OnFailure, program, needs), ComposeRules.Label, ComposeRules.OneShot);
+
+    private DeployStack Request(params ServiceSpec[] services)
+    {
+        var network = new NetworkCreateRequest { Name = "app_net", Driver = "overlay", Labels = WebServer("any", 1).Labels };
+        return lab.Request(new() { Services = services, Networks = [network] }) with { NetworkIds = [new(lab.Ids.Next())] };
+    }
+
+    private DeployState Deploy(params ServiceSpec[] services)
+    {
+        Assert.Null(lab.Apply(Request(services)).Refusal);
+        return lab.Finish();
+    }
+
+    private ServiceTask Newest(string name) => lab.State.Tasks.OfService(lab.Service(name).Id).Last();
+
+    private void Listen(string name) => Report(name, new() { State = TaskState.Running, Listens = ["5432/tcp"] });
+
+    private void Fail(string name, int code = 1, ProblemType? cause = null) => Report(name, new()
+    {
+        State = TaskState.Failed, Err = "it failed", Cause = (cause ?? ProblemTypes.TaskExited).Code,
+        ContainerStatus = new() { ExitCode = code },
+    });
+
+    private void Report(string name, ServiceTaskStatus status)
+    {
+        var (task, now) = (Newest(name), lab.Now);
+        lab.Apply(new ReportTasks([new(task.NodeId, [new() { TaskId = task.Id, Status = status with { Timestamp = now } }])]) { At = now });
+        lab.Pass(0);
+    }
+}
