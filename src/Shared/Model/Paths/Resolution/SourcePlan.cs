@@ -24,7 +24,7 @@ internal sealed class SourcePlan
         paths.ForEach(FollowMovedFrom);
         Query = new()
         {
-            Paths = [.. paths.SelectMany(ListQuestions).Distinct(StringComparer.Ordinal)],
+            Paths = [.. paths.SelectMany(ListQuestions).Union(ListFormerPathsWithoutNode(), StringComparer.Ordinal)],
             Volumes = [.. records.Where(MayBeGivenUp).Select(record => new VolumeQuery(record.Volume!) { Parts = [""] })],
         };
     }
@@ -106,6 +106,29 @@ internal sealed class SourcePlan
         if (isStillMounted)
             return null;
         return former.Kind == MountKind.Anonymous ? former with { Volume = FirstSlotOf(former) } : former;
+    }
+
+    /// <summary>A record has no node if every node may have the path, or if its stack was removed.</summary>
+    private IEnumerable<string> ListFormerPathsWithoutNode() =>
+        from record in records
+        where record is { Kind: MountKind.NodePath, Node: null }
+        where context.Paths.Sources.Any(stated => stated.MovedFrom is { } name && IsCalled(record, name))
+        select record.NodePath!;
+
+    /// <summary>Gives such a record the one node that has files there. Null if no node has any.</summary>
+    private MountRecord? LocateFormer(MountRecord? former)
+    {
+        if (former is not { Kind: MountKind.NodePath, Node: null })
+            return former;
+        var path = At(new(new(former.NodePath!), []), former.NodePath!);
+        if (path.Responses < Math.Max(1, reports.Count))
+            return former;
+        return path.Holders.Where(holder => holder.Status.HasContent).ToList() switch
+        {
+            [] => null,
+            [var (node, _)] => former with { Node = node.NodeId },
+            _ => former,
+        };
     }
 
     private bool IsCalled(MountRecord record, string name) => record.Kind == MountKind.Anonymous
@@ -261,7 +284,8 @@ internal sealed class SourcePlan
     private void AddAlias(string name, List<PathUse> uses)
     {
         var stated = uses.Select(use => context.FindPath(use.Service, use.Mount)).FirstOrDefault(one => one.MovedFrom is not null);
-        var known = FindFormer(stated ?? new(""), name) ?? records.Find(record => record.Kind == MountKind.Volume && record.Source == name);
+        var known = LocateFormer(FindFormer(stated ?? new(""), name))
+            ?? records.Find(record => record.Kind == MountKind.Volume && record.Source == name);
         var alias = new MountRecord(MountKind.Volume, name) { Volume = known?.Volume, NodePath = known?.NodePath, Node = known?.Node };
         if (known is { Kind: MountKind.NodePath, Node: null })
             context.Problems.Add($"{stated!.At}: {known.Source} is a path of each node: give its mount \"x-orch: {{data: follow}}\" first");
