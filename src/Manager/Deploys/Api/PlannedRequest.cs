@@ -11,6 +11,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Paths.Resolution;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Api;
@@ -132,7 +133,10 @@ internal sealed class PlannedRequest
         }
 
         Plan = mounts.AddTo(Plan, Mounts?.Sources ?? []);
-        decision = new(Before, command, Plan, consent);
+
+        // In "service update", --force asks for a restart. It says nothing about the data that another command's change would leave.
+        var resumesLoss = command is UpdateService { Rollback: false } && Plan.Losses.Any(loss => loss.Type == ProblemTypes.DataLeftBehind);
+        decision = new(Before, command, Plan, resumesLoss ? consent with { IsForced = false } : consent);
     }
 
     /// <summary>Null unless the deploy is refused only because of services that have left its file, as after a rename.</summary>

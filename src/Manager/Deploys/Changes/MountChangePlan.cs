@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Settings;
@@ -27,8 +28,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
 
     private bool IsRollback => command is RestoreStack or RestoreService or UpdateService { Rollback: true };
 
-    /// <summary><c>service update</c> names the mount that it changes, and the stock client could not consent to a loss.</summary>
-    private List<SourceChange> Changes => field ??= command is DeployStack || IsRollback ? ListChanges() : [];
+    private List<SourceChange> Changes => field ??= command is DeployStack || IsRollback ? ListChanges(after) : ListResumedChanges();
 
     private List<OwnedVolume> Used => field ??=
     [
@@ -85,8 +85,21 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         }
     }
 
+    /// <summary>
+    /// <c>service update</c> names the mount that it changes, but not those of a failed deploy whose update it resumes. The stock client
+    /// could not consent to a loss, and its stacks have no dialect.
+    /// </summary>
+    private List<SourceChange> ListResumedChanges()
+    {
+        if (command is not UpdateService update || Dialect.FromLabels(update.Spec.Labels) is null)
+            return [];
+        return [.. ListChanges(after).IntersectBy(ListChanges(before).Select(KeyOf), KeyOf, StringComparer.Ordinal)];
+    }
+
+    private static string KeyOf(SourceChange change) => $"{change.Record.Key} {change.User.Service} {change.Target}";
+
     /// <summary>After an update has paused, the old tasks go on writing sources that the service's spec no longer has.</summary>
-    private List<SourceChange> ListChanges()
+    private List<SourceChange> ListChanges(ClusterState next)
     {
         var outdated = (
             from service in before.ServiceIndex.InStack(stack)
@@ -99,9 +112,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         var records = StoredMounts.Read(before, stack, before.ServiceIndex.InStack(stack).Select(service => service.Spec).Concat(outdated));
         return
         [
-            .. new SourceChangePlan(before, [.. after.ServiceIndex.InStack(stack).Select(service => service.Spec)]).List(records)
-                .Where(change => change.IsReplaced || !IsRollback)
-                .DistinctBy(change => $"{change.Record.Key} {change.User.Service} {change.Target}", StringComparer.Ordinal),
+            .. new SourceChangePlan(before, [.. next.ServiceIndex.InStack(stack).Select(service => service.Spec)]).List(records)
+                .Where(change => change.IsReplaced || !IsRollback).DistinctBy(KeyOf, StringComparer.Ordinal),
         ];
     }
 
@@ -201,6 +213,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
     {
         if (IsRollback)
             return "to keep the data, deploy the earlier version's file with the present mount";
+        if (command is UpdateService)
+            return "an unfinished deploy has changed that mount, so only a deploy or a rollback of the stack can decide that";
         if (HasVanished(change))
             return "the path is gone from its node, so give it its name again, or deploy in the renamed folder";
         if (stated.FirstOrDefault(source => source.Place == change.Record.Source)?.MovedFrom is { } other)
