@@ -67,6 +67,9 @@ public sealed record DnsNetwork(string Id, ImmutableArray<DnsName> Names)
     /// <summary>It has only the names that some containers see differently, and takes no part in reverse queries.</summary>
     public bool IsView { get; init; }
 
+    /// <summary>The addresses of its names are not rotated.</summary>
+    public bool IsOrdered { get; init; }
+
     /// <summary>In <see cref="DnsChanges"/>: the names that are gone.</summary>
     public ImmutableArray<string> Removed { get => field.IsDefault ? [] : field; init; } = [];
 }

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Protocol;
@@ -16,6 +18,17 @@ public static class TaskNames
     public const int HostnameDigits = 12;
 
     public static bool IsDefaultHostname(string name) => name.Length == HostnameDigits && name.All(char.IsAsciiHexDigitLower);
+
+    /// <summary>Compose's name for a replica, <c>PROJECT-SERVICE-N</c>; null unless the service is Compose's and has slots.</summary>
+    /// <param name="labels">Those of the service.</param>
+    public static string? FindNumbered(string service, IReadOnlyDictionary<string, string> labels, int slot)
+    {
+        if (slot == 0 || !labels.TryGetValue(StackSpec.NamespaceLabel, out var stack) || !Dialect.IsCompose(labels))
+            return null;
+        return service.StartsWith(stack + "_", StringComparison.Ordinal)
+            ? FormattableString.Invariant($"{stack}-{service[(stack.Length + 1)..]}-{slot}")
+            : null;
+    }
 
     /// <summary>A task's own name ends with a dot and its id.</summary>
     public static bool IsOwn(string name) => name.LastIndexOf('.') is > 0 and var dot && name.Length - dot - 1 == IdText.ClusterLength;

@@ -36,12 +36,15 @@ internal sealed class NameIndex
     /// The addresses of the name on the first of the networks that has it; null when none does. <c>NAME.NETWORK</c> asks one network; both
     /// parts may have dots.
     /// </summary>
-    internal ImmutableArray<IPAddress>? Find(ImmutableArray<string> seenNetworks, string name)
+    internal ImmutableArray<IPAddress>? Find(ImmutableArray<string> seenNetworks, string name) => Resolve(seenNetworks, name)?.Addresses;
+
+    /// <summary>As <see cref="Find"/>, with <see cref="DnsNetwork.IsOrdered"/>.</summary>
+    internal (ImmutableArray<IPAddress> Addresses, bool IsOrdered)? Resolve(ImmutableArray<string> seenNetworks, string name)
     {
         foreach (var id in seenNetworks)
         {
             if (networks.TryGetValue(id, out var network) && network.Find(name) is { } addresses)
-                return addresses;
+                return (addresses, network.IsOrdered);
         }
 
         for (var dot = name.LastIndexOf('.'); dot > 0; dot = name.LastIndexOf('.', dot - 1))
@@ -50,7 +53,7 @@ internal sealed class NameIndex
             {
                 if (networks.TryGetValue(id, out var network) && network.IsNamed(name.AsSpan(dot + 1))
                     && network.Find(name[..dot]) is { } addresses)
-                    return addresses;
+                    return (addresses, network.IsOrdered);
             }
         }
 

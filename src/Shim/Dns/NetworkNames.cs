@@ -23,6 +23,8 @@ internal sealed class NetworkNames
 
     internal string Name { get; }
 
+    internal bool IsOrdered { get; private init; }
+
     internal bool IsNamed(ReadOnlySpan<char> name) => Name.Length > 0 && name.Equals(Name, StringComparison.OrdinalIgnoreCase);
 
     internal ImmutableArray<IPAddress>? Find(string name) => names.GetValueOrDefault(name)?.Addresses;
@@ -37,7 +39,7 @@ internal sealed class NetworkNames
         changed.RemoveRange(changes.Removed);
         foreach (var same in changes.Names.GroupBy(name => name.Name, StringComparer.OrdinalIgnoreCase))
             changed[same.Key] = new(same.Key, [.. same.SelectMany(n => n.Addresses.AddRange(n.Addresses6 ?? [])).Distinct()], position++);
-        return new(changes.Name, changes.IsView, changed.ToImmutable(), position);
+        return new(changes.Name, changes.IsView, changed.ToImmutable(), position) { IsOrdered = changes.IsOrdered };
     }
 
     /// <summary>

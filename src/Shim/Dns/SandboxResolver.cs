@@ -65,7 +65,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
         if (query.Class != DnsCodec.ClassInternet)
             return null;
         var index = names();
-        if (index.Find(Listen.Networks, query.Name) is { } addresses)
+        if (index.Resolve(Listen.Networks, query.Name) is var (addresses, isOrdered))
         {
             // A name without a record of the type gets an empty response: NXDOMAIN would deny its other records too.
             var type = query.Type;
@@ -73,7 +73,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
 
             // Clients ask for both families in turn, which would skip every second address with one counter.
             var next = type == DnsCodec.TypeAaaa ? Interlocked.Increment(ref next6) : Interlocked.Increment(ref next4);
-            return DnsCodec.WriteAddresses(request, query, NameIndex.Rotate(asked, next), limit, response);
+            return DnsCodec.WriteAddresses(request, query, NameIndex.Rotate(asked, isOrdered ? 0 : next), limit, response);
         }
 
         return query.Type == DnsCodec.TypePtr && index.FindReverse(Listen.Networks, query.Name) is { } name

@@ -48,6 +48,8 @@ public sealed record SandboxRequest
     /// <summary>The id of the task's service; null: none, or an earlier release has started the container.</summary>
     public string? Service { get; init; }
 
+    public ImmutableArray<OwnName> OwnNames { get => field.IsDefault ? [] : field; init; } = [];
+
     /// <summary>The containers whose ports it may reach also where their network separates containers.</summary>
     public ImmutableArray<LinkTarget> LinkTargets { get => field.IsDefault ? [] : field; init; } = [];
 }

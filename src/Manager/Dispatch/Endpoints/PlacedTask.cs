@@ -11,10 +11,10 @@ internal enum TaskPhases
     /// <summary>It is only prepared, has to stop, or has failed. It has no names.</summary>
     None = 0,
 
-    /// <summary>It is about to start, or waits for its hooks, its health check or its readiness check.</summary>
+    /// <summary>It is about to start, or its readiness check no longer passes.</summary>
     Starting = 1,
 
-    /// <summary>As <see cref="Starting"/>, and its hostname is a name of its service. Its peers can only reach it by that name.</summary>
+    /// <summary>It runs and is not ready, and its hostname is a name of its service. Its peers can only reach it by that name.</summary>
     StartingAsService = 2,
 
     /// <summary>It was started and has no health check, and its program has not opened its ports yet.</summary>
@@ -25,7 +25,10 @@ internal enum TaskPhases
 
     Serving = 16,
 
-    AnyStarting = Starting | StartingAsService | AwaitsListener,
+    /// <summary>It was started, and waits for its hooks, its health check or its readiness check.</summary>
+    Started = 32,
+
+    AnyStarting = Starting | Started | StartingAsService | AwaitsListener,
 }
 
 /// <summary>The properties of a task that tables depend on. A change of the task that leaves them equal concerns no other node.</summary>
@@ -49,11 +52,13 @@ internal sealed record PlacedTask(TaskId Id, NodeEntry Node, string? Peer, IRead
 
     internal bool IsRunning { get; private init; }
 
+    internal int Slot { get; private init; }
+
     /// <summary>The service's name leads to the task. <see cref="ServiceBackends"/> decides it from the phases of all tasks.</summary>
     internal bool IsBackend { get; init; }
 
     /// <summary>Published ports lead to it too. They never lead to a task whose health check has not passed.</summary>
-    internal bool IsPortBackend => IsBackend && Phase != TaskPhases.StartingAsService;
+    internal bool IsPortBackend => IsBackend && Phase is not (TaskPhases.StartingAsService or TaskPhases.Started);
 
     /// <summary>Null if no table lists the task.</summary>
     /// <param name="known">Its former entry. A container keeps its hostname when the values in the template change.</param>
@@ -67,6 +72,7 @@ internal sealed record PlacedTask(TaskId Id, NodeEntry Node, string? Peer, IRead
         return new(task.Id, node, node.Location.Address, task.NetworksAttachments, PhaseOf(task, node.Location, hostname))
         {
             Name = task.Name, Hostname = hostname, HasNames = hasNames, IsRunning = task.Status.State == TaskState.Running,
+            Slot = task.Slot,
         };
     }
 
@@ -86,10 +92,11 @@ internal sealed record PlacedTask(TaskId Id, NodeEntry Node, string? Peer, IRead
         return task.Status switch
         {
             { State: TaskState.Starting, AwaitsListener: true } => TaskPhases.AwaitsListener,
-            { State: TaskState.Starting } or { State: TaskState.Running, NotReady: true } =>
-                task.NetworksAttachments.SelectMany(a => a.Aliases).Append(task.ServiceName)
-                    .Contains(hostname, StringComparer.OrdinalIgnoreCase) ? TaskPhases.StartingAsService : TaskPhases.Starting,
-            { State: < TaskState.Starting, Err: null } => TaskPhases.Starting,
+            { State: TaskState.Starting } or { State: TaskState.Running, NotReady: true }
+                when task.NetworksAttachments.SelectMany(a => a.Aliases).Append(task.ServiceName)
+                    .Contains(hostname, StringComparer.OrdinalIgnoreCase) => TaskPhases.StartingAsService,
+            { State: TaskState.Starting } => TaskPhases.Started,
+            { State: < TaskState.Starting, Err: null } or { State: TaskState.Running, NotReady: true } => TaskPhases.Starting,
             _ => TaskPhases.None,
         };
     }

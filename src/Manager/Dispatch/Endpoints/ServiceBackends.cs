@@ -21,6 +21,8 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
     /// <summary>Null if the service is being removed: its tasks then have no names.</summary>
     private Service? service;
 
+    private ComposeNaming naming = ComposeNaming.None;
+
     internal ServiceId Id { get; } = id;
 
     internal HashOrderedSet<PlacedTask> Tasks { get; } = new();
@@ -63,11 +65,11 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
     internal void SetService(Service? next)
     {
         // The names of the tasks depend on these alone, so that scaling or updating a service does not pass over its tasks.
-        var renamed = next?.Spec.Name == service?.Spec.Name && VirtualAddressesOf(next).SequenceEqual(VirtualAddresses)
-            ? []
-            : Tasks.All.Where(task => task.Phase != TaskPhases.None).ToList();
+        var nextNaming = ComposeNaming.From(next, Backends);
+        var isSame = next?.Spec.Name == service?.Spec.Name && VirtualAddressesOf(next).SequenceEqual(VirtualAddresses);
+        var renamed = isSame && nextNaming == naming ? [] : Tasks.All.Where(task => task.Phase != TaskPhases.None).ToList();
         CountService(-1);
-        service = next;
+        (service, naming) = (next, nextNaming);
         CountService(1);
         Changes.AddRange(renamed.Select(task => ((PlacedTask?)task, (PlacedTask?)task)));
 
@@ -77,7 +79,7 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
             foreach (var config in service?.Spec.TaskTemplate.Networks ?? [])
             {
                 var (network, names) = (edit(new(config.Target)), config.Aliases.Append(service!.Spec.Name).ToList());
-                CountRows(network, "", names, ServiceAddresses(network, [""]), sign);
+                CountRows(network, "", naming.AddTo(names), ServiceAddresses(network, [""]), sign);
                 CountRows(network, TaskNames.Prefix, names, [""], sign);
             }
 
@@ -101,18 +103,24 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
 
     /// <summary>
     /// Ends a batch of edits. While no task serves, clients would be refused, so the tasks that may respond all the same are backends:
-    /// those of silent nodes, or else those that may have opened some of their ports, such as a port for peers.
+    /// those of silent nodes, or else those that may have opened some of their ports, such as a port for peers. Compose's services
+    /// may need their peers to become healthy.
     /// </summary>
     internal void ChooseBackends()
     {
         var phases = Serving > 0 ? TaskPhases.Serving : TaskPhases.Serving | TaskPhases.Silent;
+        var started = naming.IsCompose ? TaskPhases.AwaitsListener | TaskPhases.Started : TaskPhases.AwaitsListener;
         if (Serving == 0 && Tasks.Count <= MaxTasksForStartingBackends)
-            phases |= TaskPhases.StartingAsService | (Count(TaskPhases.Silent) == 0 ? TaskPhases.AwaitsListener : TaskPhases.None);
+            phases |= TaskPhases.StartingAsService | (Count(TaskPhases.Silent) == 0 ? started : TaskPhases.None);
         (var changed, backendPhases) = (phases ^ backendPhases, phases);
-        if (!counts.Any(count => count.Value > 0 && changed.HasFlag(count.Key)))
-            return;
-        foreach (var task in Tasks.All.Where(task => (task.Phase & changed) != TaskPhases.None).ToList())
-            SetTask(task.Id, task);
+        if (counts.Any(count => count.Value > 0 && changed.HasFlag(count.Key)))
+        {
+            foreach (var task in Tasks.All.Where(task => (task.Phase & changed) != TaskPhases.None).ToList())
+                SetTask(task.Id, task);
+        }
+
+        if (naming.IsCompose && ComposeNaming.From(service, Backends) != naming)
+            SetService(service);
     }
 
     private int Count(TaskPhases phase) => counts.GetValueOrDefault(phase);
@@ -152,7 +160,7 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
             var addresses = attachment.Addresses.Select(PlacedTask.Plain).DefaultIfEmpty("").ToList();
             var names = attachment.Aliases.Append(service!.Spec.Name).ToList();
             if (task.IsBackend)
-                CountRows(network, "", names, ServiceAddresses(network, addresses), sign);
+                CountRows(network, "", naming.AddTo(names), ServiceAddresses(network, addresses), sign);
             if (isInTasks)
                 CountRows(network, TaskNames.Prefix, names, addresses, sign);
             if (TaskPhases.AnyStarting.HasFlag(task.Phase))
@@ -161,18 +169,21 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
                 CountRows(network, "", [own], addresses, sign);
 
             // A name of the service keeps its virtual address: clients such as nginx look it up only once.
-            if (task.Hostname is not { } hostname || names.Contains(hostname, StringComparer.OrdinalIgnoreCase))
-                continue;
-            if (task.Phase == TaskPhases.Serving)
-                CountRows(network, "", [hostname], addresses, sign);
-            else
-                addresses.ForEach(address => network.CountStandbyName(hostname, address, sign));
+            string?[] ofReplica = [task.Hostname, TaskNames.FindNumbered(service.Spec.Name, service.Spec.Labels, task.Slot)];
+            foreach (var name in ofReplica.OfType<string>().Except(naming.AddTo(names), StringComparer.OrdinalIgnoreCase))
+            {
+                if (task.Phase == TaskPhases.Serving)
+                    CountRows(network, "", [name], addresses, sign);
+                else
+                    addresses.ForEach(address => network.CountStandbyName(name, address, sign));
+            }
         }
     }
 
     /// <summary>The addresses of the service's name: in each family its virtual address on the network, or else its tasks'.</summary>
     private List<string> ServiceAddresses(NetworkEndpoints network, List<string> tasks) =>
         VirtualAddresses.Where(v => v.NetworkId == network.Id).Select(v => v.Address).ToList() is { Count: > 0 } own
+        && !naming.FixedNetworks.Contains(network.Id.Value, StringComparer.Ordinal)
             ? [.. own, .. tasks.Where(task => task.Length > 0 && !own.Exists(v => NetworkFamilies.From(v) == NetworkFamilies.From(task)))]
             : tasks;
 

@@ -9,6 +9,7 @@ using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Plan;
+using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent.Execution;
 
@@ -57,7 +58,7 @@ internal static class TaskContainerPlan
             StopSignal = spec.StopSignal,
             StopTimeout = (int)Math.Ceiling((spec.StopGracePeriod ?? DefaultGrace).TotalSeconds),
             Healthcheck = spec.Healthcheck,
-            Labels = Labels(task, spec),
+            Labels = WithOwnNames(Labels(task, spec), assignment),
             ExposedPorts = task.HostPorts.Select(Key).Distinct().ToDictionary(p => p, _ => new EmptyObject(), StringComparer.Ordinal),
             HostConfig = Host(task, spec, Expand),
             NetworkingConfig = new NetworkingConfig { EndpointsConfig = Endpoints(task) },
@@ -171,6 +172,21 @@ internal static class TaskContainerPlan
             labels[TaskLabels.JobIteration] = iteration.Index.ToString(CultureInfo.InvariantCulture);
         if (task.EarlierFailures is { } failures)
             labels[TaskLabels.EarlierFailures] = failures.Count.ToString(CultureInfo.InvariantCulture);
+        return labels;
+    }
+
+    /// <summary>Compose's programs listen on their service's names, and ask them in health checks.</summary>
+    private static Dictionary<string, string> WithOwnNames(Dictionary<string, string> labels, TaskAssignment assignment)
+    {
+        var task = assignment.Task;
+        if (!Dialect.IsCompose(assignment.ServiceLabels) || task.Spec.Networks.Count == 0)
+            return labels;
+        string?[] common = [task.ServiceName, TaskNames.FindNumbered(task.ServiceName, assignment.ServiceLabels, task.Slot)];
+        labels[OwnName.Label] = OwnName.Format(
+            from attachment in task.NetworksAttachments
+            where attachment.Addresses.Count > 0
+            from name in attachment.Aliases.Concat(common.OfType<string>())
+            select new OwnName(IdOf(attachment), name));
         return labels;
     }
 

@@ -23,6 +23,7 @@ internal sealed class NameViewPlan
     /// <summary>The ids of the views that the container may have, in the order in which they are asked.</summary>
     internal static IEnumerable<string> Ids(SandboxRequest container) =>
         container.Endpoints.Where(endpoint => !endpoint.Links.IsEmpty).Select(endpoint => OwnId(endpoint.NetworkId, container))
+            .Concat(container.OwnNames.Select(name => OwnNamesId(name.NetworkId, container)).Distinct(StringComparer.Ordinal))
             .Concat(container.IsTask ? container.Endpoints.Select(endpoint => ServiceId(endpoint.NetworkId, container)) : [])
             .Concat(container.Stack is { } stack ? container.Endpoints.Select(endpoint => StackId(endpoint.NetworkId, stack)) : []);
 
@@ -33,6 +34,7 @@ internal sealed class NameViewPlan
         IEnumerable<SandboxFile> containers)
     {
         var (plan, views) = (new NameViewPlan(networks, hosts), new List<DnsNetwork>());
+        var ownNames = networks.ToDictionary(network => network.Key, network => new OwnNamePlan(network.Value), StringComparer.Ordinal);
         foreach (var stack in containers.GroupBy(file => file.Request.Stack, StringComparer.Ordinal))
         {
             var used = stack.SelectMany(file => file.Request.Endpoints, (_, endpoint) => endpoint.NetworkId)
@@ -45,6 +47,13 @@ internal sealed class NameViewPlan
                 from endpoint in file.Request.Endpoints
                 where own.ContainsKey(endpoint.NetworkId) && !endpoint.Links.IsEmpty
                 select plan.View(OwnId(endpoint.NetworkId, file.Request), endpoint.NetworkId, plan.Links(endpoint)));
+            views.AddRange(
+                from file in stack
+                from endpoint in file.Sandbox.Endpoints
+                let id = endpoint.NetworkId
+                where file.Request is { IsTask: true, OwnNames.IsEmpty: false } && own.ContainsKey(id)
+                let names = ownNames[id].List(file.Request, endpoint, own[id])
+                select plan.View(OwnNamesId(id, file.Request), id, names) with { IsOrdered = true });
             views.AddRange(
                 from file in stack
                 from endpoint in file.Sandbox.Endpoints
@@ -61,6 +70,8 @@ internal sealed class NameViewPlan
     }
 
     private static string OwnId(string network, SandboxRequest container) => $"{network}/{container.Id}";
+
+    private static string OwnNamesId(string network, SandboxRequest task) => $"{network}/self/{task.Id}";
 
     private static string ServiceId(string network, SandboxRequest task) => $"{network}/service/{task.Stack}/{task.Service ?? task.Id}";
 

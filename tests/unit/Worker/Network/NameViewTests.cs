@@ -75,11 +75,36 @@ public sealed class NameViewTests
     }
 
     [Fact]
+    public void A_task_has_its_own_names_before_the_managers_list_them() => Assert.Equal("12", Find(Replica(), "db"));
+
+    [Theory]
+    [InlineData("db", "12 13")]
+    [InlineData("members", "12 13 2")]
+    [InlineData("a-db-1", "12")]
+    public void An_own_name_has_the_task_first_and_then_its_peers_but_not_the_task_that_it_replaces(string name, string found)
+    {
+        string[] rows =
+        [
+            "net a_db 1", "net db 1", "net tasks.db 11 13", "net a_arbiter 2", "net arbiter 2", "net members 1 2", "net tasks.members",
+            "net a-db-1 11", $"net a_db.1.{new string('o', 25)} 11", $"net a_db.2.{new string('p', 25)} 13",
+        ];
+        Assert.Equal(found, Find(Replica(), name, rows));
+        Assert.True(Index(Replica(), rows).Resolve([.. NameViewPlan.Ids(Replica().Request)], name)?.IsOrdered);
+    }
+
+    [Fact]
     public void A_reverse_query_gets_the_task_s_name()
     {
         var file = Container(null, 12, "net");
         var index = Index(file, ["net member-1 12", "net tasks.starting.web 12", $"net {TaskName} 12"]);
         Assert.Equal(TaskName, index.FindReverse(ResolverPlan.Listen(file.Request, "", 0, NoNetworks).Networks, "12.0.0.10.in-addr.arpa"));
+    }
+
+    private static SandboxFile Replica()
+    {
+        var file = Container("a", 12, "net");
+        var names = OwnName.FromLabels(new Dictionary<string, string> { [OwnName.Label] = "net/db,net/members,net/a-db-1" });
+        return file with { Request = file.Request with { Name = $"a_db.1.{new string('n', 25)}", OwnNames = names } };
     }
 
     private static string Find(SandboxFile asker, string name, params string[] rows) => string.Join(' ', Index(asker, rows)
