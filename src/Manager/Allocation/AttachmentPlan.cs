@@ -33,7 +33,7 @@ internal static class AttachmentPlan
         var container = attachment.Container;
         if (!state.Networks.TryGetValue(container.NetworkId, out var network))
             return Refused($"network {container.NetworkId} not found");
-        if (Attachment.Refuse(network, OneOffPermit.Admits(state, attachment.NodeId, container, now)) is { } refusal)
+        if (Attachment.Refuse(state, network, OneOffPermit.Admits(state, attachment.NodeId, container, now)) is { } refusal)
             return Refused(refusal);
         var (families, addresses) = (NetworkFamilies.From(network), new List<InetAddress>());
         foreach (var family in NetworkFamilies.Both)

@@ -43,7 +43,8 @@ internal static class AttachedPlan
         {
             Network = found,
             Problem = found is null ? null
-                : Attachment.Refuse(found, hasPermit) ?? EncryptedNetworks.Refuse(state, node, found) ?? RefuseOutdated(state, node, found),
+                : Attachment.Refuse(state, found, hasPermit) ?? EncryptedNetworks.Refuse(state, node, found)
+                    ?? RefuseOutdated(state, node, found),
         };
     }
 

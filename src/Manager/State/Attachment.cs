@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -25,10 +26,10 @@ public sealed record Attachment(NodeId NodeId, AttachedContainer Container, Atta
 
     /// <summary>Returns the reason why containers cannot be attached to the network manually; null if they can.</summary>
     /// <param name="hasPermit">The container is a one-off command of a service on the network.</param>
-    internal static string? Refuse(Network network, bool hasPermit) =>
+    internal static string? Refuse(ClusterState state, Network network, bool hasPermit) =>
         network.Ingress ? $"Could not attach to network {network.Name}: it carries the cluster's published ports, and only tasks can use it"
         : network.ConfigFrom is not null ? $"Could not attach to network {network.Name}: it has each node's own settings, so only tasks can use it"
-        : network.Attachable || hasPermit ? null
+        : network.Attachable || hasPermit || ComposeNetworks.Contains(state, network) ? null
         : $"Could not attach to network {network.Name}: not manually attachable: create it with --attachable, or with \"attachable: true\" in the stack file";
 
     /// <summary>The container and its host, for messages.</summary>

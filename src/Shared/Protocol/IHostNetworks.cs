@@ -18,6 +18,9 @@ public interface IHostNetworks
     /// <summary>The MTU of this host's tunnels to other hosts of its cluster; null when it is not in a cluster.</summary>
     Task<int?> TunnelMtuAsync(CancellationToken stop);
 
+    /// <summary>The address settings with which a network was created; null if it had none.</summary>
+    Ipam? FindRequestedIpam(NetworkId id);
+
     /// <summary>Returns the id of the new network.</summary>
     Task<NetworkId> CreateAsync(NetworkCreateRequest request, CancellationToken stop);
 

@@ -59,6 +59,9 @@ public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] Ne
 
     /// <summary>See <see cref="Model.Networking.NetworkSwitch.Multicast"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Multicast { get; init; }
+
+    /// <summary>Broadcast and multicast reach all hosts, but unlike with <see cref="Multicast"/> each host responds to ARP.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Floods { get; init; }
 }
 
 /// <summary>The addresses at which a node's tunnels end, as an entry of an <c>OverlayTable</c>.</summary>

@@ -18,6 +18,8 @@ internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManager
 
     public Task<IReadOnlyList<Network>> ListExistingAsync(CancellationToken stop) => ListAsync(stop);
 
+    public Ipam? FindRequestedIpam(NetworkId id) => null;
+
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => Task.FromResult<int?>(null);
 
     public Task<IReadOnlyDictionary<string, NetworkContainer>> ContainersAsync(NetworkId id, CancellationToken stop) =>

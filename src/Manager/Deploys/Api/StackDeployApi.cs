@@ -34,13 +34,13 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
 
     private async Task DeployAsync(ApiRequest request)
     {
-        var warnings = new List<string>();
-        var (deploy, mounts) = await ReadAsync(request, warnings);
+        var (warnings, adoption) = (new List<string>(), new LocalNetworkAdoption(host));
+        var (deploy, mounts) = await ReadAsync(request, adoption, warnings);
         var planned = new PlannedRequest(access, request, deploy) { Mounts = mounts };
         var present = planned.Before.Deploys.GetValueOrDefault(deploy.Name)?.Status;
         var reply = Unchanging(planned, deploy) is { } same
             ? await RepeatAsync(request, deploy with { Effects = planned.ListEffects() }, planned.Complete(same))
-            : await planned.ProposeStackAsync();
+            : await adoption.ProposeAsync(planned, request.Stop);
         var follows = access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
             && (own.Id, overtaken.Id) == (reply.DeployId, present?.Id);
         if (follows && present is { HasEnded: false })
@@ -66,7 +66,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
     private async Task PreviewAsync(ApiRequest request)
     {
         var warnings = new List<string>();
-        var (deploy, mounts) = await ReadAsync(request, warnings);
+        var (deploy, mounts) = await ReadAsync(request, new(host), warnings);
         var planned = new PlannedRequest(access, request, deploy) { Mounts = mounts };
         var dryRun = await planned.PreviewAsync();
         warnings.AddRange(RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name)));
@@ -99,14 +99,20 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var name = StackApi.Name(request);
         if (MountResolver.Check(spec) is [_, ..] problems)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
-        var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name));
-        return resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
+        var tools = new SocketToolPlan(access.State, name, request.Deployer?.Spec);
+        var ties = new HostTiePlan(access.State, name, spec.Paths ?? new(), access.Manager.Self, tools);
+        var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name)) { TieToHosts = ties.Plan };
+        var resolved = resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
+        return resolved with { Lines = [.. resolved.Lines, .. ties.Lines], Warnings = [.. resolved.Warnings, .. ties.Warnings] };
     }
 
     /// <summary>The command that the request asks for.</summary>
-    private async Task<(DeployStack Command, MountResolution? Mounts)> ReadAsync(ApiRequest request, List<string> warnings)
+    private async Task<(DeployStack Command, MountResolution? Mounts)> ReadAsync(
+        ApiRequest request, LocalNetworkAdoption adoption, List<string> warnings)
     {
         var (name, spec) = (StackApi.Name(request), await ReadSpecAsync(request));
+        if (request.Deployer is null)
+            spec = await adoption.AddAsync(access.State, spec, warnings, request.Stop);
         var mounts = spec.Paths is null ? null : await ResolveAsync(request, spec);
         if (mounts is { Preview.Problems: [_, ..] problems })
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems.Select(problem => new Problem("", problem))]));

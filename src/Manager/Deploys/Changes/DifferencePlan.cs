@@ -131,8 +131,10 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
     private IEnumerable<string> ListKeptNetworks() =>
         from wanted in (command as DeployStack)?.Spec.Networks ?? []
         let network = before.NetworkNamed(wanted.Name)
-        where network is not null
+        where network is not null && network.Id == After.NetworkNamed(wanted.Name)?.Id
+        let isShared = StackNames.FromLabels(network.Labels) != StackNames.FromLabels(wanted.Labels)
         let keys = ServiceDiff.Between("labels", network.Labels, wanted.Labels)
+            .Where(label => !isShared && label.Key != $"labels.{Dialect.Label}")
             .Concat(ServiceDiff.Between("driver_opts", network.Options, wanted.Options).Where(option => option.After is not null))
             .Select(setting => setting.Key).Concat(HasAddresses(network, wanted) ? [] : ["ipam"]).ToList()
         where keys.Count > 0

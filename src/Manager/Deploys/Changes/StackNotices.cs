@@ -7,11 +7,24 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
-/// <summary>Says what a change leaves as it is: the stop of a stack, and the data and the variables of one that is removed.</summary>
+/// <summary>Says what a change leaves as it is: a stack's stop, a replaced network, and the data of a stack that is removed.</summary>
 internal static class StackNotices
 {
     internal static IEnumerable<string> List(ClusterState before, ClusterState after, Command command) =>
-        command is RemoveStack remove ? ListKept(before, remove.Name) : ListStopped(before, after);
+        command is RemoveStack remove
+            ? ListKept(before, remove.Name).Concat(ListSharedNetworks(after, remove.Name))
+            : ListStopped(before, after).Concat(ListReplacedNetworks(before, after));
+
+    private static IEnumerable<string> ListSharedNetworks(ClusterState after, string stack) =>
+        from network in after.Networks.Values
+        where StackSteps.InStack(network.Labels, stack)
+        select $"network {network.Name} stays, because other services use it. To remove it after them: orch network rm {network.Name}";
+
+    private static IEnumerable<string> ListReplacedNetworks(ClusterState before, ClusterState after) =>
+        from change in after.Networks.ChangesSince(before.Networks)
+        where change is { Before: { } old, After: not null } && after.NetworkNamed(old.Name)?.Id is { } id && id != old.Id
+        select $"network {change.Before!.Name} gets another subnet, so old and new tasks cannot reach each other during the update. "
+            + $"The former network stays for a rollback, as {change.After!.Name}";
 
     private static IEnumerable<string> ListStopped(ClusterState before, ClusterState after) =>
         from change in after.Services.ChangesSince(before.Services)

@@ -5,8 +5,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -26,7 +24,7 @@ internal static class StackSteps
 
         var changes = new List<StackChange>();
         for (var i = 0; i < spec.Networks.Count; i++)
-            changes.Add(Network(draft, command, spec.Networks[i], command.NetworkIds[i]));
+            changes.Add(StackNetworkSteps.Put(draft, command, spec.Networks[i], command.NetworkIds[i]));
         for (var i = 0; i < spec.Secrets.Count; i++)
             changes.Add(StackPayloads.Put(draft, command.Name, new Secret { Id = command.SecretIds[i], Spec = spec.Secrets[i] }));
         for (var i = 0; i < spec.Configs.Count; i++)
@@ -65,6 +63,7 @@ internal static class StackSteps
 
     internal static StackReply Remove(Draft draft, RemoveStack command)
     {
+        var before = draft.State;
         var changes = Prune(draft, command.Name, []).ToList();
         draft.Remove(StoredKinds.Deploys, command.Name);
         draft.Remove(StoredKinds.Maintenances, command.Name);
@@ -77,30 +76,8 @@ internal static class StackSteps
             changes.Add(new(payload.Noun, payload.Content.Name, payload.Id, StackAction.Removed));
         }
 
-        foreach (var network in draft.Networks.Values.Where(n => InStack(n.Labels, command.Name)))
-        {
-            NetworkSteps.Remove(draft, new(network.Id) { At = command.At });
-            changes.Add(new("network", network.Name, network.Id.Value, StackAction.Removed));
-        }
-
+        changes.AddRange(StackNetworkSteps.Remove(draft, before, command.Name));
         return new() { Changes = changes };
-    }
-
-    private static StackChange Network(Draft draft, DeployStack command, NetworkCreateRequest wanted, NetworkId id)
-    {
-        var where = $"networks.{wanted.Name}";
-        if (draft.NetworkNamed(wanted.Name) is not { } existing)
-        {
-            NetworkSteps.Create(draft, id, wanted, where);
-            return new("network", wanted.Name, id.Value, StackAction.Created);
-        }
-
-        if (!InStack(existing.Labels, command.Name))
-            draft.Refuse(RefusalKind.Conflict, $"network {wanted.Name} exists and is not part of stack {command.Name}", where);
-        else if (Difference(existing, wanted) is { } setting)
-            draft.Refuse(RefusalKind.Conflict,
-                $"network {wanted.Name} exists with another {setting}: networks can't be changed, remove it first", where);
-        return new("network", wanted.Name, existing.Id.Value, StackAction.Unchanged);
     }
 
     /// <summary>Removes the stack's services that do not have one of these names.</summary>
@@ -152,24 +129,6 @@ internal static class StackSteps
 
     internal static bool InStack(IReadOnlyDictionary<string, string> labels, string stack) =>
         labels.TryGetValue(StackSpec.NamespaceLabel, out var name) && name == stack;
-
-    private static string? Difference(Network existing, NetworkCreateRequest wanted)
-    {
-        var driver = string.IsNullOrEmpty(wanted.Driver) ? "overlay" : wanted.Driver;
-        if (existing.Driver != driver)
-            return "driver";
-        if (driver == MacvlanOptions.Driver && (MacvlanOptions.ParentOf(existing.Options), MacvlanOptions.ModeOf(existing.Options))
-            != (MacvlanOptions.ParentOf(wanted.Options), MacvlanOptions.ModeOf(wanted.Options)))
-            return "parent or mode";
-        if (existing.Internal != wanted.Internal)
-            return "setting of internal";
-        if (existing.Attachable != wanted.Attachable)
-            return "setting of attachable";
-        var given = wanted.Ipam is { Config: [var first, ..] } ? first.Subnet : null;
-        if (IpSubnet.Parse(given) is { IsV6: true } subnet)
-            given = subnet.ToString(); // the form in which it is stored
-        return given is not null && existing.Ipam.Config.All(c => c.Subnet != given) ? "subnet" : null;
-    }
 
     /// <summary>The services of the stack with their stored specs, in the order of the stack.</summary>
     private sealed class DeployedServices

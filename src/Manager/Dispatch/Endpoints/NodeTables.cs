@@ -206,6 +206,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
             {
                 Encrypted = NetworkEncryption.IsOn(network.Options), Routed = NetworkSwitch.Routed.IsOn(network.Options),
                 Multicast = NetworkSwitch.Multicast.IsOn(network.Options), HasIpv6 = network.EnableIpv6,
+                Floods = ComposeNetworks.Floods(network),
             }
             : null;
 

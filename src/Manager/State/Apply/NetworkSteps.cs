@@ -104,6 +104,6 @@ internal static class NetworkSteps
             draft.Refuse(RefusalKind.Conflict, $"{subject} cannot be removed because service {service.Spec.Name} depends on it");
     }
 
-    private static IEnumerable<IpSubnet> Subnets(Ipam? ipam) =>
+    internal static IEnumerable<IpSubnet> Subnets(Ipam? ipam) =>
         (ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>();
 }

@@ -49,15 +49,18 @@ internal static class HostRanges
 
     /// <summary>
     /// The requested subnets that overlap hosts' own ranges. A network that exists already is not checked, because hosts keep it.
+    /// A host's own network of the same name does not count, because a deploy replaces it.
     /// </summary>
     private static IEnumerable<(IpSubnet Subnet, string Reasons, int Others)> Asked(ClusterState state, NetworkCreateRequest wanted)
     {
-        if (DirectNetworks.Contains(wanted) || state.Networks.Values.Any(n => n.Name == wanted.Name))
+        if (DirectNetworks.Contains(wanted)
+            || state.Networks.Values.Any(n => n.Name == wanted.Name && ComposeNetworks.HasSubnets(n, wanted)))
             yield break;
         var nodes = state.Nodes.Values.Where(n => n.Status.State != NodeState.Down).ToList();
         foreach (var subnet in (wanted.Ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>())
         {
-            var against = nodes.Select(n => (n.Description?.Hostname, Used: Against(n, subnet))).Where(a => a.Used is not null).ToList();
+            var against = nodes.Select(n => (n.Description?.Hostname, Used: Against(n, subnet)))
+                .Where(a => a.Used is not null && a.Used.By != $"network {wanted.Name} ({subnet})").ToList();
             if (against.Count == 0)
                 continue;
             var named = against.Take(MaxNamed).Select(a => $"on {a.Hostname} it overlaps {a.Used!.By}");

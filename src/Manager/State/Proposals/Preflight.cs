@@ -180,6 +180,18 @@ internal static class Preflight
             .FirstOrDefault(subnet => subnet is not null) is { } other ? $"without subnet {other}" : null;
     }
 
+    private static IEnumerable<string> ChangedNetwork(ClusterState state, DeployStack deploy, NetworkCreateRequest wanted)
+    {
+        if (state.NetworkNamed(wanted.Name) is not { } existing)
+            return [];
+        var mayReplace = ClusterCapabilities.ComposeNetworks.IsAvailable(state.NodeIndex.Outdated.Values);
+        if (mayReplace && ComposeNetworks.IsReplaced(deploy, existing, wanted))
+            return ComposeNetworks.CheckReplacement(state, deploy, existing, wanted);
+        return (Difference(existing.Options, wanted.Options) ?? Difference(existing, wanted)) is { } difference
+            ? [$"network {wanted.Name} exists {difference}: networks can't be changed, remove it first"]
+            : [];
+    }
+
     private static IReadOnlyList<Problem> SingleService(ClusterState state, ServiceSpec spec, Service? stored) =>
         Service(state, spec, stored, new(state, new() { Services = [spec] }));
 
@@ -202,11 +214,7 @@ internal static class Preflight
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));
-            if (state.NetworkNamed(network.Name) is { } existing
-                && (Difference(existing.Options, network.Options) ?? Difference(existing, network)) is { } difference)
-                problems.Add(
-                    new($"networks.{network.Name}",
-                        $"network {network.Name} exists {difference}: networks can't be changed, remove it first"));
+            problems.AddRange(ChangedNetwork(state, deploy, network).Select(message => new Problem($"networks.{network.Name}", message)));
         }
 
         foreach (var payload in deploy.Spec.Secrets.Concat<PayloadSpec>(deploy.Spec.Configs))

@@ -97,6 +97,7 @@ internal static class UserPolicy
                 ? new ServicePolicy(scope, after, service).CheckInApply()
                 : new ServiceChangePolicy(scope, after, change.Before as Service, service).Check(),
         ],
+        { Before: Network, After: Network } when !scope.IsInApply => [], // a new subnet has renamed it
         { After: Network network } => [.. scope.CheckIdentity("network", network.Name, network.Labels, null), .. Check(scope, network)],
         { After: StoredPayload payload } => Check(scope, payload),
         { After: ServiceTask task } when scope.OwnsService(task.ServiceId) => [],

@@ -364,6 +364,9 @@ public static partial class ClusterCapabilities
     /// <summary>A node sends and receives the files of its volumes.</summary>
     public static ClusterCapability VolumeArchives { get; } = Add(new("a copy of a volume's files", Release13, OneNode));
 
+    /// <summary>The stacks of Compose's dialect mark their networks, share them, and replace one whose subnet has changed.</summary>
+    public static ClusterCapability ComposeNetworks { get; } = Add(new("a network with Compose's rules", Release14, Managers));
+
     /// <summary>A primary of an older release gets no order for its files, and its volumes count as written.</summary>
     public static ClusterCapability MountRecords { get; } = Add(new("a mount with shared or moved_from", Release14, Managers)
     {

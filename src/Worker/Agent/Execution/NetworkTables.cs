@@ -39,7 +39,7 @@ internal static class NetworkTables
         [
             .. table.Networks.Select(n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan)
             {
-                HasIpv6 = n.HasIpv6, IsEncrypted = n.Encrypted, IsRouted = n.Routed, HasMulticast = n.Multicast,
+                HasIpv6 = n.HasIpv6, IsEncrypted = n.Encrypted, IsRouted = n.Routed, HasMulticast = n.Multicast, Floods = n.Floods,
             }),
         ],
         Keys = [.. table.Keys.SelectMany(k => Read([k.Peer]), (key, peer) => new TunnelPeerKey(peer, key.Key))],

@@ -61,6 +61,8 @@ public sealed class HostNetworkList(
 
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => networks.TunnelMtuAsync(stop);
 
+    public Ipam? FindRequestedIpam(NetworkId id) => metadataStore.Find(id.Value)?.Ipam;
+
     public async Task<NetworkId> CreateAsync(NetworkCreateRequest request, CancellationToken stop)
     {
         var problems = new List<Problem>();

@@ -25,7 +25,7 @@ internal static class FastPathPlan
             networks[network.NetworkId] = new(network.Vxlan, new(tunnel.Name, tunnel.Index))
             {
                 Segment = network is { IsRouted: true, IsEncrypted: false } ? segment?.Link : null,
-                Gateway = network.HasMulticast ? links.Values.FirstOrDefault(link => link.Index == tunnel.Master)?.Mac : null,
+                Gateway = network.Floods ? links.Values.FirstOrDefault(link => link.Index == tunnel.Master)?.Mac : null,
             };
         }
 

@@ -15,11 +15,14 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
 
     private string Mesh => names.Tunnel(TunnelEntries.MeshId);
 
-    /// <summary>Without multicast, a tunnel's port of a bridge learns nothing and gets only frames for known addresses.</summary>
+    /// <summary>Without multicast, a tunnel's port of a bridge learns nothing and gets no frames for unknown addresses.</summary>
     internal static BridgePortOptions PortOptions(TunnelTable table, int vxlan) =>
-        table.Networks.Any(network => network.Vxlan == vxlan && network.HasMulticast)
-            ? BridgePortOptions.Default
-            : BridgePortOptions.NeighbourSuppress;
+        table.Networks.FirstOrDefault(network => network.Vxlan == vxlan) switch
+        {
+            { HasMulticast: true } => BridgePortOptions.Default,
+            { Floods: true } => BridgePortOptions.NeighbourSuppress | BridgePortOptions.MulticastFlood | BridgePortOptions.BroadcastFlood,
+            _ => BridgePortOptions.NeighbourSuppress,
+        };
 
     /// <summary>The size of the largest packet that fits into a tunnel; null: no link has the bound address.</summary>
     internal int? Mtu(PeerPathPlan paths) => Underlay(paths.Bound) is { } link ? paths.MtuOver(link.Mtu) : null;

@@ -44,7 +44,7 @@ internal sealed record TunnelEntries(
     /// <summary>Adds a flood entry for each destination of the neighbours on networks with multicast.</summary>
     internal TunnelEntries WithFloods(TunnelTable table)
     {
-        var flooded = table.Networks.Where(network => network.HasMulticast).Select(network => network.Vxlan).ToHashSet();
+        var flooded = table.Networks.Where(network => network.Floods).Select(network => network.Vxlan).ToHashSet();
         return flooded.Count == 0 ? this : this with
         {
             Floods = [.. Neighbours.Where(one => flooded.Contains(one.Vxlan)).Select(one => new TunnelFlood(one.Vxlan, one.Destination))],

@@ -84,6 +84,9 @@ public sealed record TunnelNetwork(string NetworkId, int Vxlan)
 
     /// <summary>The tunnel floods frames without a known destination to the network's other hosts.</summary>
     public bool HasMulticast { get; init; }
+
+    /// <summary>Broadcast and multicast frames reach the other hosts. Without <see cref="HasMulticast"/>, ARP requests do not.</summary>
+    public bool Floods { get => field || HasMulticast; init; }
 }
 
 /// <summary>The addresses at which a host's tunnels end.</summary>

@@ -30,6 +30,8 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         {
             if (network.IsIngress && !existing.Network.IsIngress)
                 existing = Isolate(existing);
+            if (network.IsOfCluster && network.Name != existing.Network.Name)
+                existing = Rename(existing, network.Name);
             if (existing.IsWidenedBy(network))
                 return Widen(existing, network);
             var same = existing.Network with { Subnets = network.Subnets, Mtu = network.Mtu } == network
@@ -78,6 +80,13 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         Subnet? Free(AddressFamily family) => family == AddressFamily.InterNetworkV6
             ? SubnetPlan.ChooseIpv6(taken, Pools, HostId)
             : (network.Bridge.Name is null ? null : kernel.Bridges.SubnetOf(bridge)) ?? SubnetPlan.Choose(taken, Pools);
+    }
+
+    private NetworkState Rename(NetworkState existing, string name)
+    {
+        var renamed = state.Networks[existing.Network.Id] = existing with { Network = existing.Network with { Name = name } };
+        Save();
+        return renamed;
     }
 
     private static void Demand(HostNetwork network, IReadOnlyList<TakenRange> taken)

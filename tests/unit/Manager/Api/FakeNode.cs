@@ -37,7 +37,9 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     public ClusterState Current { get; set; } = ClusterState.Empty;
 
     public RunningManager? Manager =>
-        IsManager ? new(new NodeId("self"), this, this, Archive) { Managers = this, Problems = Problems } : null;
+        IsManager ? new(Self, this, this, Archive) { Managers = this, Problems = Problems } : null;
+
+    internal NodeId Self { get; set; } = new("self");
 
     internal FakeArchivedLogs Archive { get; } = new();
 
@@ -122,6 +124,8 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     public Task<IReadOnlyDictionary<string, NetworkContainer>> ContainersAsync(NetworkId id, CancellationToken stop) =>
         Task.FromResult<IReadOnlyDictionary<string, NetworkContainer>>(new Dictionary<string, NetworkContainer>());
+
+    public Ipam? FindRequestedIpam(NetworkId id) => HostNetworks.Find(network => network.Id == id)?.Ipam;
 
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => Task.FromResult<int?>(1450);
 

@@ -35,6 +35,9 @@ public sealed class MountResolver
         sources = new(stated, context);
     }
 
+    /// <summary>Adds the ties that depend on the cluster's nodes and on other stacks, which only a manager knows.</summary>
+    public Func<List<ServiceSpec>, List<ServiceSpec>> TieToHosts { get; init; } = services => services;
+
     /// <summary>The paths and volumes that the nodes must inspect, or null when the stack needs no inspection.</summary>
     public PathQuery? Query => HasPaths && sources.Query is not { Paths.Count: 0, Volumes.Count: 0 } ? sources.Query : null;
 
@@ -84,7 +87,7 @@ public sealed class MountResolver
 
         var services = stated.ConvertAll(service => AnonymousVolumePlan.Plan(
             MountContext.WithMounts(service, MountContext.MountsOf(service).SelectMany(mount => Convert(service, mount))), context));
-        return NodePathPlan.Tie(ColocationPlan.Plan(services, context), sources.OfNodes, context);
+        return NodePathPlan.Tie(TieToHosts(ColocationPlan.Plan(services, context)), sources.OfNodes, context);
     }
 
     /// <summary>The mount of a folder also gets the volumes below it. So all services see the same files, as on one host.</summary>

@@ -3,10 +3,10 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>Finds the services that run on one node because they share something.</summary>
-internal static class ServiceGroups
+public static class ServiceGroups
 {
     /// <summary>The groups of the services that a chain of common keys connects.</summary>
-    internal static List<List<ServiceSpec>> Connect(IEnumerable<ServiceSpec> services, Func<ServiceSpec, IEnumerable<string>> keysOf)
+    public static List<List<ServiceSpec>> Connect(IEnumerable<ServiceSpec> services, Func<ServiceSpec, IEnumerable<string>> keysOf)
     {
         var groups = new List<(List<ServiceSpec> Members, HashSet<string> Keys)>();
         foreach (var service in services)
@@ -22,7 +22,7 @@ internal static class ServiceGroups
     }
 
     /// <summary>The volumes by which a service is tied to others.</summary>
-    internal static IEnumerable<string> VolumesOf(ServiceSpec service) => service.Mode.IsGlobal
+    public static IEnumerable<string> VolumesOf(ServiceSpec service) => service.Mode.IsGlobal
         ? []
         : MountContext.MountsOf(service).Where(VolumeMounts.IsOwnable).Select(mount => VolumeMounts.Key(service.Name, mount));
 }

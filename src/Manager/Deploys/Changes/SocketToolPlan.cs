@@ -1,0 +1,65 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>Finds the services of other stacks that look for containers through their node's socket, as a common proxy does.</summary>
+/// <param name="deployer">The caller, unless it is an admin. It learns only of the tools on the networks that its services use.</param>
+internal sealed class SocketToolPlan(ClusterState state, string stack, UserSpec? deployer)
+{
+    /// <summary>One pass over all services for a deploy with Compose's dialect.</summary>
+    private List<ServiceSpec> Others => field ??=
+    [
+        .. from service in state.Services.Values
+           where !service.PendingDelete && !StackSteps.InStack(service.Spec.Labels, stack) && Dialect.IsCompose(service.Spec.Labels)
+           orderby service.CreatedAt
+           select service.Spec,
+    ];
+
+    internal List<ServiceSpec> Tools => field ??= Others.FindAll(IsTool);
+
+    internal static Mount? FindSocket(ServiceSpec service) =>
+        service.TaskTemplate.ContainerSpec?.Mounts.FirstOrDefault(mount => mount.Type == "bind" && NodePaths.IsEngineSocket(mount.Source));
+
+    internal bool ShareNetwork(ServiceSpec a, ServiceSpec b) => ListNetworks(a).Intersect(ListNetworks(b), StringComparer.Ordinal).Any();
+
+    /// <summary>A tie that a deployer may not mount would refuse its next deploy, also if an admin had added it.</summary>
+    internal bool MayMount(Mount tie) => state.Users.Values.Select(stored => stored.User.Spec)
+        .Where(user => user.Role == UserRole.Deployer && user.HasStack(stack))
+        .SelectMany(user => MountPolicy.Refuse(new(state, user), state, new() { Name = stack }, tie)).All(refusal => refusal is null);
+
+    /// <summary>Warns of the tools and stacks that no tie connects, when one of the two is new.</summary>
+    internal IEnumerable<string> Warn(List<ServiceSpec> services)
+    {
+        const string Limit = "sees only its own node's containers through docker.sock";
+        var added = services.FindAll(service => state.ServiceIndex.Named(service.Name) is null);
+        var strangers = Tools.Where(tool => added.Count > 0 && IsVisible(tool) && !services.Exists(own => ShareNetwork(own, tool)));
+        foreach (var tool in strangers)
+            yield return $"{tool.Name} {Limit}. If it has to find a service of this stack, give the two a common network";
+        foreach (var tool in added.Where(IsTool))
+        {
+            var groups = HostTies.ListGroups(tool).Select(mount => mount.Source).ToList();
+            if (Others.Exists(other => IsVisible(other) && !HostTies.ListGroups(other).Any(mount => groups.Contains(mount.Source))))
+            {
+                yield return $"{tool.Name} {Limit}. If it has to find a service of another stack, give the two a common network, and "
+                    + $"deploy that stack with {HostTiePlan.DialectKey}";
+            }
+        }
+    }
+
+    private static bool IsTool(ServiceSpec service) => !service.Mode.IsGlobal && FindSocket(service) is not null;
+
+    private bool IsVisible(ServiceSpec service) => deployer?.Owns(service.Labels) != false;
+
+    /// <summary>A request has the networks' names, and a stored spec their ids.</summary>
+    private IEnumerable<string> ListNetworks(ServiceSpec service) =>
+        from attached in service.TaskTemplate.Networks
+        where !PredefinedNetworks.IsReserved(attached.Target)
+        select state.Networks.GetValueOrDefault(new(attached.Target))?.Name ?? attached.Target;
+}
