@@ -22,6 +22,7 @@ internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> isC
 
     /// <summary>A network that a host already has stays there, even if the host gets a route that overlaps it.</summary>
     internal bool CanHave(Node node, NetworkId network, List<IpSubnet> contested) =>
-        contested.TrueForAll(subnet => HostRanges.Against(node, subnet) is null) || Attached.Contains((node.Id, network))
+        contested.TrueForAll(subnet => HostRanges.Against(node, subnet, state.Networks[network].Name) is null)
+        || Attached.Contains((node.Id, network))
         || state.Tasks.OnNode(node.Id).Any(task => isCounted(task) && HostRanges.HasRunOn(task, network));
 }

@@ -13,6 +13,13 @@ internal static class HostRanges
     internal static UsedRange? Against(Node node, IpSubnet subnet) =>
         node.Description?.UsedRanges.FirstOrDefault(used => IpSubnet.Parse(used.Subnet)?.Overlaps(subnet) == true);
 
+    /// <summary>Leaves out a manager's own network of this name: a deploy replaces it, and the node reports that only later.</summary>
+    internal static UsedRange? Against(Node node, IpSubnet subnet, string network)
+    {
+        var used = Against(node, subnet);
+        return node.Spec.Role == NodeRole.Manager && used?.By == $"network {network} ({subnet})" ? null : used;
+    }
+
     /// <summary>Whether the task has run on the network, which shows that its host has the network.</summary>
     internal static bool HasRunOn(ServiceTask task, NetworkId network) =>
         task.RunningSince is not null && task.NetworksAttachments.Any(a => a.NetworkId == network);
@@ -49,7 +56,6 @@ internal static class HostRanges
 
     /// <summary>
     /// The requested subnets that overlap hosts' own ranges. A network that exists already is not checked, because hosts keep it.
-    /// A host's own network of the same name does not count, because a deploy replaces it.
     /// </summary>
     private static IEnumerable<(IpSubnet Subnet, string Reasons, int Others)> Asked(ClusterState state, NetworkCreateRequest wanted)
     {
@@ -59,8 +65,8 @@ internal static class HostRanges
         var nodes = state.Nodes.Values.Where(n => n.Status.State != NodeState.Down).ToList();
         foreach (var subnet in (wanted.Ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>())
         {
-            var against = nodes.Select(n => (n.Description?.Hostname, Used: Against(n, subnet)))
-                .Where(a => a.Used is not null && a.Used.By != $"network {wanted.Name} ({subnet})").ToList();
+            var against = nodes.Select(n => (n.Description?.Hostname, Used: Against(n, subnet, wanted.Name)))
+                .Where(a => a.Used is not null).ToList();
             if (against.Count == 0)
                 continue;
             var named = against.Take(MaxNamed).Select(a => $"on {a.Hostname} it overlaps {a.Used!.By}");

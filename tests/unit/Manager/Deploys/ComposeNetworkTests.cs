@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Tests.Unit.Manager.Users;
 
@@ -57,6 +58,19 @@ public sealed class ComposeNetworkTests : ComposeScene
         users.Run();
         await users.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Json(Declaring("shop", "shop_net", "10.78.0.0/24")));
         await users.RefusedAsync("PUT", "/orch/stacks/shop", Json(Declaring("shop", "bank_net")), "network:bank_net");
+    }
+
+    [Fact]
+    public async Task The_subnet_of_the_host_s_former_network_does_not_keep_tasks_from_that_host()
+    {
+        Scene = new();
+        var host = State.Nodes.Values.Single();
+        var described = host.Description! with { UsedRanges = [new() { Subnet = "172.30.0.0/24", By = "network proxy (172.30.0.0/24)" }] };
+        Scene.Do(new RegisterNode(host.Id, described, "") { At = Scene.Now });
+        Node.HostNetworks.Add(
+            new() { Id = new("local"), Name = "proxy", Driver = "bridge", Ipam = new() { Config = [new() { Subnet = "172.30.0.0/24" }] } });
+        await UpAsync(Stack(Service("a_web", "proxy")));
+        Assert.StartsWith("172.30.", Address, StringComparison.Ordinal);
     }
 
     [Fact]
