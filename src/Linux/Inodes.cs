@@ -12,7 +12,7 @@ public static unsafe partial class Inodes
 {
     private const int O_CREAT = 0x40, O_EXCL = 0x80, O_NOATIME = 0x40000;
     private const int AT_FDCWD = -100, AT_SYMLINK_NOFOLLOW = 0x100, AT_EMPTY_PATH = 0x1000;
-    private const uint STATX_BASIC_STATS = 0x7ff, RENAME_NOREPLACE = 1, OwnerOnly = 0x180;
+    private const uint STATX_BASIC_STATS = 0x7ff, RENAME_NOREPLACE = 1, RENAME_EXCHANGE = 2, OwnerOnly = 0x180;
 
     private static int O_NOFOLLOW { get; } = ByArchitecture.Choose(x64: 0x20000, arm64: 0x8000);
 
@@ -84,6 +84,13 @@ public static unsafe partial class Inodes
     {
         if (renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) != 0)
             throw LinuxException.Last($"rename {from} to {to}");
+    }
+
+    /// <summary>Gives each of two files or directories the other's name, atomically.</summary>
+    public static void Exchange(string one, string other)
+    {
+        if (renameat2(AT_FDCWD, one, AT_FDCWD, other, RENAME_EXCHANGE) != 0)
+            throw LinuxException.Last($"exchange {one} and {other}");
     }
 
     /// <summary>Whether the last call refused its descriptor as pinned. The descriptor's path in /proc then leads to the file.</summary>

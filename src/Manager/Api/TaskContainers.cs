@@ -1,6 +1,8 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
 
@@ -37,8 +39,8 @@ public static class TaskContainers
     }
 
     /// <summary>
-    /// As <see cref="TryFindExact"/>, then by <c>NAME.SLOT</c>, where a running task is preferred to ended ones, then by the prefix of an
-    /// id.
+    /// As <see cref="TryFindExact"/>, then by <c>NAME.SLOT</c>, a kept host name or a name of Compose, where a running task is preferred
+    /// to ended ones, then by the prefix of an id.
     /// </summary>
     /// <exception cref="ApiException">400: several tasks match. 409: the task that matches has no container.</exception>
     public static ServiceTask? TryFind(ClusterState state, string reference, TaskNaming naming)
@@ -51,6 +53,8 @@ public static class TaskContainers
         List<ServiceTask> called = naming == TaskNaming.Any && state.Tasks.Find(new(name)) is { } task
             ? [task]
             : [.. ClusterLookup.TasksNamed(state, name)];
+        if (called.Count == 0)
+            called = [.. WithAlias(state, name).Where(HasContainer)];
         return called.Count > 0 ? ChooseByName(called, name) : ByPrefix(state, name, naming);
     }
 
@@ -116,6 +120,11 @@ public static class TaskContainers
     /// </summary>
     private static IEnumerable<ServiceTask> WithContainerPrefix(ClusterState state, string prefix) =>
         state.Tasks.Scan().Where(t => t.Status.ContainerStatus?.ContainerId.StartsWith(prefix, StringComparison.Ordinal) == true);
+
+    /// <summary>A host name takes a pass over all tasks, as the id that it stands for does.</summary>
+    private static IEnumerable<ServiceTask> WithAlias(ClusterState state, string name) => TaskNames.IsDefaultHostname(name)
+        ? state.Tasks.Scan().Where(t => t.SlotHostname == name)
+        : ComposeContainerNames.FindTasks(state, name);
 
     private static bool HasContainer(ServiceTask task) =>
         task.NodeId.Value is { Length: > 0 } && task.Status.ContainerStatus is { ContainerId.Length: > 0 };

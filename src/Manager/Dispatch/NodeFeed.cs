@@ -192,6 +192,8 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         IsSampled = task.IsLive && IsSampled(state.ServiceIndex.Autoscaled.GetValueOrDefault(task.ServiceId)),
         HoldsVolumes = VolumeHolders.Includes(state, task),
+        FormerTasks = FormerContainers.Describe(state, task),
+        ContainerNames = ComposeContainerNames.List(state, task),
         NamesImageVolumes = StoredMounts.HasUnreadImage(state, state.Services.GetValueOrDefault(task.ServiceId)?.Spec),
         RoutePorts = dispatch.Map.FindEndpoints(task.ServiceId)?.Rule?.PortsOf(task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,

@@ -31,6 +31,7 @@ internal static class ReapPlan
 
         // The newest stays even at a limit of 0: it says why the slot is finished.
         var kept = new HashSet<TaskId> { newest.Id };
+        kept.UnionWith(FormerContainers.List(slot.Context.State, newest).Take(1).Select(t => t.Id)); // until it has passed on its files
         if (slot.Service.UpdateStatus is { IsCompleted: false } && ended.Count > 0)
             kept.Add(ended[^1].Id);
         if (newest.Spec.RestartPolicy?.MaxAttempts is { } attempts and > 0)

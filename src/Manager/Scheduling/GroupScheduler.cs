@@ -61,7 +61,9 @@ internal sealed class GroupScheduler(ClusterState state)
             return;
         }
 
-        PlaceOnAny(filter, left, IsSound, placed);
+        PlaceOnFormerNodes(left, IsSound, placed);
+        if (left.Count > 0)
+            PlaceOnAny(filter, left, IsSound, placed);
         PlaceOnPredecessors(left, null, IsSound, placed);
         if (left.Count > 0 && Array.Exists(candidates.All, node => node.IsImpaired))
             PlaceOnAny(filter, left, node => node.IsImpaired && !penalized.Contains(node.Node.Id), placed);
@@ -70,6 +72,17 @@ internal sealed class GroupScheduler(ClusterState state)
 
         bool IsSound(Candidate node) => !node.IsImpaired && (penalized.Count == 0 || !penalized.Contains(node.Node.Id));
     }
+
+    /// <summary>A replica starts again where its container's files are.</summary>
+    private void PlaceOnFormerNodes(List<ServiceTask> left, Func<Candidate, bool> isInTier, List<TaskPlacement> placed) =>
+        left.RemoveAll(task =>
+        {
+            var node = FormerContainers.FindNode(state, task) is { } id ? candidates.Find(id) : null;
+            if (node is null || !isInTier(node) || !node.Passes(task))
+                return false;
+            Assign(task, node, placed);
+            return true;
+        });
 
     private void PlaceOnOne(NodeId id, NodeFilter filter, List<ServiceTask> left, List<TaskPlacement> placed)
     {

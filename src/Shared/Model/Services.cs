@@ -68,6 +68,12 @@ public sealed record Service
     public IReadOnlyList<VolumeLocation> VolumeLocations { get; init => field = value ?? []; } = [];
 
     /// <summary>
+    /// The host names that slots have from a container's id, where only deleted tasks had recorded them. Null instead of an empty list.
+    /// Not in Docker's API.
+    /// </summary>
+    public IReadOnlyList<InheritedHostname>? InheritedHostnames { get; init; }
+
+    /// <summary>
     /// The target ports that tasks of earlier specs still have, those of each port oldest first. Null instead of an empty list. Not in
     /// Docker's API.
     /// </summary>
@@ -83,6 +89,10 @@ public sealed record FormerWriter([property: JsonPropertyName("ServiceID")] Serv
     /// <summary>Its spec still writes the data, but no deploy has named it since the other service was created.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsOrphan { get; init; }
 }
+
+/// <summary>The host name of one slot's tasks.</summary>
+/// <param name="Slot">Its number, or the id of its node.</param>
+public sealed record InheritedHostname(string Slot, string Hostname);
 
 /// <summary>The address that every task of one slot gets on one network.</summary>
 public sealed record SlotAddress

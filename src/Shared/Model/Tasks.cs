@@ -78,6 +78,9 @@ public sealed record ServiceTask
     /// </summary>
     public string ServiceName { get => field ?? ""; init; } = "";
 
+    /// <summary>The host name that its slot keeps. Null: the template, the node or the container's id decides it.</summary>
+    public string? SlotHostname { get; init; }
+
     /// <summary>The ports of the service that this task publishes on its own host (mode <c>host</c>).</summary>
     public IReadOnlyList<PortConfig> HostPorts { get; init => field = value ?? []; } = [];
 
@@ -178,6 +181,8 @@ public sealed record ServiceTaskStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NotReady { get; init; }
     /// <summary>The number of the task's processes that the kernel has killed for memory. The task may have gone on.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public int OomKills { get; init; }
+    /// <summary>The reason why the task did not get the container's files of the slot's last task on its node.</summary>
+    public string? CleanStart { get; init; }
     /// <summary>Whether the task was rejected because its host uses the addresses of one of its networks.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RangeTaken { get; init; }
     /// <summary>

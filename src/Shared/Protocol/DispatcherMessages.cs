@@ -141,6 +141,12 @@ public sealed record TaskAssignment
     /// <summary>The slot's next task is not prepared yet, perhaps has no node, and will need local volumes of this one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HoldsVolumes { get; init; }
 
+    /// <summary>The slot's tasks on this node whose container's files the task may take over, the newest first.</summary>
+    public IReadOnlyList<FormerTask> FormerTasks { get; init => field = value ?? []; } = [];
+
+    /// <summary>The names that Compose would give the task's container.</summary>
+    public IReadOnlyList<string> ContainerNames { get; init => field = value ?? []; } = [];
+
     /// <summary>The node reports the task's CPU and memory, for autoscaling. Releases before 0.11.0 do not read it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsSampled { get; init; }
 
@@ -152,6 +158,10 @@ public sealed record TaskAssignment
 
     private static readonly IReadOnlyDictionary<string, string> NoLabels = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;
 }
+
+/// <summary>An earlier task of a slot.</summary>
+/// <param name="FailedToStart">It has failed before it was healthy, listened, or had run its hooks.</param>
+public sealed record FormerTask([property: JsonPropertyName("ID")] TaskId Id, bool FailedToStart);
 
 /// <summary>A secret or a config as a node needs it.</summary>
 public sealed record AssignedPayload

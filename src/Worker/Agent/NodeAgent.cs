@@ -271,7 +271,7 @@ internal sealed class NodeAgent(
         TaskFailedException? refused = null;
         await work.TryAsync("taking on a task", async () =>
         {
-            executor.HoldVolumes(task);
+            executor.UseAssignment(task);
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
                 options.Volumes?.Agent.Writers.Update(task);

@@ -83,12 +83,13 @@ public sealed class FolderReleaseTests
         using var app = new AppFolder(lab, $"services: {{web: {{{AppFolder.Idle}, volumes: ['./src:/src'], deploy: {{{Fast}}}}}}}");
         app.Write("src/a", "1");
         await app.DeployAsync();
-        var first = await app.ExecAsync("web", "hostname");
+        await app.ExecAsync("web", "echo same >/dev/shm/run");
 
         app.Write("src/a", "2");
         app.Write("src/large", new('x', 5 << 20));
         await app.RefusedAsync("app_src keeps its former files.*No space left");
-        Assert.Equal($"{first}\n1", await app.ExecAsync("web", "hostname; cat /src/*; head -c 3000000 /dev/zero >/src/probe; rm /src/probe"));
+        Assert.Equal(
+            "same\n1", await app.ExecAsync("web", "cat /dev/shm/run /src/*; head -c 3000000 /dev/zero >/src/probe; rm /src/probe"));
 
         await lab.ScriptAsync("host1", $"mount -o remount,size=20m {volumes}");
         await app.DeployAsync();

@@ -119,7 +119,7 @@ internal sealed class FakeHost : ITaskExecutor
     public Task FetchImageAsync(TaskAssignment task, Func<ImageWait?, ValueTask> report, CancellationToken stop) =>
         images.Has(task.Task) ? Task.CompletedTask : images.FetchAsync(task.Task, () => RegistryAuth.Anonymous, report, stop);
 
-    public void HoldVolumes(TaskAssignment task)
+    public void UseAssignment(TaskAssignment task)
     {
     }
 
@@ -158,6 +158,9 @@ internal sealed class FakeHost : ITaskExecutor
             : running.TryGetValue(id, out var ends) ? await ends.Task.WaitAsync(stop) : 0;
         return new() { Container = new() { ContainerId = id.Value, ExitCode = code } };
     }
+
+    public Task WaitForStartAsync(TaskAssignment task, CancellationToken stop) =>
+        throw new InvalidOperationException("no tool stops a container in the simulation");
 
     public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
     {

@@ -87,7 +87,7 @@ internal sealed record PlacedTask(TaskId Id, NodeEntry Node, string? Peer, IRead
     {
         if (task.IsServing)
             return node.IsUp ? TaskPhases.Serving : node.IsSilent ? TaskPhases.Silent : TaskPhases.None;
-        if (task.DesiredState != TaskState.Running || !node.IsUp)
+        if (task.DesiredState != TaskState.Running || !node.IsUp || task.IsStoppedByTool)
             return TaskPhases.None;
         return task.Status switch
         {

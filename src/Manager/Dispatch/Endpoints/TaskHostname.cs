@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Templates;
-using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
@@ -20,9 +20,7 @@ internal static class TaskHostname
     {
         if (task.Spec.ContainerSpec?.Hostname is { Length: > 0 } template)
             return Expand(template, state, task) is { Length: > 0 and <= MaxLength } hostname ? hostname : null;
-        return task.Status.ContainerStatus?.ContainerId is { Length: >= TaskNames.HostnameDigits } id
-            ? id[..TaskNames.HostnameDigits]
-            : null;
+        return SlotHostnames.Find(task);
     }
 
     private static string? Expand(string template, ClusterState state, ServiceTask task)

@@ -19,6 +19,7 @@ internal static class TaskSteps
 
     internal static void Create(Draft draft, CreateTasks command)
     {
+        TaskTable? earlier = null; // read once, because each read brings the indexes up to date
         foreach (var plan in command.Tasks)
         {
             if (!draft.Services.TryGetValue(plan.ServiceId, out var service) || service.PendingDelete
@@ -28,7 +29,7 @@ internal static class TaskSteps
             var model = plan.TemplateOf is { } id ? draft.FindTask(id) : null;
             if (plan.TemplateOf is not null && model?.ServiceId != service.Id)
                 continue;
-            draft.Put(null, new ServiceTask
+            var task = new ServiceTask
             {
                 Id = plan.Id,
                 CreatedAt = draft.At,
@@ -49,7 +50,14 @@ internal static class TaskSteps
                 Run = service.ScheduleStatus?.Running?.Number ?? 0,
                 HostPorts = model?.HostPorts ?? HostPorts(service.Spec),
                 Status = new() { Timestamp = draft.At, State = TaskState.New, Message = "created" },
-            });
+            };
+            if (draft.Has(ClusterCapabilities.ReplicaIdentity) && SlotHostnames.IsKept(service, task))
+            {
+                earlier ??= draft.Tasks;
+                task = task with { SlotHostname = SlotHostnames.Choose(service, task, earlier.InSlot(service.Id, SlotId.For(task))) };
+            }
+
+            draft.Put(null, task);
         }
     }
 
@@ -114,6 +122,8 @@ internal static class TaskSteps
         var gone = command.Ids.Distinct().Select(draft.FindTask).OfType<ServiceTask>().Where(t => t.IsGone).ToList();
         if (draft.Has(ClusterCapabilities.VolumeLocations))
             RememberVolumes(draft, gone);
+        if (draft.Has(ClusterCapabilities.ReplicaIdentity))
+            RememberHostnames(draft, gone);
         foreach (var task in gone)
             draft.Remove(task);
     }
@@ -138,6 +148,23 @@ internal static class TaskSteps
             if (lost.Count == 0)
                 continue;
             draft.Record(service with { VolumeLocations = [.. lost.UnionBy(service.VolumeLocations, l => l.Slot).OrderBy(l => l.Slot)] });
+        }
+    }
+
+    /// <summary>A slot has no tasks while its stack is stopped, or its service is scaled down.</summary>
+    private static void RememberHostnames(Draft draft, List<ServiceTask> gone)
+    {
+        foreach (var ofService in gone.GroupBy(t => t.ServiceId))
+        {
+            if (!draft.Services.TryGetValue(ofService.Key, out var service) || service.PendingDelete)
+                continue;
+            var named = ofService.Where(t => SlotHostnames.IsKept(service, t)).ToList();
+            var ids = named.Select(t => t.Id).ToHashSet();
+            var lost = named.Select(SlotId.For).Distinct()
+                .Select(slot => SlotHostnames.FindLost(service, draft.Tasks.InSlot(service.Id, slot), ids)).OfType<InheritedHostname>()
+                .ToList();
+            if (lost.Count > 0)
+                draft.Record(service with { InheritedHostnames = [.. service.InheritedHostnames ?? [], .. lost] });
         }
     }
 
@@ -172,6 +199,7 @@ internal static class TaskSteps
             RangeTaken = reported.RangeTaken && hasNetworkStatus,
             AwaitsListener = reported.AwaitsListener && draft.Has(ClusterCapabilities.ListenerStatus),
             NotReady = reported.NotReady && draft.Has(ClusterCapabilities.ReadinessChecks),
+            CleanStart = draft.Has(ClusterCapabilities.ReplicaIdentity) ? reported.CleanStart ?? stored.CleanStart : null,
             OomKills = draft.Has(ClusterCapabilities.OomKills) ? Math.Max(reported.OomKills, stored.OomKills) : 0,
             PortMismatch = draft.Has(ClusterCapabilities.PortMismatches) ? reported.PortMismatch : null,
             RanFor = draft.Has(ClusterCapabilities.SingleClockDurations) ? RanFor(stored, reported) : default,

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.State.Tasks;
 
@@ -12,6 +13,9 @@ internal static class TaskPredicates
 
         /// <summary>The task runs, is meant to run and is healthy. Nodes send no new connections to an unhealthy task.</summary>
         internal bool IsServing => task is { Status: { State: TaskState.Running, Err: null }, DesiredState: TaskState.Running };
+
+        /// <summary>A tool has stopped its container, and has not started it again.</summary>
+        internal bool IsStoppedByTool => task.Status is { Cause: nameof(ProblemTypes.TaskStopped), ContainerStatus.Pid: 0 };
 
         /// <summary>It has a node and has not ended there, so it holds its reservations and host ports.</summary>
         internal bool OccupiesNode => task.Status.State is >= TaskState.Assigned and <= TaskState.Running;

@@ -61,7 +61,7 @@ public sealed class ServiceDiff(Func<string, string?> networkName)
         var plain = container with { Labels = labels.ToDictionary(StringComparer.Ordinal) };
         var written = spec with
         {
-            Labels = spec.Labels.Where(label => label.Key is not (ComposeRules.Label or Dialect.Label))
+            Labels = spec.Labels.Where(label => label.Key is not (ComposeRules.Label or Dialect.Label or ComposeRules.ContainerNameLabel))
                 .ToDictionary(StringComparer.Ordinal),
             TaskTemplate = spec.TaskTemplate with { ContainerSpec = plain },
         };
@@ -69,6 +69,7 @@ public sealed class ServiceDiff(Func<string, string?> networkName)
             .Add("dialect", spec.Labels.GetValueOrDefault(Dialect.Label))
             .Add("Compose rules", spec.Labels.GetValueOrDefault(ComposeRules.Label))
             .Add("links", ComposeRules.ListLinks(container)).Add("domainname", container.Labels.GetValueOrDefault(ComposeRules.DomainLabel))
+            .Add("container_name", spec.Labels.GetValueOrDefault(ComposeRules.ContainerNameLabel))
             .Add("forced updates", YamlMap.Number(spec.TaskTemplate.ForceUpdate)).Node
             .With(ChangedSetting.ImageKey, YamlMap.Text(ImageOf(spec)));
         if ((spec.Mode.Replicated?.Replicas ?? spec.Mode.ReplicatedJob?.TotalCompletions) is { } replicas)

@@ -25,6 +25,12 @@ public static partial class ClusterCapabilities
     /// <summary>In the order of their releases.</summary>
     public static IReadOnlyList<ClusterCapability> All => entries!;
 
+    /// <summary>A node of an older release gets the host name in the task's template, and starts every container clean.</summary>
+    public static ClusterCapability ReplicaIdentity { get; } = Add(new("a replica that keeps its host name", Release14, Managers)
+    {
+        StoredProperties = ["SlotHostname", "InheritedHostnames", "Status.CleanStart"],
+    });
+
     /// <summary>The replicas of a service run on one node if they write one volume.</summary>
     public static ClusterCapability SharedVolumes { get; } = Add(new("a volume that several replicas share", Release13, Managers)
     {

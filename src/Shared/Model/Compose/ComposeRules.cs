@@ -24,8 +24,14 @@ public static class ComposeRules
     /// <summary>The container's label with its own names for others: <c>NAME:ALIAS</c>, separated by commas.</summary>
     public const string LinksLabel = "orch.links";
 
+    /// <summary>The service's label with its <c>container_name</c>. A label of the container would replace its tasks.</summary>
+    public const string ContainerNameLabel = "orch.container_name";
+
     /// <summary>The container's label with its domain name.</summary>
     public const string DomainLabel = "orch.domainname";
+
+    /// <summary>After so many failures in a row, a replica gives up its container's files, because they may be the cause.</summary>
+    public const int FailuresUntilCleanStart = 3;
 
     public static IReadOnlyList<string> All { get; } = [Keys, OneShot, Override, SlowStart];
 
@@ -35,6 +41,11 @@ public static class ComposeRules
     /// <param name="labels">Those of a service.</param>
     public static bool Has(IReadOnlyDictionary<string, string> labels, string rule) =>
         ListWords(labels).Contains(rule, StringComparer.Ordinal);
+
+    /// <summary>Whether the tasks of the slot stand for one container, as under Compose. Each run of a job is a new one.</summary>
+    /// <param name="labels">Those of the task's service.</param>
+    public static bool KeepsIdentity(IReadOnlyDictionary<string, string> labels, ServiceTask task) =>
+        task.JobIteration is null && Dialect.IsCompose(labels);
 
     public static string[] ListLinks(ContainerSpec container) => Split(container.Labels, LinksLabel);
 

@@ -30,6 +30,11 @@ public static partial class ProblemTypes
     public static ProblemType TaskNotReady { get; } =
         OfTasks("the program gets no traffic while its readiness check fails", "log", Logs, 10);
 
+    /// <summary>A tool may stop a container for a short time, as for a backup. This is the cause until the task serves again.</summary>
+    public static ProblemType TaskStopped { get; } = OfTasks(
+        "unless a backup or another tool still needs it stopped, run \"orch start CONTAINER\" on its node, or replace the task",
+        "restart", "orch service restart {name}", 60);
+
     public static ProblemType TaskNotListening { get; } = OfTasks("the program has not opened its port yet", "log ports", Logs, 10);
 
     /// <summary>No task reports an error, and none serves.</summary>

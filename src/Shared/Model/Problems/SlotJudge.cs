@@ -32,6 +32,7 @@ public sealed class SlotJudge(string slot)
     public static ProblemType CauseOf(ServiceTaskStatus status) => status switch
     {
         { State: TaskState.Complete, Err: null or "" } => TaskEnded,
+        { Cause: nameof(TaskStopped) } => TaskStopped,
         { State: <= TaskState.Running, NotReady: true } => TaskNotReady,
         { Cause: { } code } => FindCause(code),
         _ => ReleasedTexts.CauseOf(status),
@@ -57,7 +58,8 @@ public sealed class SlotJudge(string slot)
             // A flapping check counts from its first failure, so it cannot prolong a deploy for ever.
             wait = wait is not null && wait.Newest.Id == newest.Id && wait.Type == found.Type ? found with { Since = wait.Since } : found;
             IsWaiting = true;
-            if (newest.Status.State == TaskState.Running || now - wait.Since - found.Type.Delay >= StartPeriod(wait))
+            var failsAtOnce = newest.Status.State == TaskState.Running && found.Type != TaskStopped;
+            if (failsAtOnce || now - wait.Since - found.Type.Delay >= StartPeriod(wait))
                 return wait;
         }
 

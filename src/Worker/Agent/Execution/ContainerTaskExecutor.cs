@@ -100,8 +100,10 @@ internal sealed class ContainerTaskExecutor(
 
     public void EndClaim(TaskAssignment task) => containers.Claims.Remove(task.Task.Id);
 
-    public void HoldVolumes(TaskAssignment task)
+    public void UseAssignment(TaskAssignment task)
     {
+        var aliases = task.Task.SlotHostname is { } hostname ? [hostname, .. task.ContainerNames] : task.ContainerNames;
+        containers.Replicas.Aliases.Set(TaskContainerPlan.NameOf(task.Task), aliases);
         if (task.HoldsVolumes)
             containers.Claims.KeepContainer(task.Task.Id);
         else
@@ -156,6 +158,7 @@ internal sealed class ContainerTaskExecutor(
             found = containers.TryFind(found.Container.Name) ?? found;
         }
 
+        var cleanStart = earlier ? null : await ReplicaFiles.InheritAsync(containers, task, found, stop);
         if (!earlier)
         {
             await RestoreFilesAsync(task, stop);
@@ -180,6 +183,8 @@ internal sealed class ContainerTaskExecutor(
         return new TaskStart(Status(now)!, earlier, now.State.StartedAt ?? default)
         {
             ChosenPorts = HostPortPlan.Chosen(task.Task.HostPorts, now.State.Ports),
+            HasKeptFiles = now.State.Inherited is not null,
+            CleanStart = cleanStart,
         };
     }
 
@@ -212,6 +217,9 @@ internal sealed class ContainerTaskExecutor(
             // Report the end only after the container has released its address: the manager assigns the address to the next task at once.
             await containers.SettledAsync(id, stop);
             var ended = containers.TryFind(id) ?? throw new ContainerNotFoundException(id);
+            if (ended.AwaitsStart || (ended.IsRunning && containers.Replicas.Aliases.Contains(name)))
+                return new TaskExit { Container = Status(ended)!, IsTemporary = true };
+            await containers.Replicas.RetireAsync(ended, stop);
             return new TaskExit
             {
                 Container = Status(ended)!,
@@ -230,10 +238,16 @@ internal sealed class ContainerTaskExecutor(
         }
     }
 
+    public async Task WaitForStartAsync(TaskAssignment task, CancellationToken stop)
+    {
+        while (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { AwaitsStart: true } stopped)
+            await stopped.HealthChanged.WaitAsync(stop);
+    }
+
     public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var container in containers.WatchHealthAsync(TaskContainerPlan.NameOf(task.Task), stop))
-            yield return Health(container.State.Health) with { OomKills = int.CreateSaturating(container.State.OomKills) };
+            yield return Health(container.State) with { OomKills = int.CreateSaturating(container.State.OomKills) };
     }
 
     public async Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop)
@@ -284,11 +298,12 @@ internal sealed class ContainerTaskExecutor(
             ? await networks.ReadClientsAsync(found.Id, stop)
             : ClientActivity.None;
 
-    private static TaskHealth Health(ContainerHealth? health) => health is null ? TaskHealth.Unchecked : new(
+    /// <summary>A program fails its check while it shuts down, and a tool's stop must not get it replaced.</summary>
+    private static TaskHealth Health(StoredState state) => state.Health is not { } health ? TaskHealth.Unchecked : new(
         health.Status switch
         {
             HealthStatus.Healthy => HealthState.Healthy,
-            HealthStatus.Unhealthy => HealthState.Unhealthy,
+            HealthStatus.Unhealthy when !state.StoppedByClient => HealthState.Unhealthy,
             _ => HealthState.Starting,
         },
         HealthPlan.FailureOutput(health));
@@ -303,6 +318,7 @@ internal sealed class ContainerTaskExecutor(
             listened[task.Task.ServiceId] = ports;
         try
         {
+            await containers.Replicas.RetireAsync(found, stop);
             await containers.StopAsync(found.Id, grace, null, stop);
             await containers.SettledAsync(found.Id, stop);
         }
@@ -319,6 +335,7 @@ internal sealed class ContainerTaskExecutor(
         if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { } found)
             await RemoveAsync(found.Id, stop);
         containers.Claims.ReleaseContainer(task.Task.Id);
+        containers.Replicas.Aliases.Set(TaskContainerPlan.NameOf(task.Task), []);
         if (!OfService(task).Any())
             listened.TryRemove(task.Task.ServiceId, out _);
     }

@@ -41,8 +41,8 @@ internal interface ITaskExecutor
     /// <summary>Lets prunes remove the task's image and volumes again. They are kept from <see cref="FetchImageAsync"/> on.</summary>
     void EndClaim(TaskAssignment task);
 
-    /// <summary>Keeps prunes from the task's container for as long as <see cref="TaskAssignment.HoldsVolumes"/> is set.</summary>
-    void HoldVolumes(TaskAssignment task);
+    /// <summary>Gives the task's container its aliases, and keeps prunes from it while its slot needs its volumes.</summary>
+    void UseAssignment(TaskAssignment task);
 
     /// <summary>Creates the task's container unless it exists.</summary>
     /// <exception cref="TaskFailedException">The container cannot be created on this host.</exception>
@@ -58,6 +58,9 @@ internal interface ITaskExecutor
 
     /// <summary>Completes when the task's container has ended; at once if it has already ended or does not exist.</summary>
     Task<TaskExit> WaitAsync(TaskAssignment task, CancellationToken stop);
+
+    /// <summary>Completes when a container that a tool has stopped was started again, or is gone.</summary>
+    Task WaitForStartAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>Yields the container's health now and at each change; ends when the container is gone.</summary>
     IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, CancellationToken stop);
@@ -107,12 +110,21 @@ internal sealed record TaskStart(TaskContainerStatus Container, bool Earlier, Da
 {
     /// <summary>The task's ports in host mode with their numbers, if this host has chosen any of them.</summary>
     public TaskPortStatus? ChosenPorts { get; init; }
+
+    /// <summary>The container has the files of the slot's last one.</summary>
+    public bool HasKeptFiles { get; init; }
+
+    /// <inheritdoc cref="ServiceTaskStatus.CleanStart"/>
+    public string? CleanStart { get; init; }
 }
 
 /// <summary>The exit status of a task's container.</summary>
 internal sealed record TaskExit
 {
     public required TaskContainerStatus Container { get; init; }
+
+    /// <summary>A tool has stopped the container, which does not end the task. It may already have started it again.</summary>
+    public bool IsTemporary { get; init; }
 
     /// <summary>A kill for memory has ended the container.</summary>
     public bool OutOfMemory { get; init; }

@@ -45,7 +45,7 @@ internal static class TaskContainerPlan
         return new ContainerCreateRequest
         {
             Image = spec.Image,
-            Hostname = spec.Hostname is { Length: > 0 } hostname ? Expand(hostname) : null,
+            Hostname = spec.Hostname is { Length: > 0 } hostname ? Expand(hostname) : task.SlotHostname,
             Domainname = spec.Labels.GetValueOrDefault(ComposeRules.DomainLabel),
             User = spec.User,
             Env = [.. spec.Env.Select(Expand), .. GenericResourceText.Variables(task.AssignedGenericResources ?? [])],
@@ -71,7 +71,7 @@ internal static class TaskContainerPlan
     internal static string? FindInterruption(TaskAssignment task, StoredState ended) =>
         ended is { StoppedByUser: true, ExitCode: 0 } && ComposeRules.Has(task.ServiceLabels, ComposeRules.OneShot)
             ? "its container was stopped"
-            : null;
+            : InheritancePlan.FindFalseCompletion(ended);
 
     private static HostConfig Host(ServiceTask task, ContainerSpec spec, Func<string, string> expand) =>
         FromExtension(spec.Orch ?? new()) with

@@ -37,6 +37,21 @@ internal static class TaskOutcome
         };
     }
 
+    /// <summary>
+    /// The status for the managers of a task that is starting again, because a tool has stopped its container. For them a state never goes
+    /// back, so the task keeps its state and is not ready.
+    /// </summary>
+    internal static ServiceTaskStatus AfterToolStop(ServiceTaskStatus status, TaskState stateAtStop, string container)
+    {
+        var isStopped = status.ContainerStatus is not { Pid: > 0 };
+        if (status.State != TaskState.Starting || (!isStopped && stateAtStop == TaskState.Starting))
+            return status;
+        var reason = isStopped
+            ? $"stopped through the socket: container {container}"
+            : $"started again, and not ready: {status.Err ?? "it is starting"}";
+        return status.With(reason, ProblemTypes.TaskStopped) with { State = stateAtStop, NotReady = true, AwaitsListener = false };
+    }
+
     /// <summary>The message that <c>service ps</c> shows for a task whose container was found unhealthy.</summary>
     internal static string Unhealthy(TaskHealth health, TaskState during) =>
         $"unhealthy container: {health.FailureOutput ?? "its health check failed"}"

@@ -2,10 +2,11 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Readiness;
 
 namespace Orchestrator.Worker.Agent.Tasks;
 
-/// <summary>The hooks that run in a service's containers after their start and before their stop.</summary>
+/// <summary>The stops of a task's container, and the hooks that run in it after its start and before its stop.</summary>
 internal sealed partial class TaskRunner
 {
     private const int Killed = 137;
@@ -18,6 +19,11 @@ internal sealed partial class TaskRunner
     private (Task Done, CancellationTokenSource Stop)? hooks;
     private bool preStopped;
 
+    /// <summary>The task's state when a tool last stopped its container; null if none has.</summary>
+    private TaskState? stateAtStop;
+    private bool isStoppedByTool = first.Task.Status.Cause == nameof(ProblemTypes.TaskStopped);
+    private DateTimeOffset? keptFilesSince;
+
     internal TimeSpan Grace =>
         assignment.StopGracePeriod ?? assignment.Task.Spec.ContainerSpec?.StopGracePeriod ?? TaskContainerPlan.DefaultGrace;
 
@@ -28,9 +34,51 @@ internal sealed partial class TaskRunner
 
     private LifecycleHooks Hooks => assignment.Task.Spec.ContainerSpec?.Hooks ?? new();
 
+    /// <summary>A program may wait for ever for a lock that its last run has left. Only a new task starts clean.</summary>
+    private bool HangsOnKeptFiles => services.Time.GetUtcNow() - keptFilesSince > VerdictPlan.SlowStartGrace;
+
+    private ServiceTaskStatus Reported =>
+        stateAtStop is { } state ? TaskOutcome.AfterToolStop(status, state, TaskContainerPlan.NameOf(assignment.Task)) : status;
+
+    /// <summary>
+    /// Runs until the task is removed from this node, or until cancelled; the container keeps running after a cancellation.
+    /// </summary>
+    internal async Task RunAsync(bool adopted, CancellationToken stop)
+    {
+        while (!finished)
+        {
+            if (isStoppedByTool)
+                await WaitForToolAsync(stop);
+            await TakeStepsAsync(adopted, stop);
+            if (!isStoppedByTool)
+                return;
+        }
+    }
+
     /// <summary>Stops the task without the leader's order.</summary>
     internal ValueTask<bool> ShutDownAsync(CancellationToken stop) =>
         AssignAsync(assignment with { Task = assignment.Task with { DesiredState = TaskState.Shutdown } }, drainFirst: true, stop);
+
+    /// <summary>
+    /// Waits until the stopped container was started again, or the task has to stop. The task is starting once more, so it gets traffic
+    /// on the same conditions as at first.
+    /// </summary>
+    private async Task WaitForToolAsync(CancellationToken stop)
+    {
+        Drain(); // the last results of the run that has ended
+        if (!HasEnded)
+        {
+            stateAtStop = Reported.State;
+            (started, listening, listenWait, mismatch) = (false, null, null, null);
+            readiness = ReadinessVerdict.From(assignment.Task with { Status = new() });
+            hookFailure ??= "its container was stopped during its post_start hooks";
+            await ReportAsync(Status(TaskState.Starting, "stopped") with { RunsHooks = status.RunsHooks }, stop);
+            if (!IsStopping)
+                await WaitForAsync((_, ends) => services.Executor.WaitForStartAsync(assignment, ends), stop);
+        }
+
+        isStoppedByTool = false;
+    }
 
     /// <summary>The hooks run beside the loop, so that the task can be stopped during them.</summary>
     private void BeginHooks(CancellationToken stop)

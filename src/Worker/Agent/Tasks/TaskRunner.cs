@@ -52,19 +52,17 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     /// <summary>Removes the task's container, because the manager has forgotten the task.</summary>
     internal ValueTask<bool> RemoveAsync(CancellationToken stop) => inbox.SendAsync(new() { Removed = true }, stop);
 
-    /// <summary>
-    /// Runs until the task is removed from this node, or until cancelled; the container keeps running after a cancellation.
-    /// </summary>
-    internal async Task RunAsync(bool adopted, CancellationToken stop)
+    /// <summary>Takes steps until the task is removed, or a tool has stopped its container. All watches end with it.</summary>
+    private async Task TakeStepsAsync(bool adopted, CancellationToken stop)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
         {
             services.Records.Save(Current());
             if (adopted)
-                await services.Reporter.EnqueueAsync(Id, status, stop); // the last state may never have been acknowledged
+                await services.Reporter.EnqueueAsync(Id, Reported, stop); // the last state may never have been acknowledged
             var attempt = 0;
-            while (!finished)
+            while (!finished && !isStoppedByTool)
             {
                 if (pendingExit is { } exit && !status.State.IsTerminal())
                     await ReportAsync(TaskOutcome.FromExit(exit, services.Time.GetUtcNow()), stop);
@@ -73,7 +71,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                     desired, status.State,
                     new ObservedContainer(started, watch is not null, health.State, hookState, listening is null, readiness.IsReady)
                     {
-                        MayStartSlowly = ComposeRules.Has(assignment.ServiceLabels, ComposeRules.SlowStart),
+                        MayStartSlowly = ComposeRules.Has(assignment.ServiceLabels, ComposeRules.SlowStart) && !HangsOnKeptFiles,
                     });
                 if (work == TaskAction.None)
                 {
@@ -141,7 +139,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 {
                     var start = await services.Executor.StartAsync(assignment, stop);
                     started = true;
-                    status = status with { PortStatus = start.ChosenPorts };
+                    status = status with { PortStatus = start.ChosenPorts, CleanStart = start.CleanStart ?? status.CleanStart };
+                    keptFilesSince = start.HasKeptFiles ? start.At : null;
                     health = await HealthAsync(stop);
                     hookState = TaskHookPlan.AtStart(Hooks.PostStart.Count, status, start.Earlier);
                     listening = health.State == HealthState.Unchecked && readiness.IsReady // else its readiness check decides
@@ -330,7 +329,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             if (message.Health is { } now)
                 health = now;
             readiness = message.Readiness ?? readiness;
-            if (message.Exit is { } exit)
+            if (message.Exit is { IsTemporary: true } stopped)
+                (isStoppedByTool, status) = (true, status with { ContainerStatus = stopped.Container });
+            else if (message.Exit is { } exit)
                 pendingExit = exit;
             if (message.Listening is { } update)
                 (listening, listenWait) = (update.WaitReason is null ? null : listening, update.WaitReason);
@@ -367,10 +368,10 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private ValueTask<bool> ReportAsync(ServiceTaskStatus next, CancellationToken stop)
     {
         services.Options.Incidents?.Count(assignment.Task, status, next);
-        status = next;
+        status = next.CleanStart == status.CleanStart ? next : next with { CleanStart = status.CleanStart };
         // The other states last milliseconds and can be read from the container again. Its hooks and a wrong port cannot.
         if (next.State is TaskState.Ready or TaskState.Running || next.State.IsTerminal() || Hooks.PostStart.Count > 0
-            || next.PortMismatch is not null)
+            || next.PortMismatch is not null || stateAtStop is not null)
             services.Records.Save(Current());
         if (next.Err is { } reason)
             services.Log.TaskEnded(Id, TaskContainerPlan.NameOf(assignment.Task), next.State, reason);
@@ -378,8 +379,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             services.Log.TaskStateChanged(Id, TaskContainerPlan.NameOf(assignment.Task), next.State);
         return next.State == TaskState.Ready && desired == TaskState.Ready // the slot's old task is stopped on this report
             ? services.Reporter.EnqueueAwaitedAsync(Id, next, stop)
-            : services.Reporter.EnqueueAsync(Id, next, stop);
+            : services.Reporter.EnqueueAsync(Id, Reported, stop);
     }
 
-    private TaskAssignment Current() => assignment with { Task = assignment.Task with { Status = status, DesiredState = desired } };
+    private TaskAssignment Current() => assignment with { Task = assignment.Task with { Status = Reported, DesiredState = desired } };
 }

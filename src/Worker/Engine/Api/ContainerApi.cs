@@ -50,6 +50,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
             All = request.Flag("all"),
             Limit = limit,
             Filters = filters.Values,
+            Aliases = parts.Containers.Replicas.Aliases,
             Descendants = filters["ancestor"].SelectMany(parts.Images.DescendantsOf).ToHashSet(StringComparer.Ordinal),
         });
         if (request.Deployer is { } deployer)
@@ -100,7 +101,9 @@ internal sealed class ContainerApi(EngineDependencies parts)
 
     private async Task StopAsync(ApiRequest request)
     {
-        var wasRunning = await parts.Containers.StopAsync(request.Argument("id"), Grace(request), request.Query("signal"), request.Stop);
+        var (grace, signal) = (Grace(request), request.Query("signal"));
+        var id = await parts.Containers.Replicas.AnnounceClientStopAsync(request.Argument("id"), signal, request.Stop);
+        var wasRunning = await parts.Containers.StopAsync(id, grace, signal, request.Stop);
         await WaitForReleaseAsync(request);
         await request.ReplyAsync(wasRunning ? 204 : 304);
     }
@@ -120,7 +123,9 @@ internal sealed class ContainerApi(EngineDependencies parts)
 
     private async Task RestartAsync(ApiRequest request)
     {
-        await parts.Containers.RestartAsync(request.Argument("id"), Grace(request), request.Query("signal"), request.Stop);
+        var (grace, signal) = (Grace(request), request.Query("signal"));
+        var id = await parts.Containers.Replicas.AnnounceClientStopAsync(request.Argument("id"), signal, request.Stop);
+        await parts.Containers.RestartAsync(id, grace, signal, request.Stop);
         await request.ReplyAsync(204);
     }
 

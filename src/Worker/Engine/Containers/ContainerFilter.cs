@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker.Engine.Containers;
@@ -43,7 +44,8 @@ internal static class ContainerFilter
         var ordered = all.OrderByDescending(s => s.Container.Created).ThenBy(s => s.Id, StringComparer.Ordinal);
         var found = ordered.Where(s => (everyState || s.State.Status is ContainerStatus.Running or ContainerStatus.Restarting)
             && query.Filters.All(
-                f => f.Value.Count == 0 || (f.Key == "name" ? NameFits(names, s, all) : Fits(f.Key, f.Value, s, all))
+                f => f.Value.Count == 0 || (f.Key == "name" ? NameFits(names, NamesOf(s, all)) : Fits(f.Key, f.Value, s, all))
+                    || AliasFits(f.Key, f.Value, names, query.Aliases?.List(s) ?? [])
                     || (f.Key == "ancestor" && query.Descendants.Contains(s.Container.ImageId))));
         return [.. query.Limit is > 0 and var limit ? found.Take(limit) : found];
     }
@@ -94,12 +96,24 @@ internal static class ContainerFilter
         }
     }
 
-    private static bool NameFits(List<(Regex Expression, string Prefix)> filters, ContainerSnapshot s, IReadOnlyList<ContainerSnapshot> all)
+    /// <summary>Programs take their host name for the beginning of their container's id.</summary>
+    private static bool AliasFits(
+        string filter, IReadOnlyList<string> values, List<(Regex Expression, string Prefix)> names, IReadOnlyList<string> aliases) =>
+        filter switch
+        {
+            "id" => aliases.Where(TaskNames.IsDefaultHostname).Intersect(values, StringComparer.Ordinal).Any(),
+            "name" => NameFits(names, aliases.Where(alias => !TaskNames.IsDefaultHostname(alias))),
+            _ => false,
+        };
+
+    private static IEnumerable<string> NamesOf(ContainerSnapshot s, IReadOnlyList<ContainerSnapshot> all) =>
+        LinkPlan.NamesOf(s.Container.Id, all).Prepend(s.Container.Name);
+
+    private static bool NameFits(List<(Regex Expression, string Prefix)> filters, IEnumerable<string> names)
     {
         try
         {
-            return LinkPlan.NamesOf(s.Container.Id, all).Prepend(s.Container.Name)
-                .Any(name => filters.Exists(filter => filter.Expression.IsMatch(filter.Prefix + name)));
+            return names.Any(name => filters.Exists(filter => filter.Expression.IsMatch(filter.Prefix + name)));
         }
         catch (RegexMatchTimeoutException e)
         {

@@ -40,6 +40,7 @@ public sealed class ContainerHost : IAsyncDisposable
     internal ContainerMetrics Metrics => services.Metrics;
 
     internal TaskClaims Claims { get; } = new();
+    internal ReplicaContainers Replicas => new(index);
 
     /// <summary>Additional programs in running containers.</summary>
     internal ExecService Execs { get; }

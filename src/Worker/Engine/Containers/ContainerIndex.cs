@@ -4,12 +4,14 @@ using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Engine.Containers;
 
-/// <summary>Finds containers by id, unambiguous prefix or name. The only place that assigns names.</summary>
+/// <summary>Finds containers by id, name, alias or unambiguous prefix. The only place that assigns names.</summary>
 internal sealed class ContainerIndex
 {
     private readonly Lock guard = new();
     private readonly Dictionary<string, ContainerSupervisor> byId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> idByName = new(StringComparer.Ordinal);
+
+    internal ReplicaAliases Aliases { get; } = new();
 
     /// <summary>Reserves a name for a container that is being created.</summary>
     /// <exception cref="ContainerConflictException">Another container has the name.</exception>
@@ -74,6 +76,8 @@ internal sealed class ContainerIndex
                 return exact;
             if (idByName.TryGetValue(name, out var id) && byId.TryGetValue(id, out var named))
                 return named;
+            if (Aliases.FindContainers(name) is [_, ..] names && ChooseAliased(name, names) is { } aliased)
+                return aliased;
             if (reference.Length is 0 or > 64 || !reference.All(char.IsAsciiHexDigitLower))
                 return null;
             var fitting = byId.Where(e => e.Key.StartsWith(reference, StringComparison.Ordinal)).Select(e => e.Value).Take(2).ToList();
@@ -87,5 +91,17 @@ internal sealed class ContainerIndex
     {
         lock (guard)
             return [.. byId.Values];
+    }
+
+    /// <summary>The newer of two tasks during an update, because a program looks for its own container when it starts.</summary>
+    private ContainerSupervisor? ChooseAliased(string alias, IReadOnlyList<string> names)
+    {
+        var found = names.Select(name => byId.GetValueOrDefault(idByName.GetValueOrDefault(name, ""))).OfType<ContainerSupervisor>()
+            .Where(one => ReplicaAliases.ApplyTo(one.Snapshot)).ToList();
+        var services = found.Select(one => one.Snapshot.Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceName))
+            .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
+        return services.Count < 2
+            ? found.MaxBy(one => one.Snapshot.Container.Created)
+            : throw new InvalidContainerException("id", $"{alias} is ambiguous: the services {string.Join(" and ", services)} have it");
     }
 }

@@ -20,6 +20,9 @@ internal sealed record ContainerQuery
     /// </summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Filters { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
+    /// <summary>The filter <c>name</c> matches these too, and the filter <c>id</c> those that are host names.</summary>
+    public ReplicaAliases? Aliases { get; init; }
+
     /// <summary>The IDs of the images that the filter <c>ancestor</c> names, and of the images that were built on them.</summary>
     public IReadOnlySet<string> Descendants { get; init; } = new HashSet<string>();
 }

@@ -8,7 +8,7 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
 {
     internal string Id => Container.Id;
 
-    /// <summary>Completes when the container's health changes, or when the container ends.</summary>
+    /// <summary>Completes when the container's health changes, or when the container starts or ends.</summary>
     internal Task HealthChanged { get; init; } = Task.CompletedTask;
 
     /// <summary>Incomplete while the runtime starts a run, whose cgroup and process may exist before the state shows them.</summary>
@@ -26,6 +26,22 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
 
     /// <summary>The container is running, and its processes are paused.</summary>
     internal bool IsPaused => IsRunning && State.Paused;
+
+    /// <summary>A client has stopped the container, and may start it again.</summary>
+    internal bool AwaitsStart => State is { Status: ContainerStatus.Exited, StoppedByClient: true, IsRetired: false };
+
+    /// <exception cref="ContainerConflictException">The container is being removed, or its task has ended.</exception>
+    internal void RefuseUnlessStartable()
+    {
+        if (State.Status is ContainerStatus.Removing or ContainerStatus.Dead)
+            throw new ContainerConflictException("container is marked for removal and cannot be started");
+        if (State.IsRetired)
+        {
+            var service = Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceName);
+            throw new ContainerConflictException($"the task of container {Container.Name} has ended, and another task may have its "
+                + $"address and its data: if none runs, use \"orch service restart {service}\"");
+        }
+    }
 
     /// <summary>Refuses work that needs the container's processes to run.</summary>
     /// <param name="work">As in "unpause the container before exec".</param>

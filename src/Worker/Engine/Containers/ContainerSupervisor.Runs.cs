@@ -27,8 +27,7 @@ internal sealed partial class ContainerSupervisor
             throw new ContainerConflictException("cannot start a paused container, try unpause instead");
         if (recorded.State.Status == ContainerStatus.Running)
             return false;
-        if (recorded.State.Status is ContainerStatus.Removing or ContainerStatus.Dead)
-            throw new ContainerConflictException("container is marked for removal and cannot be started");
+        Snapshot.RefuseUnlessStartable();
         await timer.DropAsync();
         quickExits = 0;
         try
@@ -248,6 +247,7 @@ internal sealed partial class ContainerSupervisor
         services.Log.ContainerStarted(recorded.Container.Name, Id, recorded.State.Pid);
         services.Events.PublishNetworks(Id, "connect", recorded.State.Endpoints);
         services.Events.Publish(recorded.Container, "start");
+        recorded.WakeHealthWatchers();
         health.Schedule();
         await host.Moved(Id);
     }

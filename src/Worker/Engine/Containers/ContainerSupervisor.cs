@@ -1,9 +1,11 @@
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Files;
 using Orchestrator.Worker.Engine.Containers.Forwarding;
 using Orchestrator.Worker.Engine.Containers.Health;
 using Orchestrator.Worker.Engine.Containers.Payloads;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Engine.Containers.Supervision;
 
 namespace Orchestrator.Worker.Engine.Containers;
@@ -84,6 +86,43 @@ internal sealed partial class ContainerSupervisor
 
     /// <summary>Completes when the ended run has left all networks. Calls that wait for the exit return before that.</summary>
     internal Task SettledAsync(CancellationToken stop) => inbox.InvokeAsync("settle", () => run.Settled, stop);
+
+    /// <summary>Records that the stop that follows is a client's.</summary>
+    internal Task AnnounceClientStopAsync(string? signal, CancellationToken stop) => inbox.InvokeAsync("announce a stop", () =>
+    {
+        if (signal is not null)
+            _ = ParseSignal(signal); // a stop that is refused must leave no mark
+        if (recorded.State.Status == ContainerStatus.Running)
+            recorded.Keep(recorded.State with { StoppedByClient = true });
+        return Task.CompletedTask;
+    }, stop);
+
+    /// <summary>Refuses all later starts.</summary>
+    internal Task RetireAsync(CancellationToken stop) => inbox.InvokeAsync("retire", () =>
+    {
+        if (!recorded.State.IsRetired)
+            recorded.Keep(recorded.State with { IsRetired = true });
+        return Task.CompletedTask;
+    }, stop);
+
+    /// <summary>
+    /// Exchanges this new container's writable layer with that of an ended one, so each has a layer at any time. The record comes first,
+    /// and a second call after a crash completes the exchange without undoing it.
+    /// </summary>
+    /// <exception cref="ContainerConflictException">The other container runs.</exception>
+    internal Task InheritLayerAsync(ContainerSupervisor former, CancellationToken stop) => inbox.InvokeAsync(
+        "inherit a layer", () => former.inbox.InvokeAsync("pass on its layer", () =>
+        {
+            if (former.Snapshot.IsRunning)
+                throw new ContainerConflictException($"container {former.Id} is running");
+            using var layer = FileOps.OpenDirectory(former.recorded.Directory.Upper);
+            var inode = Inodes.Status(layer).Inode;
+            var inherited = recorded.State.Inherited ?? StatePlan.LayerOf(former.recorded.State, inode);
+            recorded.Set(recorded.State with { Inherited = inherited });
+            if (inherited.Inode == inode)
+                Inodes.Exchange(former.recorded.Directory.Upper, recorded.Directory.Upper);
+            return Task.CompletedTask;
+        }, CancellationToken.None), stop);
 
     internal Task RenameAsync(string name, CancellationToken stop) => inbox.InvokeAsync("rename", () =>
     {

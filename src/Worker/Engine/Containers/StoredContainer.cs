@@ -130,6 +130,15 @@ public sealed record StoredState
     /// <summary>A user stopped the container.</summary>
     public bool StoppedByUser { get; init; }
 
+    /// <summary>A client of the API has stopped the container, and may start it again. Neither a kill nor the agent sets it.</summary>
+    public bool StoppedByClient { get; init; }
+
+    /// <summary>Its task has ended, so another container may have its addresses, volumes and files. It never starts again.</summary>
+    public bool IsRetired { get; init; }
+
+    /// <summary>Set if the container has the writable layer of an earlier one.</summary>
+    public InheritedLayer? Inherited { get; init; }
+
     public int RestartCount { get; init; }
 
     /// <summary>The removal in progress includes the container's anonymous volumes.</summary>
@@ -149,6 +158,12 @@ public sealed record StoredState
     /// </summary>
     public IReadOnlyList<StoredAttachment> Attached { get => field ?? []; init; } = [];
 }
+
+/// <summary>A writable layer that a container has taken over, and the end of the run that left it.</summary>
+/// <param name="Inode">That of the layer's directory. After a crash, it shows whether the directory has moved yet.</param>
+/// <param name="WasCompleted">The program had exited with 0 by itself.</param>
+/// <param name="WasKilled">The program had no time to clean up.</param>
+public sealed record InheritedLayer(ulong Inode, bool WasCompleted, bool WasKilled);
 
 /// <summary>An address that a manager assigned to the container, and the names that resolve to it.</summary>
 public sealed record StoredAttachment(string NetworkId, string Address, IReadOnlyList<string> Aliases)

@@ -30,6 +30,8 @@ internal static class Faults
         ["a missing image"] = OfTasks(TaskImageMissing, TaskState.Preparing, "denied"),
         ["a rejected task"] = OfTasks(TaskRejected, TaskState.Rejected, "no such directory"),
         ["a failing readiness check"] = OfTasks(TaskNotReady, new() { State = TaskState.Starting, NotReady = true, Err = "no quorum" }),
+        ["a container that stays stopped"] = OfTasks(
+            TaskStopped, new() { State = TaskState.Running, NotReady = true, Err = "stopped", Cause = TaskStopped.Code }),
         ["a wrong port"] = OfTasks(
             TaskWrongPort,
             new() { State = TaskState.Running, PortMismatch = new() { Closed = ["80/tcp"], Open = ["81/tcp"], IsTotal = true } }),

@@ -42,6 +42,28 @@ public sealed class ServiceEntryTests
     }
 
     [Theory]
+    [InlineData("", "shop_web", "shop-web-1", null)]
+    [InlineData("'Mounts':[{'Type':'bind','Source':'/srv','Target':'/srv'}]", "shop_web", "shop-web-1", 403)]
+    [InlineData("", "bank_db", "bank-db-1", 404)]
+    public async Task The_names_of_Compose_give_a_deployer_no_further_container(string container, string name, string numbered, int? status)
+    {
+        var scene = await DeployAsync(container);
+        var cluster = new Scene(scene.State);
+        cluster.Update(scene.State.ServiceIndex.Named(name)!.Id, spec => spec with
+        {
+            Labels = new Dictionary<string, string>(spec.Labels) { ["orch.dialect"] = "compose", ["orch.container_name"] = "mine" },
+        });
+
+        Assert.All(["mine", numbered], (string alias) =>
+        {
+            Assert.Equal(name, TaskContainers.TryFind(cluster.State, alias, TaskNaming.Any)?.ServiceName);
+            var refusal = Record.Exception(
+                () => UserAccess.FindContainer(cluster.State, scene.User("ci").Spec, alias, TaskNaming.Any, enters: true));
+            Assert.Equal(status, ((ApiException?)refusal)?.Status);
+        });
+    }
+
+    [Theory]
     [InlineData("shop_my.api")]
     [InlineData("shop_busybox1.24")]
     public async Task The_tasks_of_a_service_with_a_dot_are_found_by_their_names(string name)

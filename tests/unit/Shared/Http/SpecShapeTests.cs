@@ -11,13 +11,14 @@ public sealed class SpecShapeTests
     [Theory]
     [InlineData("Service", typeof(Service),
         "PreviousSpec AutoscaleStatus SpecVersion ScheduleStatus PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses SharesVolumes "
-        + "Migration TemplateVersion ScaledFrom FormerWriters IsStopped IsPruned FailingRequests")]
+        + "Migration TemplateVersion InheritedHostnames ScaledFrom FormerWriters IsStopped IsPruned FailingRequests")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),
-        "NetworksAttachments HostPorts SpecVersion Run ServiceName NotBefore RunningSince Relief Handover Penalties Volumes EarlierFailures")]
+        "NetworksAttachments HostPorts SpecVersion Run ServiceName NotBefore RunningSince Relief Handover Penalties Volumes "
+        + "EarlierFailures SlotHostname")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus),
-        "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills Cause")]
+        "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills CleanStart Cause")]
     [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription),

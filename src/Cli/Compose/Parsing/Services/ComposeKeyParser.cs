@@ -55,7 +55,7 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
                 + $"change that, which replaces its tasks, add deploy: {{labels: {{{ComposeRules.Label}: {ComposeRules.Keys}}}}}");
         }
 
-        service = rules.Apply(service, OnFailure);
+        service = names.WithNameLabel(rules.Apply(service, OnFailure));
         return service with { FollowsSwarm = rules.IgnoresKeys || !Dialect.IsCompose(service.ServiceLabels) };
     }
 

@@ -26,6 +26,20 @@ internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IR
         return service with { Labels = labels, Networks = WithContainerName(service) };
     }
 
+    /// <summary>Records the name for the Engine API, which cannot distinguish it from the service's other aliases.</summary>
+    /// <param name="service">It has the labels of its rules.</param>
+    internal ComposeService WithNameLabel(ComposeService service)
+    {
+        var isNamed = !rules.IgnoresKeys && !service.Mode.IsJob && Dialect.IsCompose(service.ServiceLabels);
+        if (!isNamed || body.Take("container_name") is not ScalarNode { Text: { Length: > 0 } name })
+            return service;
+        var labels = new Dictionary<string, string>(service.ServiceLabels, StringComparer.Ordinal)
+        {
+            [ComposeRules.ContainerNameLabel] = name,
+        };
+        return service with { ServiceLabels = labels };
+    }
+
     private IReadOnlyList<ComposeAttachment> WithContainerName(ComposeService service)
     {
         if (body.Take("container_name") is not ScalarNode { Text: { Length: > 0 } name } || name == service.Name

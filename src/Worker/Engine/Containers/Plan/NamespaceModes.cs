@@ -99,7 +99,8 @@ internal sealed record NamespaceModes
             "conflicting options: domainname and the UTS mode");
         if (ContainerOf(modes.Network) is not null)
         {
-            Refuse(!string.IsNullOrEmpty(config.Hostname), "NetworkMode", "conflicting options: hostname and the network mode");
+            Refuse(!string.IsNullOrEmpty(config.Hostname) && !config.Labels.ContainsKey(TaskLabels.TaskId), "NetworkMode",
+                "conflicting options: hostname and the network mode");
             Refuse(host.Dns.Count + host.DnsOptions.Count + host.DnsSearch.Count > 0, "NetworkMode",
                 "conflicting options: dns and the network mode");
             Refuse(host.ExtraHosts.Count > 0, "NetworkMode", "conflicting options: custom host-to-IP mapping and the network mode");

@@ -63,6 +63,7 @@ internal sealed record RecoveryPlan(ImmutableArray<RecoveredContainer> Keep, Imm
                 Pid = record.Pid,
                 StartedAt = record.StartedAt,
                 StoppedByUser = state.Status == ContainerStatus.Running && state.StoppedByUser,
+                StoppedByClient = state.Status == ContainerStatus.Running && state.StoppedByClient,
             };
             return new RecoveredContainer(container, taken, WasRunning: true, Changed: true);
         }

@@ -28,6 +28,7 @@ internal static class StatePlan
         EndedByOomKill = false,
         ExitUnknown = false,
         StoppedByUser = false,
+        StoppedByClient = false,
         StartedAt = run.Process.StartedAt,
         RestartCount = restarts,
         Health = health,
@@ -66,6 +67,11 @@ internal static class StatePlan
         Error = exit.Unknown ? "the exit code is unknown, because nothing saw the container end" : "",
         FinishedAt = exit.ExitedAt,
     };
+
+    /// <summary>Describes the layer of a container that has ended. A signal gives the exit code 128 plus its number.</summary>
+    internal static InheritedLayer LayerOf(StoredState ended, ulong inode) => new(
+        inode, WasCompleted: ended is { ExitCode: 0, StoppedByUser: false },
+        WasKilled: ended is { ExitUnknown: true } or { ExitCode: > 128 and < 160 });
 
     private static long OomKills(ContainerExit exit) => Math.Max(exit.OomKills, exit.OomKilled ? 1 : 0);
 }
