@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Problems;
@@ -30,7 +31,7 @@ internal sealed class ServiceStatuses(ClusterState state)
 
         foreach (var task in Lost(service.Id).Where(t => t.JobIteration == iteration))
             (running, live) = (running - (task.Status.State == TaskState.Running ? 1 : 0), live - (task.IsLive ? 1 : 0));
-        var notReady = NotReady(service.Id);
+        var notReady = NotReady(service);
         var mode = service.Spec.Mode;
         var replicas = ReplicaCount.For(service);
         return new()
@@ -51,12 +52,13 @@ internal sealed class ServiceStatuses(ClusterState state)
     }
 
     /// <summary>A task that is not ready has an error, so only slots with errors are read.</summary>
-    private List<ServiceTask> NotReady(ServiceId service)
+    private List<ServiceTask> NotReady(Service service)
     {
-        var index = state.Tasks.IndexFor(service);
-        return !index.Templates.Any(static t => t.Template.ContainerSpec?.Orch?.Readiness is not null) ? [] :
+        var index = state.Tasks.IndexFor(service.Id);
+        var mayBeStopped = index.SlotsWithErrors.Count > 0 && Dialect.IsCompose(service.Spec.Labels);
+        return !mayBeStopped && !index.Templates.Any(static t => t.Template.ContainerSpec?.Orch?.Readiness is not null) ? [] :
         [
-            .. index.SlotsWithErrors.Keys.SelectMany(slot => state.Tasks.InSlot(service, slot))
+            .. index.SlotsWithErrors.Keys.SelectMany(slot => state.Tasks.InSlot(service.Id, slot))
                 .Where(t => t is { Status.NotReady: true, OccupiesNode: true } && !state.NodeIndex.Down.ContainsKey(t.NodeId)),
         ];
     }

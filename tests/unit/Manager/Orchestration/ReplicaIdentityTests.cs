@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Dispatch.Endpoints;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
@@ -98,6 +99,17 @@ public sealed class ReplicaIdentityTests
 
         Assert.NotEqual(first, Crash().NodeId);
         Assert.Empty(FormerContainers.List(scene.State, Live with { NodeId = first }));
+    }
+
+    [Fact]
+    public void A_stopped_container_keeps_its_task_and_does_not_count_as_running()
+    {
+        var id = Start(Compose());
+        var stopped = new ServiceTaskStatus { State = TaskState.Running, NotReady = true, Err = "stopped", Cause = "TaskStopped" };
+        scene.Report(Live, stopped, rules);
+        Run();
+        Assert.True(Assert.Single(scene.Tasks).IsLive);
+        Assert.Equal(0UL, new ServiceStatuses(scene.State).For(scene.State.Services[id]).RunningTasks);
     }
 
     [Theory]
