@@ -70,10 +70,11 @@ internal sealed class PayloadApi(ClusterAccess access)
             var found = Find(r);
             var version = r.Number("version");
             var spec = await r.BodyAsync<TSpec>();
+            var relabelled = spec.Data is [] ? spec with { Data = null } : spec; // some clients send the data that they lack as empty
             await access.ProposeAsync(
                 DeployedStack(found, spec) is { } stack
                     ? Replace(found, version, spec) with { DeployedStack = stack }
-                    : calls.Update(found.Id, version, spec),
+                    : calls.Update(found.Id, version, relabelled),
                 r);
             await r.ReplyAsync(200);
         });

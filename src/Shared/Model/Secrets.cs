@@ -1,9 +1,10 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The name, labels and bytes of a secret or config. No API response contains a secret's bytes.</summary>
-public abstract record PayloadSpec
+public abstract record PayloadSpec : IWritesEmpty
 {
     public string Name { get => field ?? ""; init; } = "";
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
@@ -11,6 +12,9 @@ public abstract record PayloadSpec
     public byte[]? Data { get; init; }
     /// <summary>Null, or <c>golang</c>: the data is a template that the task's host fills in.</summary>
     public LogDriver? Templating { get; init; }
+
+    /// <summary>In a stack, empty data is an empty file, and absent data means the stored data.</summary>
+    bool IWritesEmpty.WritesEmpty(object collection) => ReferenceEquals(collection, Data);
 }
 
 /// <summary>A secret's name, labels and data, and the request of <c>POST /secrets/create</c>.</summary>

@@ -221,6 +221,8 @@ internal static class Preflight
         {
             var where = $"{(payload is SecretSpec ? "secrets" : "configs")}.{payload.Name}";
             problems.AddRange(PayloadValidation.Check(payload, dataNeeded: false).Select(p => p with { Where = $"{where}.{p.Where}" }));
+            if (payload.Data is [])
+                problems.AddRange(ClusterCapabilities.EmptyPayloads.Check(state.NodeIndex.Outdated.Values, $"{where}.Data"));
         }
 
         var volumes = new VolumeSettingChecks(state, deploy.Spec, deploy.Name);

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Compatibility;
 
@@ -181,6 +182,15 @@ public static partial class ClusterCapabilities
     {
         IsUsedBy = spec => spec.Name.Contains('.', StringComparison.Ordinal),
     });
+
+    /// <summary>An older manager would refuse every update of such a service.</summary>
+    public static ClusterCapability LongNames { get; } = Add(new("a service's name of more than 63 characters", Release14, Managers)
+    {
+        IsUsedBy = spec => spec.Name.Length > ServiceSpecValidation.MaxNameLength && Dialect.IsCompose(spec.Labels),
+    });
+
+    /// <summary>An older manager would write such data as absent, which means the stored data.</summary>
+    public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 
     /// <summary>The cluster keeps a deploy's state, runs its migrations first, and rolls the whole stack back.</summary>
     public static ClusterCapability Deploys { get; } = Add(new("run: before-deploy or on_failure: rollback", Release12, Managers)

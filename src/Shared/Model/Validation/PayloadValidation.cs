@@ -11,7 +11,7 @@ public static class PayloadValidation
 
     public static IReadOnlyList<Problem> Check(PayloadSpec spec) => Check(spec, dataNeeded: true);
 
-    /// <param name="dataNeeded">False in a stack, where a secret without data refers to an existing one.</param>
+    /// <param name="dataNeeded">False in a stack, where a secret without data refers to an existing one, and a file may be empty.</param>
     public static IReadOnlyList<Problem> Check(PayloadSpec spec, bool dataNeeded)
     {
         var found = new ProblemCollector();
@@ -24,7 +24,8 @@ public static class PayloadValidation
             found.Add("Driver",
                 $"secret driver '{driver.Name}' is not supported: orch keeps a secret's data itself, so give Data and no driver");
         else if (spec.Data is { } data)
-            found.When(data.Length is 0 || data.Length >= max, "Data", $"{noun} data must be larger than 0 and less than {max} bytes");
+            found.When((data.Length is 0 && dataNeeded) || data.Length >= max, "Data",
+                $"{noun} data must be larger than 0 and less than {max} bytes");
         else
             found.When(dataNeeded, "Data", $"{noun} data must be larger than 0 and less than {max} bytes");
         if (spec.Templating is { Name: not "" } templating)

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Scheduling;
@@ -12,6 +13,9 @@ public static class ServiceSpecValidation
 {
     internal const int MaxNameLength = 63;
 
+    /// <summary>The services of a Compose file call each other by their keys, so the full name need not fit into a label of DNS.</summary>
+    private const int MaxComposeNameLength = 127;
+
     private const long MinMemory = 4 << 20;
     private const long MinNanoCpus = 1_000_000;
     internal const ulong MaxTasks = 100_000;
@@ -19,7 +23,7 @@ public static class ServiceSpecValidation
     public static IReadOnlyList<Problem> Check(ServiceSpec spec)
     {
         var found = new ProblemCollector();
-        Name(found, spec.Name);
+        Name(found, spec.Name, Dialect.IsCompose(spec.Labels) ? MaxComposeNameLength : MaxNameLength);
         Mode(found, spec.Mode);
         if (spec.TaskTemplate.ContainerSpec is { } container)
             ContainerSpecValidation.Check(found, container);
@@ -62,12 +66,12 @@ public static class ServiceSpecValidation
             found.Add("Orch.DependsOn", $"service {twice.Key} is listed twice as a dependency");
     }
 
-    private static void Name(ProblemCollector found, string name)
+    private static void Name(ProblemCollector found, string name, int maxLength)
     {
         if (name.Length == 0)
             found.Add("Name", "a service needs a name");
-        else if (name.Length > MaxNameLength)
-            found.Add("Name", $"name '{name}' is longer than {MaxNameLength} characters");
+        else if (name.Length > maxLength)
+            found.Add("Name", $"name '{name}' is longer than {maxLength} characters");
         else if (name.StartsWith("tasks.", StringComparison.OrdinalIgnoreCase))
             found.Add("Name", $"name '{name}' must not begin with 'tasks.': in DNS, such a name means the tasks of another service");
         else if (!name.Split('.').All(IsName))

@@ -28,6 +28,15 @@ public sealed class PayloadVersionTests : AppliedApiScene
     }
 
     [Fact]
+    public async Task A_file_that_has_become_empty_replaces_the_stored_data()
+    {
+        await DeployAsync(Shop("one"));
+        await DeployAsync(Shop(""));
+        Assert.Equal("", SecretOf("shop_web"));
+        Assert.Equal(["secret shop_key unchanged", "service shop_web unchanged"], await DeployAsync(Shop("")));
+    }
+
+    [Fact]
     public async Task A_stack_that_was_read_back_and_given_new_data_updates_its_service_once()
     {
         await DeployAsync(Shop("one"));
