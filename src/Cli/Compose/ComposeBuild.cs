@@ -27,7 +27,7 @@ internal sealed record ComposeBuild
     /// <summary>Whether the build asks registries for newer base images.</summary>
     public bool Pull { get; init; }
 
-    /// <summary>Further folders or URLs, by the name that the Dockerfile uses.</summary>
+    /// <summary>Further folders, URLs or <c>service:NAME</c>, by the name that the Dockerfile uses.</summary>
     public IReadOnlyList<PairNode> Contexts { get; init; } = [];
 
     /// <summary>The name of a reference's file is the secret's id in the Dockerfile.</summary>
@@ -59,6 +59,11 @@ internal sealed record ComposeBuild
     /// <summary>Whether the daemon fetches a context: a repository, an archive or an image. Any other context is a path.</summary>
     internal static bool IsUrl(string context) =>
         context.Contains("://", StringComparison.Ordinal) || context.StartsWith("git@", StringComparison.Ordinal);
+
+    /// <summary>The key of the service whose image is a further context; null for any other context.</summary>
+    internal static string? ServiceOf(string? context) => context?.Split(':', 2) is ["service", var key] ? key : null;
+
+    internal IEnumerable<string> ListBaseServices() => Contexts.Select(context => ServiceOf(context.Value)).OfType<string>();
 
     private IEnumerable<(string List, string Name, string? Value)> ListItems() =>
     [

@@ -35,6 +35,9 @@ internal sealed record ComposeFile
     /// <summary>The sources of bind mounts, and the anonymous volumes that are written in the long form.</summary>
     public IReadOnlyDictionary<string, ComposePath> Paths { get; init; } = new Dictionary<string, ComposePath>();
 
+    /// <summary>The mounts that new services would have in place of their own if <c>COMPOSE_PROJECT_NAME</c> were not set.</summary>
+    public IReadOnlyList<Mount> MountsWithoutProjectName { get; init; } = [];
+
     /// <summary>The commit of the file's checkout. Only a deploy looks for it.</summary>
     public GitCommit? Commit { get; init; }
 
@@ -185,6 +188,9 @@ internal sealed record ComposePayload
 
     /// <summary>The data from its file, its variable or the stack file itself; null if it is external.</summary>
     public byte[]? Data { get; init; }
+
+    /// <summary>The permission bits of its file; null without one.</summary>
+    public UnixFileMode? SourceMode { get; init; }
     public string? TemplateDriver { get; init; }
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 
@@ -192,4 +198,8 @@ internal sealed record ComposePayload
 }
 
 /// <summary>A service's use of a secret or config, which appears in the container as <paramref name="File"/>.</summary>
-internal sealed record ComposeReference(string Source, SourceLocation At, ReferenceFile File);
+internal sealed record ComposeReference(string Source, SourceLocation At, ReferenceFile File)
+{
+    /// <summary>The stack file states the mode.</summary>
+    public bool HasMode { get; init; }
+}

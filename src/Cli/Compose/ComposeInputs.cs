@@ -22,6 +22,21 @@ internal sealed record ComposeInputs
     /// <summary>Null if the files are not read for a deploy.</summary>
     public DeployedStack? Deployed { get; init; }
 
+    /// <summary>The name of the stack, if the files are not read for a deploy.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The files with variables, of which later ones win. Null: <c>.env</c> in <see cref="Folder"/>.</summary>
+    public IReadOnlyList<ComposeText>? EnvFiles { get; init; }
+
+    /// <summary>The enabled profiles. Empty: those of <c>COMPOSE_PROFILES</c>.</summary>
+    public IReadOnlyList<string> Profiles { get; init; } = [];
+
+    /// <summary>Gives the permission bits of a file by its absolute path; null if they are not known.</summary>
+    public Func<string, UnixFileMode?> FindMode { get; init; } = static _ => null;
+
+    /// <summary><see cref="ComposeReader"/> chooses it for the stack.</summary>
+    internal EnvSyntax EnvSyntax { get; init; } = EnvSyntax.Compose;
+
     /// <summary>Leaves variables as they are in the files.</summary>
     public bool KeepsVariables { get; init; }
 

@@ -15,9 +15,85 @@ internal static class ComposeReader
 {
     internal static ComposeResult Read(ComposeInputs inputs)
     {
+        var keepsReading = KeepsFormerReading(inputs);
+        if (keepsReading)
+            inputs = inputs with { EnvSyntax = EnvSyntax.Basic };
+        var project = new ProjectName(inputs);
+        var named = Read(inputs, project);
+        if (!project.IsSupplied || inputs.Deployed is not { } stack)
+            return named;
+        var unnamed = Read(inputs, project: null);
+        if ((named.File ?? unnamed.File)?.Dialect?.Value == Dialect.Swarm)
+            return unnamed;
+        if (unnamed.File is null)
+            return named;
+        if (keepsReading)
+            return unnamed with { Warnings = [.. unnamed.Warnings, ProjectName.DescribeUnset(stack)] };
+        return named.File is { } file ? named with { File = ProjectName.WithOtherMounts(file, unnamed.File, stack) } : named;
+    }
+
+    /// <summary>
+    /// Whether the stack runs with what an earlier release or another client has read from its files. An unchanged file must not give it
+    /// other volumes or passwords, so only a stated dialect ends that.
+    /// </summary>
+    internal static bool KeepsFormerReading(ComposeInputs inputs)
+    {
+        if (inputs.Deployed?.Services.Any(service => Dialect.FromLabels(service.Labels) is null) != true)
+            return false;
+        return !ListDocuments(inputs).Any(file => (file.Find(ComposeNames.Extension)?.Value as MappingNode)?.Find("dialect") is not null);
+    }
+
+    /// <summary>Only merges the files. What they mean may depend on variables that are not filled in, so it is not checked.</summary>
+    internal static (MappingNode? Source, IReadOnlyList<Problem> Problems) Merge(ComposeInputs inputs)
+    {
         var problems = new ProblemList();
-        var file = Load(inputs, problems, (source, context) =>
+        var merged = Load(inputs, project: null, problems, (source, _) => problems.Any ? null : source);
+        return (merged, problems.InOrder([.. inputs.Files.Select(f => f.Name)]));
+    }
+
+    /// <summary>
+    /// The stack's name alone, which is needed before its stored variables. Null if the files have none. Reading them reports their
+    /// problems.
+    /// </summary>
+    internal static string? ReadName(ComposeInputs inputs)
+    {
+        if (ListDocuments(inputs).LastOrDefault(file => file.Find("name") is not null) is not { } document)
+            return null;
+        var (problems, budget) = (new ProblemList(), new StackBudget());
+        try
         {
+            var filled = new Interpolation(Variables(inputs, problems, budget), problems, budget).Apply(document.Find("name")!.Value);
+            return filled is ScalarNode { IsNull: false } value && !problems.Any ? value.Text : null;
+        }
+        catch (StackLimitException)
+        {
+            return null; // reading the files in full meets the same limit
+        }
+    }
+
+    /// <summary>A variable of the shell or the env files; null if it is empty. Reading the files reports their problems.</summary>
+    internal static string? FindVariable(ComposeInputs inputs, string name)
+    {
+        try
+        {
+            return Variables(inputs, new ProblemList(), new StackBudget())(name) is { Length: > 0 } value ? value : null;
+        }
+        catch (StackLimitException)
+        {
+            return null; // reading the files in full meets the same limit
+        }
+    }
+
+    /// <summary>A mistake in one file must not hide the name in another: every stored variable would be reported as missing too.</summary>
+    private static IEnumerable<MappingNode> ListDocuments(ComposeInputs inputs) => inputs.Files.SelectMany(
+        file => ComposeYaml.ParseAll(file.Name, FileText.Read(file.Name, file.Bytes.Span, new()) ?? "", new()) ?? []);
+
+    private static ComposeResult Read(ComposeInputs inputs, ProjectName? project)
+    {
+        var problems = new ProblemList();
+        var file = Load(inputs, project, problems, (source, context) =>
+        {
+            source = BoundVolumes.Apply(source, problems, context.Budget);
             var read = new ComposeFileParser(context).Read(MountExpansion.Apply(source, problems, context.Budget));
             VolumeChecks.Check(read, problems);
             RouteFileChecks.Check(read, problems);
@@ -27,64 +103,16 @@ internal static class ComposeReader
         return new ComposeResult(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings);
     }
 
-    /// <summary>Only merges the files. What they mean may depend on variables that are not filled in, so it is not checked.</summary>
-    internal static (MappingNode? Source, IReadOnlyList<Problem> Problems) Merge(ComposeInputs inputs)
-    {
-        var problems = new ProblemList();
-        var merged = Load(inputs, problems, (source, _) => problems.Any ? null : source);
-        return (merged, problems.InOrder([.. inputs.Files.Select(f => f.Name)]));
-    }
-
-    /// <summary>
-    /// The stack's name alone, which is needed before its stored variables. Null if the files have none. <see cref="Read"/> reports their
-    /// problems.
-    /// </summary>
-    internal static string? ReadName(ComposeInputs inputs)
-    {
-        var budget = new StackBudget { At = new SourceLocation(inputs.Files[0].Name, 1, 1) };
-        try
-        {
-            foreach (var file in inputs.Files.Reverse())
-            {
-                // A mistake in another file must not hide the name: every stored variable would be reported as missing too.
-                var problems = new ProblemList();
-                if (FileText.Read(file.Name, file.Bytes.Span, problems) is not { } text
-                    || ComposeYaml.Parse(file.Name, text, problems) is not { } parsed || parsed.Find("name") is not { } name)
-                    continue;
-                var filled = new Interpolation(Variables(inputs, problems, budget), problems, budget)
-                    .Apply(parsed with { Entries = [name] });
-                return filled.Find("name")?.Value is ScalarNode { IsNull: false } value && !problems.Any ? value.Text : null;
-            }
-        }
-        catch (StackLimitException)
-        {
-            // Reading the files in full meets the same limit.
-        }
-
-        return null;
-    }
-
-    /// <summary>Whether the shell or <c>.env</c> gives the variable a value. <see cref="Read"/> reports their problems.</summary>
-    internal static bool HasVariable(ComposeInputs inputs, string name)
-    {
-        try
-        {
-            return Variables(inputs, new ProblemList(), new StackBudget())(name) is { Length: > 0 };
-        }
-        catch (StackLimitException)
-        {
-            return false; // reading the files in full meets the same limit
-        }
-    }
-
     /// <summary>Merges the files and interprets the document. Returns null if the files give no result or exceed a limit.</summary>
-    private static T? Load<T>(ComposeInputs inputs, ProblemList problems, Func<MappingNode, ParserContext, T?> interpret)
+    private static T? Load<T>(
+        ComposeInputs inputs, ProjectName? project, ProblemList problems, Func<MappingNode, ParserContext, T?> interpret)
         where T : class
     {
         var budget = new StackBudget { At = new SourceLocation(inputs.Files[0].Name, 1, 1) };
         try
         {
-            var variables = Variables(inputs, problems, budget);
+            var ofUser = Variables(inputs, problems, budget);
+            var variables = project?.AddTo(ofUser, problems) ?? ofUser;
             var folder = new StackFolder(inputs.Folder, Path.GetDirectoryName(inputs.Files[0].Name) ?? "");
             return new StackLoader(inputs, problems, budget).Load(inputs.Files, folder, variables, []) is { } merged
                 ? interpret(ComposeMerge.RemoveResetKeys(merged), new ParserContext(inputs, variables, problems) { Budget = budget })
@@ -97,23 +125,33 @@ internal static class ComposeReader
         }
     }
 
-    /// <summary>Variables come from the environment first, then from the cluster, then from <c>.env</c> beside the first file.</summary>
+    /// <summary>Variables come from the environment first, then from the cluster, then from the env files.</summary>
     private static Func<string, string?> Variables(ComposeInputs inputs, ProblemList problems, StackBudget budget)
     {
-        var path = Path.Combine(inputs.Folder, ".env");
         var fromFile = new Dictionary<string, string>(StringComparer.Ordinal);
-        if (inputs.ReadText(path, ".env", problems, budget) is { } text)
+        foreach (var file in inputs.EnvFiles ?? [new(".env", inputs.Read(Path.Combine(inputs.Folder, ".env"), budget), null)])
         {
-            foreach (var (name, value) in EnvFile.Parse(".env", text, InEnvFile, problems, budget))
+            var text = FileText.Read(file.Name, file.Bytes.Span, problems) ?? "";
+            foreach (var (name, value) in EnvFile.Parse(file.Name, text, InEnvFile, problems, budget, inputs.EnvSyntax))
             {
                 if (value is not null)
                     fromFile[name] = value;
             }
         }
-        return name => OfShellOrCluster(name) ?? fromFile.GetValueOrDefault(name);
+        return Find;
+
+        string? Find(string name)
+        {
+            var written = fromFile.GetValueOrDefault(name);
+            var isInNamedFile = inputs.EnvFiles is not null && written is not null;
+            if (isInNamedFile && inputs.Stored(name) is { } stored && stored != written)
+                problems.Warn($"The value of {name} that the cluster keeps for the stack replaces the env file's.");
+            return OfShellOrCluster(name) ?? written;
+        }
 
         // A value that the file builds from its own default must get the stored variable that replaces that default.
-        string? InEnvFile(string name, string? earlier) => inputs.Stored(name) is null ? earlier ?? OfShell(name) : OfShellOrCluster(name);
+        string? InEnvFile(string name, string? earlier) =>
+            inputs.Stored(name) is null ? earlier ?? OfShell(name) ?? fromFile.GetValueOrDefault(name) : OfShellOrCluster(name);
 
         // A variable that is left over in a shell must not replace a production value without a word.
         string? OfShellOrCluster(string name)

@@ -60,7 +60,12 @@ internal sealed partial class TrialCluster(LabCluster lab, string trees) : IDisp
                        let kind = section.Groups["kind"].Value
                        from name in Names(External(), section.Value)
                        where name != "host"
-                       select kind == "network" ? $"network create --driver overlay {name}" : $"{kind} create {name} -";
+                       select kind switch
+                       {
+                           "network" => $"network create --driver overlay {name}",
+                           "volume" => $"volume create {name}",
+                           _ => $"{kind} create {name} -",
+                       };
         foreach (var command in commands.Where(created.Add))
             await (command.EndsWith('-') ? orch.WithInput("NAME=value") : orch).RunAsync(command);
     }
@@ -167,7 +172,7 @@ internal sealed partial class TrialCluster(LabCluster lab, string trees) : IDisp
     [GeneratedRegex("""image: ["']?(\$\{\w+:-)?(?<name>([\w.:-]+/)*[\w.-]+)(:(?<tag>[\w.-]+))?""", RegexOptions.ExplicitCapture)]
     private static partial Regex Image();
 
-    [GeneratedRegex(@"^(?<kind>secret|config|network)s:.*(\n .*)*", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^(?<kind>secret|config|network|volume)s:.*(\n .*)*", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex Section();
 
     [GeneratedRegex(@"(?<name>[\w-]+):[\s{]+external: true", RegexOptions.ExplicitCapture)]

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -10,16 +11,25 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// </param>
 internal sealed record StackBuildInputs(BuildInputs Inputs, IReadOnlyList<BuildBlocker> Blockers)
 {
-    internal static StackBuildInputs Find(Invocation call, ComposeFile file, string service, ComposeBuild build)
+    internal static StackBuildInputs Find(Invocation call, ComposeFile file, string stack, string service, ComposeBuild build)
     {
         var (inputs, blockers) = (new BuildInputs(), build.Blockers.ToList());
         foreach (var (name, context, at) in build.Contexts.Where(c => !blockers.Exists(o => o.At == c.At)).ToList())
-            AddBlocker(at, $"additional_contexts.{name}", inputs.AddContext(call, name, context!));
+            AddBlocker(at, $"additional_contexts.{name}", AddContext(name, context!));
         foreach (var (name, socket, at) in build.Agents)
             AddBlocker(at, $"ssh.{name}", inputs.AddAgent(call, name, socket));
         foreach (var secret in build.Secrets)
             AddBlocker(secret.At, $"secrets.{secret.Source}", AddSecret(inputs, secret, file));
         return new(inputs, blockers);
+
+        string? AddContext(string name, string context)
+        {
+            if (ComposeBuild.ServiceOf(context) is not { } key)
+                return inputs.AddContext(call, name, context);
+            return file.Services.FirstOrDefault(other => other.Name == key) is { } found
+                ? inputs.AddContext(call, name, $"docker-image://{StackConversion.ImageOf(found, stack)}")
+                : $"the file has no service '{key}', or its profiles are not enabled";
+        }
 
         void AddBlocker(SourceLocation at, string key, string? problem)
         {

@@ -16,14 +16,14 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal sealed class StackBuilds(Invocation call, ComposeFile file, string stack, TerminalWriter output, bool asksRegistries)
 {
     /// <returns>The results by the image's name. Null: the daemon reported none.</returns>
-    internal async Task<Dictionary<string, BuiltImage?>> RunAsync(CancellationToken stop)
+    internal async Task<Dictionary<string, BuiltImage?>> RunAsync(IEnumerable<ComposeService> chosen, CancellationToken stop)
     {
         var built = new Dictionary<string, BuiltImage?>(StringComparer.Ordinal);
-        var left = file.Services.Where(service => service.Build is not null).ToList();
+        var left = Order(chosen);
         while (left is [var service, ..])
         {
             left.RemoveAt(0);
-            var (inputs, blockers) = StackBuildInputs.Find(call, file, service.Name, service.Build!);
+            var (inputs, blockers) = StackBuildInputs.Find(call, file, stack, service.Name, service.Build!);
             var here = IsAlwaysBuilt(service) ? null : await call.FindLocalAsync(ImageOf(service), stop);
             if (!IsAlwaysBuilt(service) && await UsesExistingAsync(service, here, blockers, stop))
                 continue;
@@ -37,6 +37,33 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         }
 
         return built;
+    }
+
+    /// <summary>Keeps the order of the file, but puts the services whose images a build needs before it, chosen or not.</summary>
+    private List<ComposeService> Order(IEnumerable<ComposeService> chosen)
+    {
+        var left = file.Services.Where(service => service.Build is not null).ToDictionary(service => service.Name, StringComparer.Ordinal);
+        var (ordered, chain) = (new List<ComposeService>(), new Stack<string>());
+        foreach (var first in chosen.Select(service => service.Name).Where(left.ContainsKey))
+        {
+            chain.Push(first);
+            while (chain.TryPeek(out var name))
+            {
+                var service = left[name];
+                if (service.Build!.ListBaseServices().FirstOrDefault(left.ContainsKey) is not { } needed)
+                {
+                    ordered.Add(service);
+                    left.Remove(chain.Pop());
+                    continue;
+                }
+
+                if (chain.Contains(needed))
+                    throw new CommandException($"{service.Build.At}: the builds of {name} and {needed} need each other's images");
+                chain.Push(needed);
+            }
+        }
+
+        return ordered;
     }
 
     private static bool IsAlwaysBuilt(ComposeService service) => service.Image is null || service.Pull == PullPolicy.Build;

@@ -26,19 +26,19 @@ internal static class StackCommands
 
     private static Command Config(Shell shell)
     {
-        var files = Flags.List("--compose-file", "Path to a Compose file, or \"-\" to read from stdin", "strings", "-c");
+        var files = new StackFileFlags();
         var skip = Flags.Switch("--skip-interpolation", "Skip interpolation and output only merged config");
         var name = new Argument<string?>("STACK")
         {
             Arity = ArgumentArity.ZeroOrOne, Description = "The stack whose stored variables are used (default: 'name:' in the file)",
         };
         return new Command("config", "Outputs the final config file, after doing merges and interpolations")
-            .WithAction(shell, [files, skip, name], async (call, stop) =>
+            .WithAction(shell, [files.Files, files.EnvFiles, files.Profiles, skip, name], async (call, stop) =>
         {
             // Outside of a terminal the text is a file, which must keep its meaning.
             await (shell.IsTerminal ? shell.Out : shell.Out.Raw).WriteAsync(call.Get(skip)
-                ? await StackFiles.TemplateAsync(shell, call.Get(files))
-                : ComposeWriter.Write((await StackFiles.ReadConfigAsync(call, call.Get(files), call.Get(name), stop)).Source));
+                ? await StackFiles.TemplateAsync(files.Read(call))
+                : ComposeWriter.Write((await StackFiles.ReadConfigAsync(call, files.Read(call), call.Get(name), stop)).Source));
             return 0;
         });
     }

@@ -45,7 +45,7 @@ internal static class StackDeploy
 {
     internal static Command Create(Shell shell)
     {
-        var files = Flags.List("--compose-file", "Path to a Compose file, or \"-\" to read from stdin", "strings", "-c");
+        var files = new StackFileFlags();
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, and change nothing");
         var force = LossPrompt.ForceFlag();
@@ -60,19 +60,20 @@ internal static class StackDeploy
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
-            shell, [files, detach, dryRun, force, only, prune, quiet, resolve, auth, name], async (call, stop) =>
+            shell, [files.Files, detach, dryRun, files.EnvFiles, force, only, files.Profiles, prune, quiet, resolve, auth, name],
+            async (call, stop) =>
         {
             var began = shell.Time.GetTimestamp();
             if (call.Has(only) && call.Get(prune))
                 throw new CommandException("conflicting options: --only cannot be used with --prune");
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
-            var file = await StackFiles.ReadAsync(call, call.Get(files), call.Get(name), stop);
+            var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), call.Get(name), stop);
             var stack = Name(call.Get(name) ?? file.Name);
-            file = file with { Commit = await StackCommit.FindAsync(call, StackFiles.FolderOf(shell, call.Get(files)), stop) };
+            file = file with { Commit = await StackCommit.FindAsync(call, folder, stop) };
             var options = new DeployOptions
             {
                 Prune = call.Get(prune), Force = call.Get(force), Quiet = call.Get(quiet), Detach = call.Get(detach),
-                Project = new(shell, StackFiles.FolderOf(shell, call.Get(files))), Began = began,
+                Project = new(shell, folder), Began = began,
                 Skipped = call.Get(only) is { Length: > 0 } names ? ServiceSelection.ListSkipped(file, stack, names) : [],
             };
             return await (call.Get(dryRun)
@@ -89,7 +90,7 @@ internal static class StackDeploy
         var (began, selection) = (options.Began ?? call.Shell.Time.GetTimestamp(), new ServiceSelection(file, stack, options.Skipped));
         await call.WarnAsync(selection.ListWarnings());
         await images.SkipAsync(selection.Skipped, stack, stop);
-        await images.BuildAsync(selection.Chosen, stack, output, stop);
+        await images.BuildAsync(file, stack, output, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         await DialectLine.WriteAsync(output, file, stack);
         var mounts = new MountPreparer(call, file, stack, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };

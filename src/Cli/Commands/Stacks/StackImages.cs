@@ -71,7 +71,8 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
 
     internal async Task BuildAsync(ComposeFile file, string stack, TerminalWriter output, CancellationToken stop)
     {
-        foreach (var (image, result) in await new StackBuilds(call, file, stack, output, AsksRegistries).RunAsync(stop))
+        var chosen = file.Services.Where(service => !skipped.ContainsKey(StackConversion.NameOf(service, stack)));
+        foreach (var (image, result) in await new StackBuilds(call, file, stack, output, AsksRegistries).RunAsync(chosen, stop))
             built[image] = result;
     }
 

@@ -36,7 +36,7 @@ internal static class ComposeWriter
     {
         foreach (var (i, entry) in mapping.Entries.Index())
         {
-            text.Append(' ', i == 0 ? firstIndent : indent).Append(Quoted(entry.Key, plain: true)).Append(':');
+            text.Append(' ', i == 0 ? firstIndent : indent).Append(Quoted(entry.Key, plain: !entry.Key.All(char.IsAsciiDigit))).Append(':');
             Value(entry.Value, indent + 2, text);
         }
     }

@@ -16,8 +16,10 @@ internal static class StandaloneFile
     {
         var services = file.Services.ToDictionary(s => s.Name, StringComparer.Ordinal);
         var configs = file.Configs.ToDictionary(c => c.Key, StringComparer.Ordinal);
+        var secrets = file.Secrets.ToDictionary(s => s.Key, StringComparer.Ordinal);
         var document = file.Source
             .Change("services", all => all is MappingNode map ? map with { Entries = Each(map, services, Service) } : all)
+            .Change("secrets", all => all is MappingNode map ? map with { Entries = Each(map, secrets, (body, _) => body) } : all)
             .Change("configs", all => all is MappingNode map ? map with { Entries = Each(map, configs, Config) } : all);
         return new RelativePaths(absolute).ResolveFile(document);
     }

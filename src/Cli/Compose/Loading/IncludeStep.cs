@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model.Compose;
@@ -7,7 +8,7 @@ namespace Orchestrator.Cli.Compose.Loading;
 
 /// <summary>
 /// <c>include</c> (compose-spec, 14-include.md): adds the services, networks and other objects of stacks that have their own folders and
-/// variables. Included files are not merged: if two files define one name differently, that is a problem.
+/// variables. Definitions of one name are merged: the including file's keys win, and then those of the earlier included file.
 /// </summary>
 /// <param name="including">The absolute paths of the files that are being included, outermost first.</param>
 internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, ProblemList problems, ImmutableArray<string> including)
@@ -106,7 +107,7 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
             if (inputs.ReadText(path, shown, problems, files.Budget) is { } lines)
             {
                 foreach (var (name, value) in EnvFile.Parse(
-                    shown, lines, name => text.Variable(name) ?? found.GetValueOrDefault(name), problems, files.Budget))
+                    shown, lines, name => text.Variable(name) ?? found.GetValueOrDefault(name), problems, files.Budget, inputs.EnvSyntax))
                     found[name] = value ?? found.GetValueOrDefault(name, "");
             }
             else if (at is { } named)
@@ -152,8 +153,14 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
         foreach (var entry in more.Prepend(have).SelectMany(map => map.Entries))
         {
             files.Budget.Count(1, 0);
-            if (!all.TryAdd(entry.Key, entry) && all[entry.Key] is var other && !other.Value.IsSame(entry.Value))
-                problems.Add(other.At, $"{section}.{entry.Key} is defined differently in the included file, at {entry.At}: give one of them another name, or merge the files with -c");
+            if (all.TryAdd(entry.Key, entry) || all[entry.Key].Value.IsSame(entry.Value))
+                continue;
+            var over = all[entry.Key];
+            if (have.Find(entry.Key) is null)
+                problems.Warn($"{over.At}: {section}.{entry.Key} is merged with its other definition, at {entry.At}");
+            files.Budget.Count(entry.Value);
+            files.Budget.Count(over.Value);
+            all[entry.Key] = over with { Value = ComposeMerge.Entry(section, entry, over.Value) };
         }
 
         return file.With(section, have with { Entries = [.. all.Values] });

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Loading;
@@ -7,7 +8,7 @@ internal sealed class RelativePaths(Func<string, string> absolute)
 {
     internal MappingNode ResolveFile(MappingNode file) =>
         file.Each("services", service => ResolveService(service.Change("build", WithContext)))
-            .Each("secrets", ResolvePayload).Each("configs", ResolvePayload);
+            .Each("secrets", ResolvePayload).Each("configs", ResolvePayload).Each("volumes", ResolveDevice);
 
     internal MappingNode ResolveService(MappingNode service) => service
         .Change("build", Build)
@@ -17,6 +18,10 @@ internal sealed class RelativePaths(Func<string, string> absolute)
         .Change("security_opt", options => Items(options, SecurityOption));
 
     private MappingNode ResolvePayload(MappingNode payload) => payload.Change("file", Absolute);
+
+    private MappingNode ResolveDevice(MappingNode volume) => BoundVolumes.FindFolder(volume) is null
+        ? volume
+        : volume.Change("driver_opts", options => ((MappingNode)options).Change("device", BindSource));
 
     private static ComposeNode Items(ComposeNode node, Func<ComposeNode, ComposeNode> change) =>
         node is SequenceNode list ? list with { Items = [.. list.Items.Select(change)] } : node;
@@ -42,7 +47,7 @@ internal sealed class RelativePaths(Func<string, string> absolute)
     private ComposeNode Context(ComposeNode node) => node is ScalarNode scalar && ComposeBuild.IsUrl(scalar.Text) ? node : Absolute(node);
 
     private ComposeNode FurtherContext(ComposeNode node) =>
-        node is ScalarNode scalar && scalar.Text.StartsWith("service:", StringComparison.Ordinal) ? node : Context(node);
+        node is ScalarNode scalar && ComposeBuild.ServiceOf(scalar.Text) is not null ? node : Context(node);
 
     /// <summary>Changes the values of a mapping, or of a list of <c>NAME=value</c>. Empty values stay.</summary>
     private static ComposeNode Values(ComposeNode pairs, Func<ComposeNode, ComposeNode> change) => pairs is MappingNode map

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Compose;
 namespace Orchestrator.Cli.Compose.Loading;
 
 /// <summary>
-/// Loads files into one mapping: interpolates each, resolves its <c>extends</c> and <c>include</c>, and merges later files over earlier
+/// Loads files into one mapping: interpolates each, resolves its <c>include</c> and <c>extends</c>, and merges later files over earlier
 /// ones.
 /// </summary>
 internal sealed class StackLoader(ComposeInputs inputs, ProblemList problems, StackBudget budget)
@@ -26,14 +26,19 @@ internal sealed class StackLoader(ComposeInputs inputs, ProblemList problems, St
         IEnumerable<ComposeText> files, StackFolder folder, Func<string, string?> variable, ImmutableArray<string> including)
     {
         MappingNode? merged = null;
-        foreach (var file in files)
+        foreach (var (index, file) in files.Index())
         {
-            if (Parse(file, folder, variable) is not { } text)
-                continue;
-            var document = new IncludeStep(this, inputs, problems, including.Add(file.Path ?? file.Name))
-                .Apply(text with { Source = new ExtendsStep(this, problems).Apply(text) });
-            budget.Count(merged?.Entries.Sum(e => (e.Value as MappingNode)?.Entries.Length ?? 0) ?? 0, 0); // a merge copies each section
-            merged = merged is null ? document : ComposeMerge.Merge(merged, document);
+            // Standard input is empty when the program that writes it has failed.
+            var texts = Parse(file, folder, variable);
+            var isOverride = index > 0 && file.Path is not null;
+            if (texts is [] && !isOverride)
+                ComposeYaml.ReportEmpty(file.Name, problems);
+            foreach (var text in texts ?? [])
+            {
+                var included = new IncludeStep(this, inputs, problems, including.Add(file.Path ?? file.Name)).Apply(text);
+                var document = new ExtendsStep(this, problems).Apply(text with { Source = included });
+                merged = merged is null ? document : Merge(merged, document);
+            }
         }
 
         return merged;
@@ -44,7 +49,10 @@ internal sealed class StackLoader(ComposeInputs inputs, ProblemList problems, St
     {
         if (Read(from, path, at, subject) is not { } text)
             return null;
-        return Parse(text, from.ForFile(path), variable);
+        var texts = Parse(text, from.ForFile(path), variable);
+        if (texts is [])
+            ComposeYaml.ReportEmpty(text.Name, problems);
+        return texts is [var first, ..] ? first with { Source = texts.Select(one => one.Source).Aggregate(Merge) } : null;
     }
 
     internal ComposeText? Read(StackFolder from, string path, SourceLocation at, string subject)
@@ -57,16 +65,26 @@ internal sealed class StackLoader(ComposeInputs inputs, ProblemList problems, St
         return null;
     }
 
-    private StackText? Parse(ComposeText file, StackFolder folder, Func<string, string?> variable)
+    private MappingNode Merge(MappingNode under, MappingNode over)
     {
-        if (++parsedFiles > MaxFiles)
+        budget.Count(under.Entries.Sum(e => (e.Value as MappingNode)?.Entries.Length ?? 0), 0); // a merge copies each section
+        return ComposeMerge.Merge(under, over);
+    }
+
+    /// <summary>One text for each document of the file; null after a problem.</summary>
+    private List<StackText>? Parse(ComposeText file, StackFolder folder, Func<string, string?> variable)
+    {
+        var text = FileText.Read(file.Name, file.Bytes.Span, problems);
+        var documents = text is null ? null : ComposeYaml.ParseAll(file.Name, text, problems);
+        parsedFiles += Math.Max(1, documents?.Count ?? 0);
+        if (parsedFiles > MaxFiles)
             throw new StackLimitException(budget.At, $"the stack is made of more than {MaxFiles} stack files");
-        if (FileText.Read(file.Name, file.Bytes.Span, problems) is not { } text
-            || ComposeYaml.Parse(file.Name, text, problems) is not { } parsed)
-            return null;
-        budget.At = parsed.At;
-        budget.Count(parsed);
-        var source = inputs.KeepsVariables ? parsed : new Interpolation(variable, problems, budget).Apply(parsed);
-        return new StackText(file.Path, folder, source, variable);
+        return documents?.ConvertAll(parsed =>
+        {
+            budget.At = parsed.At;
+            budget.Count(parsed);
+            var source = inputs.KeepsVariables ? parsed : new Interpolation(variable, problems, budget).Apply(parsed);
+            return new StackText(file.Path, folder, source, variable);
+        });
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Merging;
 
@@ -11,6 +12,10 @@ internal static class ComposeMerge
 
     /// <summary>Merges one service over another, as if both had this name.</summary>
     internal static MappingNode Service(string name, MappingNode under, MappingNode over) => Mapping(under, over, ["services", name]);
+
+    /// <summary>Merges a value over an entry of a top-level section.</summary>
+    internal static ComposeNode Entry(string section, MappingEntry under, ComposeNode over) =>
+        over.Order == MergeMode.Remove ? over : Value(under.Value, over, [section, under.Key]);
 
     /// <summary>Removes the keys marked <c>!reset</c>. A single file may contain them too.</summary>
     internal static MappingNode RemoveResetKeys(MappingNode mapping) => mapping with
@@ -60,10 +65,26 @@ internal static class ComposeMerge
         (under, over) = (Canonical(under, path), Canonical(over, path));
         return (under, over) switch
         {
+            (MappingNode a, MappingNode b) when path is ["services", _, "logging"] => Mapping(ForDriverOf(b, a), b, path),
             (MappingNode a, MappingNode b) => Mapping(a, b, path),
             (SequenceNode a, SequenceNode b) => Sequence(a, b, path),
             _ => over,
         };
+    }
+
+    /// <summary>Drops the options that a new log driver refuses. Compose drops all, but files in use rely on the others.</summary>
+    private static MappingNode ForDriverOf(MappingNode over, MappingNode logging)
+    {
+        var (former, driver) = (Text(logging, "driver"), Text(over, "driver"));
+        if (driver is null || driver == former || logging.Find("options")?.Value is not MappingNode options)
+            return logging;
+        var values = options.Entries.ToDictionary(entry => entry.Key, entry => Text(options, entry.Key) ?? "", StringComparer.Ordinal);
+        foreach (var entry in (over.Find("options")?.Value as MappingNode)?.Entries ?? [])
+            values[entry.Key] = (entry.Value as ScalarNode)?.Text ?? "";
+        var refused = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var (option, _) in LogOptions.Problems(driver, values))
+            refused.Add(option);
+        return logging.With("options", options with { Entries = options.Entries.RemoveAll(entry => refused.Contains(entry.Key)) });
     }
 
     private static bool InService(ImmutableArray<string> path) => path.Length >= 3 && path[0] == "services";
@@ -130,5 +151,5 @@ internal static class ComposeMerge
         _ => null,
     };
 
-    private static string? Text(MappingNode map, string key) => (map.Find(key)?.Value as ScalarNode)?.Text;
+    internal static string? Text(MappingNode map, string key) => (map.Find(key)?.Value as ScalarNode)?.Text;
 }

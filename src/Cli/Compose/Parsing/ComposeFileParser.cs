@@ -13,7 +13,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     /// <summary>Services whose profiles are not enabled. They are checked but not deployed.</summary>
     private readonly HashSet<string> leftOut = new(StringComparer.Ordinal);
 
-    private HashSet<string>? enabledProfiles;
+    private readonly ProfileFilter profiles = new(context);
 
     internal ComposeFile Read(MappingNode source)
     {
@@ -21,13 +21,14 @@ internal sealed class ComposeFileParser(ParserContext context)
         var version = top.TextOrNumber("version");
         var name = top.Text("name");
         var own = ExtensionParser.ReadStack(top);
-        top.Refuse("models", "does not work: orch runs containers only");
+        top.WarnOfIgnored("models", "orch runs containers only, and refuses a service that uses a model");
 
         var networks = top.Map("networks") is { } section ? ReadNetworks(section) : [];
         var volumes = top.Map("volumes") is { } kept ? ReadVolumes(kept) : [];
         var declared = (top.Take("volumes") as MappingNode)?.Entries.Select(e => e.Key).ToHashSet(StringComparer.Ordinal) ?? [];
         var payloads = new PayloadParser(context);
-        var (secrets, configs) = (payloads.Read(top, "secrets"), payloads.Read(top, "configs"));
+        var secrets = payloads.Read(top, "secrets", profiles.ListUnneeded(top, "secrets"));
+        var configs = payloads.Read(top, "configs", profiles.ListUnneeded(top, "configs"));
         IReadOnlyList<ComposeService> services = [];
         DialectChoice? dialect = null;
         if (top.Map("services") is { } all)
@@ -41,6 +42,9 @@ internal sealed class ComposeFileParser(ParserContext context)
             services = MigrationDependencies.Add(new DependencyChecks(leftOut, problems).Check(services));
             payloads.Check("secrets", "secret", services, s => s.Secrets, secrets);
             payloads.Check("configs", "config", services, s => s.Configs, configs);
+            payloads.CheckEmpty("secrets", secrets, dialect?.Value);
+            payloads.CheckEmpty("configs", configs, dialect?.Value);
+            services = [.. services.Select(new PayloadModes(secrets, configs, context.Inputs.Deployed, problems).Apply)];
         }
         else if (top.LocationOf("services") is null)
         {
@@ -69,7 +73,7 @@ internal sealed class ComposeFileParser(ParserContext context)
             return null;
         var enabled = section.WithoutExtensions().Where(entry => entry.Value is MappingNode)
             .Select(entry => (entry.Key, Body: section.Nested((MappingNode)entry.Value, entry.Key)))
-            .Where(service => IsEnabled(service.Body.TextsOrEmpty("profiles")));
+            .Where(service => profiles.IsEnabled(service.Body));
         return DialectRule.Choose(stated, stack, [.. enabled], version);
     }
 
@@ -90,10 +94,10 @@ internal sealed class ComposeFileParser(ParserContext context)
             if (entry.Value is MappingNode body)
             {
                 var reader = section.Nested(body, entry.Key);
-                if (IsEnabled(reader.TextsOrEmpty("profiles")))
+                if (profiles.IsEnabled(reader))
                     services.Add(deploying?.Read(section, body, entry) ?? parser.Read(reader, entry));
                 else
-                    leftOut.Add(parser.Check(section, body, entry));
+                    leftOut.Add(parser.Check(section, body.Without("env_file", "label_file"), entry));
             }
             else
             {
@@ -103,21 +107,8 @@ internal sealed class ComposeFileParser(ParserContext context)
         if (services.Count == 0 && !problems.Any)
             problems.Add(section.At, leftOut.Count == 0
                 ? "the file has no service"
-                : "every service in the file has profiles, and COMPOSE_PROFILES enables none of them");
+                : "every service in the file has profiles, and --profile or COMPOSE_PROFILES enables none of them");
         return services;
-    }
-
-    /// <summary>
-    /// Whether the service is enabled. One without profiles always is; one with profiles is if <c>COMPOSE_PROFILES</c> names one of them or
-    /// <c>*</c>. An empty or unset variable names the empty profile.
-    /// </summary>
-    private bool IsEnabled(IReadOnlyList<string> profiles)
-    {
-        if (profiles.Count == 0)
-            return true;
-        var wanted = enabledProfiles ??= (context.Variable("COMPOSE_PROFILES") ?? "")
-            .Split(',', StringSplitOptions.TrimEntries).ToHashSet(StringComparer.Ordinal);
-        return wanted.Contains("*") || profiles.Any(wanted.Contains);
     }
 
     private List<ComposeNetwork> ReadNetworks(MapReader section)

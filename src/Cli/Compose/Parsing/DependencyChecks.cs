@@ -44,7 +44,7 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
             return true;
         if (leftOut.Contains(need.Service))
         {
-            problems.Add(need.At, $"services.{service.Name} depends on '{need.Service}', which is not deployed: COMPOSE_PROFILES enables none of its profiles");
+            problems.Add(need.At, $"services.{service.Name} depends on '{need.Service}', which is not deployed: --profile or COMPOSE_PROFILES enables none of its profiles");
             return true;
         }
 

@@ -135,6 +135,15 @@ internal sealed partial class MapReader
         }
     }
 
+    /// <summary>Like <see cref="Pairs"/>, but a value in a mapping can be a list, which gives one pair for each item.</summary>
+    internal IReadOnlyList<PairNode> PairsOrLists(string key, char separator)
+    {
+        if (Take(key) is not MappingNode pairs)
+            return Pairs(key, separator);
+        var entries = pairs.Entries.SelectMany(e => e.Value is SequenceNode list ? list.Items.Select(i => e with { Value = i }) : [e]);
+        return new MapReader(map.With(key, pairs with { Entries = [.. entries] }), subject, problems, types).Pairs(key, separator);
+    }
+
     /// <summary>Like <see cref="Pairs"/>, but a missing value is an empty string. If a name occurs twice, the last value is used.</summary>
     internal Dictionary<string, string> Labels(string key)
     {

@@ -9,7 +9,8 @@ internal sealed class PayloadParser(ParserContext context)
 {
     private readonly ProblemList problems = context.Problems;
 
-    internal IReadOnlyList<ComposePayload> Read(MapReader top, string section)
+    /// <param name="optional">The keys that only services with disabled profiles use. They are left out if their data is missing.</param>
+    internal IReadOnlyList<ComposePayload> Read(MapReader top, string section, IReadOnlySet<string> optional)
     {
         if (top.Map(section) is not { } map)
             return [];
@@ -18,6 +19,8 @@ internal sealed class PayloadParser(ParserContext context)
         {
             var noun = section[..^1];
             context.Budget.At = entry.At;
+            if (optional.Contains(entry.Key) && entry.Value is MappingNode unused && LacksData(map.Nested(unused, entry.Key)))
+                continue;
             if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
                     $"'{entry.Key}' is not a valid {noun} name: use letters, digits, '.', '_' and '-', beginning with a letter or digit");
@@ -47,6 +50,22 @@ internal sealed class PayloadParser(ParserContext context)
         }
     }
 
+    /// <summary>Swarm refuses empty data. Compose takes it, but it may be a password that was forgotten.</summary>
+    internal void CheckEmpty(string section, IReadOnlyList<ComposePayload> declared, Dialect? dialect)
+    {
+        foreach (var payload in declared.Where(payload => payload.Data is []))
+        {
+            if (dialect == Dialect.Swarm)
+                problems.Add(payload.At, $"{section}.{payload.Key} is empty, but a {section[..^1]} must contain data");
+            else
+                problems.Warn($"WARNING: {payload.At}: {section}.{payload.Key} is empty");
+        }
+    }
+
+    private bool LacksData(MapReader body) => body.Text("file") is { } file
+        ? context.Inputs.Read(context.Absolute(file), context.Budget) is null
+        : body.TextOrNumber("environment") is { } variable && context.Variable(variable) is null;
+
     private ComposePayload One(MapReader body, MappingEntry entry, string noun)
     {
         var (external, name) = ExternalParser.Read(body);
@@ -75,9 +94,9 @@ internal sealed class PayloadParser(ParserContext context)
             problems.Add(entry.At, $"{body.Subject} takes its data from {string.Join(" and ", given)}: keep only one of them");
         else
             payload = payload with { Data = Data(body, file, variable, content) };
-        if (payload.Data is { Length: 0 })
-            problems.Add(body.Take(given[0])!.At, $"{body.Subject}.{given[0]} is empty, but a {noun} must contain data");
-        return payload;
+        return file is null || payload.Data is null
+            ? payload
+            : payload with { SourceMode = context.Inputs.FindMode(context.Absolute(file)) };
     }
 
     private byte[]? Data(MapReader body, string? file, string? variable, string? content)

@@ -23,15 +23,28 @@ internal sealed class ComposeYaml
     private ComposeYaml(string file, ContinuedLines lines, ProblemList problems) =>
         (this.file, this.lines, this.problems, parser) = (file, lines, problems, new(lines.Text));
 
-    /// <summary>Null when the text is not YAML or not a mapping; the problem is in the list.</summary>
-    internal static MappingNode? Parse(string file, string text, ProblemList problems) => Parse(file, new(text), text, problems);
+    /// <summary>Null when the text is not YAML or not one mapping; the problem is in the list.</summary>
+    internal static MappingNode? Parse(string file, string text, ProblemList problems)
+    {
+        var documents = ParseAll(file, text, problems);
+        if (documents is [])
+            ReportEmpty(file, problems);
+        if (documents is [_, var second, ..])
+            problems.Add(second.At, "a second document begins here; this file can have only one");
+        return documents is [var only] ? only : null;
+    }
 
-    private static MappingNode? Parse(string file, ContinuedLines lines, string text, ProblemList problems)
+    /// <summary>The documents that are not empty. Null when the text is not YAML or not mappings; the problem is in the list.</summary>
+    internal static List<MappingNode>? ParseAll(string file, string text, ProblemList problems) => Parse(file, new(text), text, problems);
+
+    internal static void ReportEmpty(string file, ProblemList problems) => problems.Add(new(file, 1, 1), "the file is empty");
+
+    private static List<MappingNode>? Parse(string file, ContinuedLines lines, string text, ProblemList problems)
     {
         var yaml = new ComposeYaml(file, lines, problems);
         try
         {
-            return yaml.Document();
+            return yaml.Documents();
         }
         catch (Exception e) when (ContinuedLines.MayCause(e) && lines.Indented() is { } indented)
         {
@@ -64,38 +77,27 @@ internal sealed class ComposeYaml
         }
     }
 
-    private MappingNode? Document()
+    private List<MappingNode>? Documents()
     {
+        var documents = new List<MappingNode>();
         parser.Consume<StreamStart>();
-        if (parser.Accept<StreamEnd>(out _))
+        while (parser.TryConsume<DocumentStart>(out _))
         {
-            problems.Add(new SourceLocation(file, 1, 1), "the file is empty");
-            return null;
-        }
-        parser.Consume<DocumentStart>();
-        var at = Here(parser.Current!);
-        var node = Value();
-        parser.Consume<DocumentEnd>();
-        while (parser.TryConsume<DocumentStart>(out var next))
-        {
-            // A last line '---' begins a document without content.
-            if (parser.TryConsume<Scalar>(out var content) && content.Value.Length == 0 && parser.TryConsume<DocumentEnd>(out _))
+            var at = Here(parser.Current!);
+            var node = Value();
+            parser.Consume<DocumentEnd>();
+            if (node is ScalarNode { IsNull: true })
                 continue;
-            problems.Add(Here(next), "a second document begins here; a stack file has only one");
-            break;
-        }
-
-        switch (node)
-        {
-            case MappingNode mapping:
-                return mapping;
-            case ScalarNode { IsNull: true }:
-                problems.Add(new SourceLocation(file, 1, 1), "the file is empty");
-                return null;
-            default:
+            if (node is not MappingNode mapping)
+            {
                 problems.Add(node?.At ?? at, $"a stack file is a mapping with the key 'services', not {node?.Kind ?? "this"}");
                 return null;
+            }
+
+            documents.Add(mapping);
         }
+
+        return documents;
     }
 
     private SourceLocation Here(ParsingEvent e) => lines.Original(new(file, (int)e.Start.Line, (int)e.Start.Column));

@@ -3,6 +3,16 @@ using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 
+/// <summary>The forms that an env file can have.</summary>
+internal enum EnvSyntax
+{
+    /// <summary>Every single quote ends a value, and a colon needs a space after it.</summary>
+    Basic,
+
+    /// <summary>Also <c>\'</c> inside single quotes, and <c>NAME:value</c>.</summary>
+    Compose,
+}
+
 /// <summary>Parses files of <c>NAME=value</c> lines: <c>.env</c>, <c>env_file</c>, and those of <c>stack env set</c>.</summary>
 /// <remarks>
 /// Quotes work as in compose: single quotes keep everything, double quotes allow \n \t \" \\ and variables. A value without quotes ends at
@@ -12,12 +22,12 @@ internal static class EnvFile
 {
     /// <summary>A null value means that the line is only a name, whose value comes from the environment.</summary>
     internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
-        string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget) =>
-        Parse(file, text, (key, earlier) => earlier ?? variable(key), problems, budget);
+        string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget,
+        EnvSyntax syntax = EnvSyntax.Basic) => Parse(file, text, (key, earlier) => earlier ?? variable(key), problems, budget, syntax);
 
     /// <param name="variable">Returns a variable's value. It gets the name, and the value that an earlier line has set, if any.</param>
     internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
-        string file, string text, Func<string, string?, string?> variable, ProblemList problems, StackBudget budget)
+        string file, string text, Func<string, string?, string?> variable, ProblemList problems, StackBudget budget, EnvSyntax syntax)
     {
         var found = new List<KeyValuePair<string, string?>>();
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -26,7 +36,7 @@ internal static class EnvFile
         {
             IsEnvFile = true,
         };
-        var parser = new ValueParser(interpolation, problems);
+        var parser = new ValueParser(interpolation, problems, syntax);
         for (var i = 0; i < lines.Length; i++)
         {
             var line = lines[i].TrimEnd('\r').Trim(' ', '\t');
@@ -37,6 +47,8 @@ internal static class EnvFile
             var at = budget.At = new SourceLocation(file, i + 1, 1);
             budget.Count(1, 0);
             var end = End(line);
+            if (end < 0 && syntax == EnvSyntax.Compose && line.IndexOf(':') is > 0 and var colon)
+                end = colon;
             var name = (end < 0 ? line : line[..end]).TrimEnd(' ', '\t');
             if (Wrong(name, lines[i], at) is { } wrong)
             {
@@ -73,7 +85,7 @@ internal static class EnvFile
         return found;
     }
 
-    /// <summary>The index where the name ends: at '=', or at a ':' followed by a space.</summary>
+    /// <summary>The index where the name ends: at '=', or at a ':' followed by a space. .NET's programs have names like A:B.</summary>
     private static int End(string line)
     {
         var (equals, colon) = (line.IndexOf('='), line.IndexOf(": ", StringComparison.Ordinal));
@@ -99,7 +111,23 @@ internal static class EnvFile
         return -1;
     }
 
-    private static string Unescape(string body)
+    /// <summary>The closing single quote. A backslash escapes a quote, unless the value ends there, as a path of Windows may.</summary>
+    private static int SkipEscapedQuotes(string line, int end)
+    {
+        while (IsEscaped(line, end) && line.IndexOf('\'', end + 1) is >= 0 and var next)
+            end = next;
+        return end;
+    }
+
+    private static bool IsEscaped(string line, int quote)
+    {
+        var backslashes = quote - line.AsSpan(0, quote).TrimEnd('\\').Length;
+        var rest = line.AsSpan(quote + 1);
+        var isComment = rest is [' ' or '\t', ..] && rest.TrimStart() is ['#', ..];
+        return backslashes % 2 == 1 && !rest.IsWhiteSpace() && !isComment;
+    }
+
+    private static string Unescape(string body, SourceLocation at, ProblemList problems)
     {
         var text = new StringBuilder(body.Length);
         for (var i = 0; i < body.Length; i++)
@@ -110,6 +138,8 @@ internal static class EnvFile
                 continue;
             }
             i++;
+            if (body.AsSpan(i) is ['a' or 'b' or 'f' or 'v', ..] or ['0', >= '0' and <= '3', >= '0' and <= '7', >= '0' and <= '7', ..])
+                problems.Warn($@"{at}: \a, \b, \f, \v and \0NNN stay as they are written, unlike in Compose; write \\ for a backslash");
             text.Append(
                 body[i] switch { 'n' => "\n", 't' => "\t", 'r' => "\r", '$' => "$$", '"' => "\"", '\\' => "\\", var c => "\\" + c });
         }
@@ -117,7 +147,7 @@ internal static class EnvFile
     }
 
     /// <summary>Parses the values of one file.</summary>
-    private sealed class ValueParser(Interpolation interpolation, ProblemList problems)
+    private sealed class ValueParser(Interpolation interpolation, ProblemList problems, EnvSyntax syntax)
     {
         /// <summary>A value, which can go on in the next lines if it is in quotes.</summary>
         internal string Value(string rest, string[] lines, ref int i, SourceLocation at)
@@ -145,11 +175,20 @@ internal static class EnvFile
                 body.Append('\n');
                 line = lines[++i].TrimEnd('\r');
             }
-            body.Append(line, 0, end);
             if (quote == '\'')
-                return body.ToString();
-            var text = Unescape(body.ToString());
+                return body.Append(SingleQuoted(line, end, at)).ToString();
+            var text = Unescape(body.Append(line, 0, end).ToString(), at, problems);
             return text.Contains('$') ? interpolation.Value(text, at) : text;
+        }
+
+        /// <param name="end">The index of the line's first single quote.</param>
+        private string SingleQuoted(string line, int end, SourceLocation at)
+        {
+            if (syntax == EnvSyntax.Compose)
+                end = SkipEscapedQuotes(line, end);
+            if (IsEscaped(line, end))
+                problems.Warn($@"WARNING: {at}: the value ends at \', unlike in Compose; to keep the rest, put it in double quotes");
+            return line[..end].Replace(@"\'", "'", StringComparison.Ordinal);
         }
     }
 }

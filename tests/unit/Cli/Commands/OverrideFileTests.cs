@@ -58,8 +58,39 @@ public sealed class OverrideFileTests : IDisposable
     {
         Write(".env", "COMPOSE_FILE=compose.yml:tls.yml");
         Assert.Equal(
-            "WARNING: only compose.yml is read: name each file of COMPOSE_FILE with -c\n",
+            "WARNING: only compose.yml is read, because there is no file tls.yml: name each file of COMPOSE_FILE with -c\n",
             (await Run.OrchAsync(["stack", "config"], folder)).Error);
+    }
+
+    [Theory]
+    [InlineData(null, "PASSWORD=listed", "Reading compose.yml and tls.yml")]
+    [InlineData(Released, "PASSWORD=admin", "was deployed without COMPOSE_FILE")]
+    public async Task COMPOSE_FILE_replaces_it_unless_the_stack_runs_without_that(string? deployed, string variable, string line)
+    {
+        Write(".env", "COMPOSE_FILE=compose.yml,tls.yml\nCOMPOSE_PATH_SEPARATOR=,");
+        Write("tls.yml", "services: {web: {environment: {PASSWORD: listed}}}");
+        var (error, sent) = await DeployAsync(deployed);
+        Assert.Contains(line, error, StringComparison.Ordinal);
+        Assert.Contains(variable, sent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task It_may_have_only_comments()
+    {
+        Write("docker-compose.override.yml", "# services:\n");
+        Assert.Contains("PASSWORD=admin", (await DeployAsync(null)).Sent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Flags_replace_the_env_file_and_the_profiles()
+    {
+        Write("stack.yml", "services: {a: {image: x, profiles: [a], environment: ['V=$A,$B,${C-}']}, b: {image: x, profiles: [b]}}");
+        Write(".env", "C=default");
+        Write("1.env", "A=1\nB=1\nCOMPOSE_PROFILES=b");
+        Write("2.env", "B=${A}2");
+        var (_, sent) = await DeployAsync(null, "-c", "stack.yml", "--env-file", "1.env", "--env-file", "2.env", "--profile", "a");
+        Assert.Contains("\"V=1,12,\"", sent, StringComparison.Ordinal);
+        Assert.DoesNotContain("app_b", sent, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(folder, recursive: true);

@@ -107,6 +107,33 @@ public sealed class StackImageTests
     }
 
     [Fact]
+    public async Task A_service_whose_image_is_a_context_is_built_first_also_if_it_is_not_deployed()
+    {
+        await using var engine = (await StartAsync()).On("POST /build", "");
+        var ran = await Run.OrchAsync(
+            ["-H", "unix://" + engine.Socket, "stack", "deploy", "-d", "--only", "web", "-c", "-", "shop"], "/", """
+            services:
+              web: {build: {context: 'git@git.example:web', additional_contexts: [a=service:base]}}
+              base: {build: 'git@git.example:base'}
+            """);
+        Assert.True(ran.Code == 0, ran.Error);
+        Assert.Collection(
+            engine.Calls.Select(c => c.Call).Where(call => call.StartsWith("POST /build", StringComparison.Ordinal)),
+            first => Assert.Contains("t=shop_base:latest", first, StringComparison.Ordinal),
+            second => Assert.Contains("""contexts={"a":"docker-image://shop_base:latest"}""", second, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("web", "need each other's images")]
+    [InlineData("other", "the file has no service 'other'")]
+    public async Task A_context_of_a_service_that_cannot_be_built_first_is_refused(string service, string problem)
+    {
+        await using var engine = await StartAsync();
+        var ran = await DeployAsync(engine, $"build: {{additional_contexts: [a=service:{service}]}}");
+        Assert.Contains(problem, ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_host_that_is_not_a_manager_refuses_before_the_build()
     {
         await using var engine = (await StartAsync())
@@ -135,7 +162,6 @@ public sealed class StackImageTests
     [InlineData("{dockerfile: a, dockerfile_inline: b}", "dockerfile_inline stands beside 'dockerfile'")]
     [InlineData("{context: 'git@git.example:shop', secrets: [a]}", "secrets needs a folder as the context")]
     [InlineData("{context: 'git@git.example:shop', additional_contexts: [a=b]}", "additional_contexts.a is a folder, which needs")]
-    [InlineData("{additional_contexts: [a=service:b]}", "additional_contexts.a names a service")]
     [InlineData("{additional_contexts: [a]}", "additional_contexts.a is empty")]
     public async Task A_build_that_cannot_work_is_a_problem_of_the_file(string build, string problem)
     {

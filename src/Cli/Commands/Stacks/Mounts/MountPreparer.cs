@@ -31,6 +31,10 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
         Func<string, bool>? exists = call.Client.Address is { Tcp: null, Ssh: null } ? Path.Exists : null;
         await WarnAsync(OlderClusterPlan.Warn(file, deployed, exists));
         spec = selection.Apply(spec with { Paths = Describe() });
+        var missing = new MissingDataChecks(call, file, stack);
+        await missing.RunAsync(spec, deployed, stop);
+        Demand(missing.Problems);
+        await WarnAsync(missing.Warnings);
         if (deployed.OutdatedNodes is null)
         {
             spec = spec with { Paths = spec.Paths! with { Images = await ListDeclaredAsync(spec, deployed, stop) } };

@@ -27,6 +27,7 @@ internal sealed class BuildParser(ParserContext context)
     {
         foreach (var key in (string[])["cache_from", "cache_to"])
             map.Take(key); // no effect on the result: orch keeps its own cache
+        var hasUncachedStages = map.TextOrTexts("no_cache_filter").Count > 0; // the Engine API turns the cache off only for all stages
         var build = new ComposeBuild
         {
             Context = Located(map.Text("context") ?? "."),
@@ -36,7 +37,7 @@ internal sealed class BuildParser(ParserContext context)
             Args = context.Variables(map, "args"),
             Labels = map.Labels("labels"),
             Target = map.Text("target"),
-            NoCache = map.Flag("no_cache") ?? false,
+            NoCache = map.Flag("no_cache") == true || hasUncachedStages,
             Pull = map.Flag("pull") ?? false,
             Tags = map.Texts("tags"),
             Platforms = map.Texts("platforms"),
@@ -49,13 +50,22 @@ internal sealed class BuildParser(ParserContext context)
         build = build with
         {
             Blockers = [.. Blockers(map, build)],
-            Contexts = [.. build.Contexts.Where(c => c.Value is { Length: > 0 }).Select(c => c with { Value = Located(c.Value!) })],
+            Contexts = [.. build.Contexts.Where(c => c.Value is { Length: > 0 }).Select(Located)],
         };
+        if (build.Pull && build.ListBaseServices().Any())
+        {
+            map.WarnOfIgnored("pull", "a registry's image would replace that of the service in additional_contexts");
+            build = build with { Pull = false };
+        }
+
         map.Close();
         return build;
     }
 
     private string Located(string given) => ComposeBuild.IsUrl(given) ? given : context.Absolute(given);
+
+    private PairNode Located(PairNode further) =>
+        ComposeBuild.ServiceOf(further.Value) is null ? further with { Value = Located(further.Value!) } : further;
 
     private static BuildStepSettings Steps(MapReader map) => new()
     {
@@ -84,8 +94,7 @@ internal sealed class BuildParser(ParserContext context)
             var why = value switch
             {
                 null or "" => "is empty: give it a folder, a URL or docker-image://IMAGE",
-                _ when value.StartsWith("service:", StringComparison.Ordinal) =>
-                    "names a service, which does not work yet: write docker-image://IMAGE, and put that service first",
+                _ when ComposeBuild.ServiceOf(value) is not null => null,
                 _ when isRemote && !ComposeBuild.IsUrl(value) => "is a folder, which needs a folder as the context",
                 _ => null,
             };

@@ -58,7 +58,7 @@ internal sealed class ContainerParser(ParserContext context, HashSet<string> dec
     internal static List<(string Name, string Address)> Hosts(MapReader body)
     {
         var hosts = new List<(string, string)>();
-        foreach (var pair in body.Pairs("extra_hosts", separator: ':'))
+        foreach (var pair in ListAddresses(body))
         {
             var address = pair.Value?.Trim() is ['[', .. var inner, ']'] ? inner : pair.Value?.Trim();
             if (pair.Name.Length == 0 || (address != ContainerSpec.HostGateway && !AddressText.TryRead(address, out _)))
@@ -69,6 +69,12 @@ internal sealed class ContainerParser(ParserContext context, HashSet<string> dec
         }
         return hosts;
     }
+
+    /// <summary>One pair for each address. A name can have a list of them, or several with commas.</summary>
+    private static IEnumerable<PairNode> ListAddresses(MapReader body) =>
+        from pair in body.PairsOrLists("extra_hosts", separator: ':')
+        from address in (pair.Value ?? "").Split(',')
+        select pair.Value is null ? pair : pair with { Value = address };
 
     private static DnsConfig? Dns(MapReader body)
     {

@@ -19,7 +19,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
             {
                 var pairs = isRaw
                     ? EnvFile.ParseRaw(path, text, context.Problems, context.Budget)
-                    : EnvFile.Parse(path, text, context.Lookup, context.Problems, context.Budget);
+                    : Parse(path, text);
                 foreach (var (name, value) in pairs)
                 {
                     // A name alone that the shell does not know is left out here, as by docker. In the stack file it has a meaning.
@@ -55,7 +55,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                 continue;
             }
 
-            foreach (var (name, value) in EnvFile.Parse(path.Text, text, context.Lookup, context.Problems, context.Budget))
+            foreach (var (name, value) in Parse(path.Text, text))
                 labels[name] = value ?? "";
         }
 
@@ -63,6 +63,9 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
             labels[name] = value;
         return labels;
     }
+
+    private IReadOnlyList<KeyValuePair<string, string?>> Parse(string path, string text) =>
+        EnvFile.Parse(path, text, context.Lookup, context.Problems, context.Budget, context.Inputs.EnvSyntax);
 
     private List<(string Path, bool Required, bool IsRaw, SourceLocation At)> EnvFiles()
     {

@@ -48,7 +48,7 @@ internal static class PayloadReferenceParser
         };
         map.Close();
         if (source is not null)
-            return new ComposeReference(source, map.At, file);
+            return new ComposeReference(source, map.At, file) { HasMode = map.Take("mode") is not null };
         if (!map.IsRefused("source"))
             map.Problems.Add(map.At, $"{map.Subject} needs a 'source': its name in the top-level section");
         return null;

@@ -39,11 +39,14 @@ internal static class PortParser
             budget.At = item.At;
             budget.Count(ValuesPerPort * (ports.Count - before), ports.Skip(before).Sum(port => (long)(port.Name?.Length ?? 0)));
         }
-        ports = [.. ports.Distinct()]; // 0.0.0.0:80:80 beside [::]:80:80 is one port
+        ports = [.. ports.GroupBy(Identity).Select(same => same.Last())]; // 0.0.0.0:80:80 beside [::]:80:80 is one port
         foreach (var twice in ServiceSpecValidation.DuplicatePorts(ports))
             body.Problems.Add(body.Take("ports")!.At, $"{body.Subject}.ports publishes {twice} more than once");
         return ports;
     }
+
+    /// <summary>As in Compose, a later entry for a published port gives it another name or mode.</summary>
+    private static PortConfig Identity(PortConfig port) => port.PublishedPort == 0 ? port : port with { Name = null, PublishMode = "" };
 
     private static IReadOnlyList<PortConfig> Long(MapReader map)
     {

@@ -1,0 +1,107 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Commands.Volumes;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+
+/// <summary>Finds the new mounts of a Compose file that would begin empty although data is expected there.</summary>
+internal sealed class MissingDataChecks(Invocation call, ComposeFile file, string stack)
+{
+    internal List<string> Problems { get; } = [];
+
+    internal List<string> Warnings { get; } = [];
+
+    internal async Task RunAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
+    {
+        if (file.Dialect?.Value != Dialect.Compose)
+            return;
+        var added = ListVolumes(spec.Services).ToHashSet(StringComparer.Ordinal);
+        added.ExceptWith(deployed.Records.Where(record => record.Users.Count > 0).Select(record => record.Source));
+        added.ExceptWith(file.Volumes.Where(volume => !volume.External).Select(volume => StackConversion.Name(volume, stack)));
+        foreach (var volume in file.Volumes)
+        {
+            var name = StackConversion.Name(volume, stack);
+            var isTemplate = name.Contains("{{", StringComparison.Ordinal);
+            if (added.Remove(name) && !isTemplate && !await IsKnownAsync(name, stop))
+                await SearchNodesAsync(volume, name, stop);
+        }
+
+        if (deployed.OutdatedNodes is null)
+            await FindDataWithoutProjectNameAsync(stop);
+    }
+
+    private static IEnumerable<string> ListVolumes(IEnumerable<ServiceSpec> services) =>
+        ListSources(services.SelectMany(service => service.TaskTemplate.ContainerSpec?.Mounts ?? []), "volume");
+
+    private static IEnumerable<string> ListSources(IEnumerable<Mount> mounts, string type) =>
+        mounts.Where(mount => mount.Type == type).Select(mount => mount.Source).OfType<string>();
+
+    /// <summary>A node makes a service's volume only with the first task. The manager's own engine also asks its plugins.</summary>
+    private async Task<bool> IsKnownAsync(string name, CancellationToken stop)
+    {
+        var services = await call.ServicesAsync(Flags.Filters(null), stop);
+        if (ListVolumes(services.Select(service => service.Spec)).Contains(name, StringComparer.Ordinal))
+            return true;
+        if ((await call.Client.OwnedVolumesAsync(stop)).Any(overview => overview.Volume.Name == name))
+            return true;
+        try
+        {
+            await call.Client.GetAsync<Volume>($"/volumes/{EngineClient.Name(name)}", stop);
+            return true;
+        }
+        catch (EngineException e) when (e.Status is 403 or 404)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Only the word of all nodes refuses a deploy.</summary>
+    private async Task SearchNodesAsync(ComposeVolume volume, string name, CancellationToken stop)
+    {
+        var nodes = await NodeVolumeList.AskAsync(call.Client, name, stop);
+        if (nodes.SelectMany(node => node.Usage?.Volumes ?? []).Any(stored => stored.Name == name))
+            return;
+        var subject = $"{volume.At}: the external volume {name}";
+        var hasBackup = volume.Settings.Keys.Any(label => label.StartsWith(VolumeLabels.Backup, StringComparison.Ordinal));
+        if (nodes.Count == 0)
+            Warnings.Add($"{subject} begins empty unless a node has it, which only an admin can check");
+        else if (nodes.FirstOrDefault(node => node.Usage is null) is { } silent)
+            Warnings.Add($"{subject} is on no node that responds, and may begin empty. Node {silent.Hostname}: {silent.Problem}");
+        else if (hasBackup) // a restore needs the deployed settings
+            Warnings.Add($"{subject} is on no node, and is empty until \"orch volume restore\" fills it");
+        else if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
+            Warnings.Add($"{subject} is on no node's disk, and begins empty unless a plugin of its task's node has it");
+        else
+            Problems.Add($"{subject} is on no node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"");
+    }
+
+    private async Task<bool> HasVolumePluginAsync(CancellationToken stop) =>
+        (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).SelectMany(node => node.Description?.Engine.Plugins ?? [])
+        .Any(plugin => plugin is { Type: PluginDescription.Volume, Name: not "local" });
+
+    /// <summary>A stack that ran without the variable may have been removed, and its data has outlasted it.</summary>
+    private async Task FindDataWithoutProjectNameAsync(CancellationToken stop)
+    {
+        var query = new PathQuery
+        {
+            Paths = [.. ListSources(file.MountsWithoutProjectName, "bind")],
+            Volumes = [.. ListSources(file.MountsWithoutProjectName, "volume").Select(name => new VolumeQuery(name))],
+        };
+        foreach (var node in await new StackPathClient(call, stack).AskNodesAsync(query, stop))
+        {
+            var found = node.Volumes.Where(volume => volume.HasContent).Select(volume => $"volume {volume.Name}")
+                .Concat(node.Paths.Where(path => path.HasContent).Select(path => path.Path));
+            Warnings.AddRange(found.Select(source =>
+                $"{source} on {node.Hostname} is not mounted, because {ProjectName.Variable} is the stack's name. "
+                + $"If it has this stack's data, set the variable to nothing: orch stack env set {stack} {ProjectName.Variable}="));
+        }
+    }
+}

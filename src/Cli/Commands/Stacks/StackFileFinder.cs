@@ -1,0 +1,143 @@
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Loading;
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Cli.Local;
+using Orchestrator.Shared.Model.Compose;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>Finds the files of a stack: those of <c>-c</c>, those of <c>COMPOSE_FILE</c>, or a default file with its override.</summary>
+/// <param name="given">The files of <c>-c</c>.</param>
+internal sealed class StackFileFinder(Shell shell, string[] given)
+{
+    internal IReadOnlyList<string> EnvFiles { get; init; } = [];
+
+    internal IReadOnlyList<string> Profiles { get; init; } = [];
+
+    private string? DefaultFile => StackFileNames.Defaults.FirstOrDefault(Exists);
+
+    /// <summary>The inputs without a stack file. An env file may be a pipe, so it is read once.</summary>
+    private ComposeInputs Common => field ??= new()
+    {
+        Files = [], Folder = shell.Folder, Home = shell.Home, Environment = shell.Environment, Profiles = Profiles,
+        EnvFiles = EnvFiles.Count == 0 ? null : [.. EnvFiles.Select(EnvText)], ReadFile = Content, FindMode = FindMode,
+    };
+
+    /// <summary>The files of <c>COMPOSE_FILE</c>.</summary>
+    private string[] Listed => field ??= ComposeReader.FindVariable(Common, "COMPOSE_FILE")?.Split(
+        ComposeReader.FindVariable(Common, "COMPOSE_PATH_SEPARATOR") ?? $"{Path.PathSeparator}", StringSplitOptions.RemoveEmptyEntries)
+        ?? [];
+
+    /// <summary>The files that do not depend on the deployed stack. They may have its name.</summary>
+    /// <exception cref="CommandException">A file cannot be read, or there is none.</exception>
+    internal ComposeInputs Open()
+    {
+        if (given.Length > 0)
+            return Open(given);
+        if (DefaultFile is { } found)
+            return Open([found]);
+        return Listed.Length > 0 ? OpenListed() : throw new CommandException(
+            $"no stack file: name one with -c, or run the command in a folder with one of {string.Join(", ", StackFileNames.Defaults)}");
+    }
+
+    /// <summary>Takes the further files that Compose reads if no file was named, and says so.</summary>
+    /// <param name="deployed">Null if the files are not read for a deploy.</param>
+    internal async Task<ComposeInputs> CompleteAsync(ComposeInputs inputs, DeployedStack? deployed)
+    {
+        if (given.Length > 0)
+            return inputs;
+        if (DefaultFile is not { } first)
+            return await AnnounceAsync(inputs);
+        if (!StackFileNames.IsOfCompose(first))
+            return inputs;
+        if (Listed.Length > 0)
+        {
+            if (FindReasonToSkipListed(inputs with { Deployed = deployed }) is not { } reason)
+                return await AnnounceAsync(OpenListed());
+            await shell.Error.WriteLineAsync($"WARNING: only {first} is read, because {reason}: name each file of COMPOSE_FILE with -c");
+            return inputs;
+        }
+
+        if (OverrideFile.Find(inputs) is not { } found)
+            return inputs;
+        if (deployed is not { ReadsOverride: false })
+            return await AnnounceAsync(inputs with { Files = [.. inputs.Files, Text(found)] });
+        await shell.Error.WriteLineAsync($"{OverrideFile.DescribeUnread(inputs, found, deployed.Name)}");
+        return inputs;
+    }
+
+    private string? FindReasonToSkipListed(ComposeInputs inputs)
+    {
+        if (Array.Find(Listed, path => !Exists(path)) is { } missing)
+            return $"there is no file {missing}";
+        return ComposeReader.KeepsFormerReading(inputs) ? $"stack {inputs.Deployed!.Name} was deployed without COMPOSE_FILE" : null;
+    }
+
+    private async Task<ComposeInputs> AnnounceAsync(ComposeInputs inputs)
+    {
+        await shell.Error.WriteLineAsync($"Reading {string.Join(" and ", inputs.Files.Select(file => file.Name))}");
+        return inputs;
+    }
+
+    /// <summary>As in Compose, the working folder's <c>.env</c>, which may have named the files, wins over the one beside them.</summary>
+    private ComposeInputs OpenListed()
+    {
+        var inputs = Open(Listed);
+        string[] envFiles = [Path.GetRelativePath(shell.Folder, Path.Combine(inputs.Folder, ".env")), ".env"];
+        return EnvFiles.Count > 0 || envFiles[0] == envFiles[1]
+            ? inputs
+            : inputs with { EnvFiles = [.. envFiles.Where(Exists).Select(EnvText)] };
+    }
+
+    private ComposeInputs Open(string[] paths)
+    {
+        var files = Array.ConvertAll(paths, Text);
+        return Common with { Files = files, Folder = Path.GetDirectoryName(files[0].Path) ?? shell.Folder };
+    }
+
+    private bool Exists(string path) => File.Exists(Path.Combine(shell.Folder, path));
+
+    /// <summary>Null for a pipe or a device, whose mode says nothing about its data.</summary>
+    private UnixFileMode? FindMode(string path)
+    {
+        var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+        return shell.Files.Find(target) is { Kind: LocalFileKind.Regular }
+            ? (UnixFileMode)shell.Files.Describe(target, Path.GetFileName(target)).Mode
+            : null;
+    }
+
+    private ComposeText EnvText(string path) => new(
+        path, Content(Path.Combine(shell.Folder, path)) ?? throw new CommandException($"there is no env file {path}"), null);
+
+    private ComposeText Text(string path)
+    {
+        if (path == "-")
+        {
+            using var input = shell.OpenInput();
+            return new ComposeText("stdin", FileText.Bytes(input), null);
+        }
+
+        var full = StackFolder.FullPath(path, shell.Folder);
+        if (Directory.Exists(full))
+            throw new CommandException($"{path} is a folder, not a stack file");
+        return Content(full) is { } bytes
+            ? new ComposeText(path, bytes, full)
+            : throw new CommandException($"open {path}: no such file or directory");
+    }
+
+    /// <summary>The file's bytes; null if it is missing, or if it is a link to a file that is missing.</summary>
+    private static byte[]? Content(string path)
+    {
+        if (!File.Exists(path))
+            return null;
+        try
+        {
+            using var file = File.OpenRead(path);
+            return FileText.Bytes(file);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null; // File.Exists is also true for a link without a target
+        }
+    }
+}
