@@ -132,7 +132,7 @@ internal static class ComposeReader
         foreach (var file in inputs.EnvFiles ?? [new(".env", inputs.Read(Path.Combine(inputs.Folder, ".env"), budget), null)])
         {
             var text = FileText.Read(file.Name, file.Bytes.Span, problems) ?? "";
-            foreach (var (name, value) in EnvFile.Parse(file.Name, text, InEnvFile, problems, budget, inputs.EnvSyntax))
+            foreach (var (name, value) in EnvFile.Parse(new(file.Name, text, inputs.EnvSyntax), InEnvFile, problems, budget))
             {
                 if (value is not null)
                     fromFile[name] = value;

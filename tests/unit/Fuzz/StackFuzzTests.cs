@@ -81,7 +81,8 @@ public sealed partial class StackFuzzTests
         var problems = new ProblemList();
         var text = FileText.Read(".env", input, problems);
         Assert.Equal(text is null, problems.Any);
-        foreach (var (name, _) in EnvFile.Parse(".env", text ?? "", name => name == "TAG" ? "1.2" : null, problems, new StackBudget()))
+        var source = new EnvSource(".env", text ?? "", EnvSyntax.Compose);
+        foreach (var (name, _) in EnvFile.Parse(source, name => name == "TAG" ? "1.2" : null, problems, new StackBudget()))
             Assert.NotEmpty(name);
     }
 

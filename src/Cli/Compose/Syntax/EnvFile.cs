@@ -13,6 +13,9 @@ internal enum EnvSyntax
     Compose,
 }
 
+/// <summary>The text of an env file, with its name in messages.</summary>
+internal sealed record EnvSource(string Name, string Text, EnvSyntax Syntax);
+
 /// <summary>Parses files of <c>NAME=value</c> lines: <c>.env</c>, <c>env_file</c>, and those of <c>stack env set</c>.</summary>
 /// <remarks>
 /// Quotes work as in compose: single quotes keep everything, double quotes allow \n \t \" \\ and variables. A value without quotes ends at
@@ -22,13 +25,14 @@ internal static class EnvFile
 {
     /// <summary>A null value means that the line is only a name, whose value comes from the environment.</summary>
     internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
-        string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget,
-        EnvSyntax syntax = EnvSyntax.Basic) => Parse(file, text, (key, earlier) => earlier ?? variable(key), problems, budget, syntax);
+        EnvSource source, Func<string, string?> variable, ProblemList problems, StackBudget budget) =>
+        Parse(source, (key, earlier) => earlier ?? variable(key), problems, budget);
 
     /// <param name="variable">Returns a variable's value. It gets the name, and the value that an earlier line has set, if any.</param>
     internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
-        string file, string text, Func<string, string?, string?> variable, ProblemList problems, StackBudget budget, EnvSyntax syntax)
+        EnvSource source, Func<string, string?, string?> variable, ProblemList problems, StackBudget budget)
     {
+        var (file, text, syntax) = source;
         var found = new List<KeyValuePair<string, string?>>();
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         var lines = text.Split(text.Contains('\n') ? '\n' : '\r'); // files of old Macintoshes have only \r

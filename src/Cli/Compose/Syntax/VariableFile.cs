@@ -13,8 +13,9 @@ internal static class VariableFile
         string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget)
     {
         var (asPlain, asDotEnv) = (new ProblemList(), new ProblemList());
+        var source = new EnvSource(file, text, EnvSyntax.Basic);
         var plain = EnvFile.ParseRaw(file, text, asPlain, new());
-        EnvFile.Parse(file, text, variable, asDotEnv, new());
+        EnvFile.Parse(source, variable, asDotEnv, new());
         var isPlain = !asPlain.Any && plain.All(line => IsPlain(line.Value));
         if (isPlain && asDotEnv.Any)
         {
@@ -22,7 +23,7 @@ internal static class VariableFile
             return plain;
         }
 
-        var parsed = EnvFile.Parse(file, text, variable, problems, budget);
+        var parsed = EnvFile.Parse(source, variable, problems, budget);
         if (problems.Any)
             return parsed;
         var changed = plain.Except(parsed).Select(line => line.Key).Intersect(parsed.Select(line => line.Key), StringComparer.Ordinal);

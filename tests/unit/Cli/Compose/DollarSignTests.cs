@@ -15,7 +15,7 @@ public sealed class DollarSignTests
     [InlineData("A=pa$word", "pa$word")]
     [InlineData("A=\"v$TAG${NONE}\"", "v7")]
     public void An_unset_name_without_braces_stays_in_an_env_file(string line, string expected) =>
-        Assert.Equal(expected, EnvFile.Parse("a.env", line, Variable, new ProblemList(), new StackBudget()).Single().Value);
+        Assert.Equal(expected, EnvFile.Parse(new("a.env", line, EnvSyntax.Compose), Variable, new(), new()).Single().Value);
 
     private static string? Variable(string name) => name == "TAG" ? "7" : null;
 }

@@ -65,7 +65,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
     }
 
     private IReadOnlyList<KeyValuePair<string, string?>> Parse(string path, string text) =>
-        EnvFile.Parse(path, text, context.Lookup, context.Problems, context.Budget, context.Inputs.EnvSyntax);
+        EnvFile.Parse(new(path, text, context.Inputs.EnvSyntax), context.Lookup, context.Problems, context.Budget);
 
     private List<(string Path, bool Required, bool IsRaw, SourceLocation At)> EnvFiles()
     {
