@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
@@ -16,18 +15,14 @@ internal static class ComposeContainerNames
     {
         if (!state.Services.TryGetValue(task.ServiceId, out var service) || !ComposeRules.KeepsIdentity(service.Spec.Labels, task))
             return [];
-        string?[] names =
-        [
-            FindPrefix(service) is { } prefix ? prefix + Math.Max(task.Slot, 1).ToString(CultureInfo.InvariantCulture) : null,
-            FindStated(service),
-        ];
+        string?[] names = [TaskNames.FindNumbered(service.Spec.Name, service.Spec.Labels, Math.Max(task.Slot, 1)), FindStated(service)];
         return [.. names.OfType<string>().Where(name => name.Length <= MaxLength && !MeansAnother(state, service, name))];
     }
 
     /// <summary>Passes over all services: only an operator's commands and tools ask, and only for a name that nothing else has.</summary>
     internal static IEnumerable<ServiceTask> FindTasks(ClusterState state, string name) =>
         from service in state.Services.Values
-        where FindStated(service) == name || (FindPrefix(service) is { } prefix && name.StartsWith(prefix, StringComparison.Ordinal))
+        where FindStated(service) == name || MayBeNumbered(service, name)
         from task in state.Tasks.OfService(service.Id)
         where List(state, task).Contains(name, StringComparer.Ordinal)
         select task;
@@ -38,10 +33,8 @@ internal static class ComposeContainerNames
 
     private static string? FindStated(Service service) => service.Spec.Labels.GetValueOrDefault(ComposeRules.ContainerNameLabel);
 
-    private static string? FindPrefix(Service service) => service.Spec.Labels.TryGetValue(StackSpec.NamespaceLabel, out var stack)
-        && service.Spec.Name.StartsWith(stack + "_", StringComparison.Ordinal)
-        ? $"{stack}-{service.Spec.Name[(stack.Length + 1)..]}-"
-        : null;
+    private static bool MayBeNumbered(Service service, string name) =>
+        TaskNames.FindNumbered(service.Spec.Name, service.Spec.Labels, 1) == name[..(name.LastIndexOf('-') + 1)] + "1";
 
     /// <summary>A deployer chooses the name, so it must not attract the calls for an id, or for another service and its tasks.</summary>
     private static bool MeansAnother(ClusterState state, Service service, string name)
