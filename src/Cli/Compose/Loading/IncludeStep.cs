@@ -107,7 +107,8 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
             if (inputs.ReadText(path, shown, problems, files.Budget) is { } lines)
             {
                 foreach (var (name, value) in EnvFile.Parse(
-                    new(shown, lines, inputs.EnvSyntax), name => text.Variable(name) ?? found.GetValueOrDefault(name), problems, files.Budget))
+                    new(shown, lines, inputs.EnvSyntax),
+                    name => text.Variable(name) ?? found.GetValueOrDefault(name), problems, files.Budget))
                     found[name] = value ?? found.GetValueOrDefault(name, "");
             }
             else if (at is { } named)

@@ -5,14 +5,98 @@ using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Model.Compatibility;
 
-/// <summary>The capabilities of release 0.11.0.</summary>
+/// <summary>The capabilities of the releases up to 0.11.0.</summary>
 public static partial class ClusterCapabilities
 {
-    private static readonly Version Release11 = new(0, 11, 0);
+    private static readonly Version Release10 = new(0, 10, 0), Release11 = new(0, 11, 0);
+
+    /// <summary>The cluster's own writes to a node or a service do not outdate the version that a client has read.</summary>
+    public static ClusterCapability StableVersions { get; } = Add(new("a version that only clients change", Release10, Managers));
+
+    /// <summary>Specs are compared by their meaning, so an equivalent spec replaces no task.</summary>
+    public static ClusterCapability EquivalentSpecs { get; } = Add(new("the comparison of equivalent specs", Release10, Managers));
+
+    /// <summary>Older leaders do not replace a task without an ingress address when its service starts to publish a port.</summary>
+    public static ClusterCapability IngressOnDemand { get; } = Add(new("a task without an ingress address", Release10, Managers));
+
+    /// <summary>A task's status holds the ports on which it listens, and whether its network's addresses were taken.</summary>
+    public static ClusterCapability TaskNetworkStatus { get; } = Add(new("a task's network status", Release10, Managers));
+
+    public static ClusterCapability ProblemMembers { get; } = Add(new("a problem that names its member", Release10, Managers));
+    public static ClusterCapability BridgeServices { get; } = Add(new("a service on the network bridge", Release10, Managers));
+    public static ClusterCapability CustomIngress { get; } = Add(new("a custom ingress network", Release10, Managers));
+    public static ClusterCapability CustomIpam { get; } = Add(new("a second subnet or an auxiliary address", Release10, Managers));
+    public static ClusterCapability NodeLossTimeout { get; } = Add(new("a timeout for silent nodes", Release10, Managers));
+    public static ClusterCapability AuditTrail { get; } = Add(new("the audit trail", Release10, Managers));
+    public static ClusterCapability Registry { get; } = Add(new("the cluster's registry", Release10, Managers));
+    public static ClusterCapability RegistryServer { get; } = Add(new("serving the cluster's registry", Release10, OneNode));
+    public static ClusterCapability MultipleRanges { get; } = Add(new("a network with several ranges", Release10, AllNodes));
+    public static ClusterCapability EncryptedNetworks { get; } = Add(new("an encrypted network", Release10, AllNodes));
+
+    /// <summary>An older node would publish the port on all of its addresses.</summary>
+    public static ClusterCapability PortsOnOneAddress { get; } = Add(new("a port on one address", Release10, AllNodes)
+    {
+        IsUsedBy = spec => spec.EndpointSpec?.Ports.Any(p => !string.IsNullOrEmpty(p.HostIp)) ?? false,
+    });
+
+    public static ClusterCapability RemoteLogs { get; } = Add(new("a log driver that sends lines elsewhere", Release10, AllNodes)
+    {
+        IsUsedBy = spec =>
+            spec.TaskTemplate.LogDriver?.Name is LogOptions.Syslog or LogOptions.Gelf or LogOptions.Journald or LogOptions.Fluentd,
+    });
+
+    public static ClusterCapability BridgeAndOverlay { get; } = Add(
+        new("a service on its host's bridge and on a network of the cluster", Release10, AllNodes)
+        {
+            IsUsedBy = spec => spec.TaskTemplate.Networks is [_, _, ..] all && all.Any(n => n.Target == PredefinedNetworks.Bridge),
+        });
+
+    public static ClusterCapability AddressConstraints { get; } = Add(new("a constraint on node.ip", Release10, AllNodes)
+    {
+        IsUsedBy = spec =>
+            spec.TaskTemplate.Placement?.Constraints.Any(c => PlacementConstraint.Parse(c, out _)?.Key == NodeAttributes.Address) == true,
+    });
+
+    public static ClusterCapability PluginVolumes { get; } = Add(new("a volume of a plugin", Release10, AllNodes)
+    {
+        IsUsedBy = spec => VolumeDrivers.PluginsOf(spec.TaskTemplate).Any(),
+    });
+
+    public static ClusterCapability PrivilegedServices { get; } = Add(new("a privileged service", Release10, AllNodes)
+    {
+        IsUsedBy = spec => Extension(spec).Privileged,
+    });
+
+    public static ClusterCapability HostDevices { get; } = Add(new("a service with devices of its host", Release10, AllNodes)
+    {
+        IsUsedBy = spec => Extension(spec) is not { Devices.Count: 0, DeviceCgroupRules.Count: 0 },
+    });
+
+    public static ClusterCapability SwapAndCpuLimits { get; } = Add(
+        new("a limit of swap or a choice of processors for a service", Release10, AllNodes)
+        {
+            IsUsedBy = spec => Extension(spec)
+                is not { MemorySwap: 0, MemorySwappiness: null, OomKillDisable: false, CpuShares: 0, CpusetCpus: null or "" },
+        });
+
+    public static ClusterCapability ShmSize { get; } = Add(new("a size of /dev/shm for a service", Release10, AllNodes)
+    {
+        IsUsedBy = spec => Extension(spec).ShmSize != 0,
+        Remove = spec => With(spec, Extension(spec) with { ShmSize = 0 }),
+    });
+
+    public static ClusterCapability HostNamespaces { get; } = Add(new("a service in namespaces of its host", Release10, AllNodes)
+    {
+        IsUsedBy = spec =>
+            Extension(spec) is not { IpcMode: null or "", PidMode: null or "", UtsMode: null or "", CgroupnsMode: null or "" },
+        Remove = spec => With(spec, Extension(spec) with { IpcMode = null, PidMode = null, UtsMode = null, CgroupnsMode = null }),
+    });
 
     public static ClusterCapability NodeConditions { get; } = Add(new("a node's conditions", Release11, Managers)
     {
@@ -114,10 +198,8 @@ public static partial class ClusterCapabilities
         ],
     });
 
-    public static ClusterCapability SwarmBackups { get; } = Add(new("a repository for the swarm's backups", Release11, Managers)
-    {
-        StoredProperties = ["Spec.Backup"],
-    });
+    public static ClusterCapability SwarmBackups { get; } =
+        Add(new("a repository for the swarm's backups", Release11, Managers) { StoredProperties = ["Spec.Backup"] });
 
     public static ClusterCapability Notifications { get; } = Add(new("a receiver of alerts", Release11, Managers)
     {
@@ -125,16 +207,12 @@ public static partial class ClusterCapabilities
             ["Spec.Notifications", "snapshot.Alert", "snapshot.Notification", "(kind=alerts-edit)", "(kind=notification-confirm)"],
     });
 
-    public static ClusterCapability NodePenalties { get; } = Add(new("the memory of nodes' failures", Release11, Managers)
-    {
-        StoredProperties = ["Penalties"],
-    });
+    public static ClusterCapability NodePenalties { get; } =
+        Add(new("the memory of nodes' failures", Release11, Managers) { StoredProperties = ["Penalties"] });
 
     /// <summary>Apply measures a task's run by its node's clock, and leaves the start of a rollback to the leader's.</summary>
-    public static ClusterCapability SingleClockDurations { get; } = Add(new("a duration by one clock", Release11, Managers)
-    {
-        StoredProperties = ["Status.RanFor"],
-    });
+    public static ClusterCapability SingleClockDurations { get; } =
+        Add(new("a duration by one clock", Release11, Managers) { StoredProperties = ["Status.RanFor"] });
 
     /// <summary>An update survives changes that leave its tasks alone, and slots that it has not reached keep their template.</summary>
     public static ClusterCapability ResumableUpdates { get; } = Add(new("pausing, resuming or promoting an update", Release11, Managers)
@@ -183,22 +261,16 @@ public static partial class ClusterCapabilities
     });
 
     /// <summary>An older node keeps the MTU of its own link, so its packets would not reach containers with a smaller one.</summary>
-    public static ClusterCapability PathMtus { get; } = Add(new("the MTU of a node's paths", Release11, Managers)
-    {
-        StoredProperties = ["Description.TunnelMTU"],
-    });
+    public static ClusterCapability PathMtus { get; } =
+        Add(new("the MTU of a node's paths", Release11, Managers) { StoredProperties = ["Description.TunnelMTU"] });
 
     /// <summary>A task's status names the published ports on which its program does not listen.</summary>
-    public static ClusterCapability PortMismatches { get; } = Add(new("a task's closed ports", Release11, Managers)
-    {
-        StoredProperties = ["Status.PortMismatch"],
-    });
+    public static ClusterCapability PortMismatches { get; } =
+        Add(new("a task's closed ports", Release11, Managers) { StoredProperties = ["Status.PortMismatch"] });
 
     /// <summary>A changed target port of the routing mesh replaces the tasks, and the old ones keep the former target.</summary>
-    public static ClusterCapability FormerPorts { get; } = Add(new("a former target port", Release11, Managers)
-    {
-        StoredProperties = ["Service.FormerPorts"],
-    });
+    public static ClusterCapability FormerPorts { get; } =
+        Add(new("a former target port", Release11, Managers) { StoredProperties = ["Service.FormerPorts"] });
 
     /// <summary>An older node sends a published port's connections to the same target port on all backends.</summary>
     public static ClusterCapability TargetsByVersion { get; } = Add(new("several targets of a published port", Release11, OneNode));
@@ -288,10 +360,8 @@ public static partial class ClusterCapabilities
         IsUsedBy = spec => spec.EndpointSpec?.Ports.Any(p => NetworkFamilies.IsV6(p.HostIp)) ?? false,
     });
 
-    public static ClusterCapability Ipv6Allocation { get; } = Add(new("the allocation of IPv6 addresses", Release11, Managers)
-    {
-        StoredProperties = ["Address6"],
-    });
+    public static ClusterCapability Ipv6Allocation { get; } =
+        Add(new("the allocation of IPv6 addresses", Release11, Managers) { StoredProperties = ["Address6"] });
 
     public static ClusterCapability OomKills { get; } = Add(new("a task's processes that were killed for memory", Release11, Managers)
     {
@@ -317,11 +387,4 @@ public static partial class ClusterCapabilities
             "snapshot.UserAuthority", "UserId", "Refusal.Kind=4", "Token.ExpiresAt", "Tokens[].ExpiresAt",
         ],
     });
-
-    private static ContainerExtension Extension(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec?.Orch ?? new();
-
-    private static ServiceSpec With(ServiceSpec spec, ContainerExtension extension) => spec with
-    {
-        TaskTemplate = spec.TaskTemplate with { ContainerSpec = spec.TaskTemplate.ContainerSpec! with { Orch = extension } },
-    };
 }
