@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Threading.Channels;
 using Orchestrator.Manager.Deploys;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Problems;
@@ -15,6 +16,8 @@ namespace Orchestrator.Tests.Simulation.Histories;
 internal sealed class SimulatedLeader : TimeProvider
 {
     internal static readonly NodeId Id = new("host1");
+
+    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly IdSource ids;
     private WorkQueue queue = new();
@@ -44,11 +47,21 @@ internal sealed class SimulatedLeader : TimeProvider
 
     internal ProblemFinder Finder { get; private set; }
 
+    /// <summary>While it is set, it receives the end of each short sleep, so that the cluster can take a turn before it.</summary>
+    internal ChannelWriter<Action>? Sleeps { get; set; }
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override DateTimeOffset GetUtcNow() => Now;
 
     public override long GetTimestamp() => Now.UtcTicks;
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var isPoll = dueTime > TimeSpan.Zero && dueTime < MaxPollInterval;
+        var isHandedOver = isPoll && Sleeps?.TryWrite(() => callback(state)) == true;
+        return base.CreateTimer(callback, state, isHandedOver ? Timeout.InfiniteTimeSpan : dueTime, period);
+    }
 
     internal void Apply(Command command)
     {

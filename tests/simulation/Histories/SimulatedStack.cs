@@ -1,4 +1,5 @@
 using System.Text;
+using System.Threading.Channels;
 using Orchestrator.Linux;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -40,7 +41,7 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
     {
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(["--detach", "--detach=false"]);
         var earlier = Deploy?.Id;
-        var result = await daemon.RunAsync([.. words, "--detach"]);
+        var result = await RunAsync([.. words, "--detach"]);
         Transcript.Append($"$ orch {line}\n{result.Output}{result.Error}");
         await AwaitAsync("the end of the deploy", () => Deploy is null or { HasEnded: true });
         if (Deploy is { HasSucceeded: false } failed && failed.Id != earlier)
@@ -135,6 +136,22 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
         FileTree.Delete(cluster.Root);
         if (Directory.Exists(cluster.HostPaths))
             FileTree.Delete(cluster.HostPaths);
+    }
+
+    /// <summary>A removal polls until the dependent services have stopped, so time passes while its request sleeps.</summary>
+    private async Task<ShellResult> RunAsync(string[] words)
+    {
+        var sleeps = Channel.CreateUnbounded<Action>();
+        leader.Sleeps = words is ["stack", "rm", ..] ? sleeps.Writer : null;
+        var command = daemon.RunAsync(words);
+        while (await Task.WhenAny(command, sleeps.Reader.WaitToReadAsync().AsTask()) != command)
+        {
+            await PauseAsync();
+            (await sleeps.Reader.ReadAsync())();
+        }
+
+        leader.Sleeps = null;
+        return await command;
     }
 
     private async Task RequestAsync(VolumeCommand command)
