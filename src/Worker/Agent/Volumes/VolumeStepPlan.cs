@@ -116,6 +116,10 @@ internal static class VolumeStepPlan
     private static VolumeStep PlanMissing(VolumeFacts facts, OwnedVolume record) => record switch
     {
         { IsGroupPlacement: true } => new(VolumeStepKind.Claim),
+
+        // The node has left its cluster, and a restore has given it the same role again.
+        _ when facts.Local?.Volume.FormerOwner is { } last && last.Id == record.Id && last.Epoch >= record.Epoch =>
+            new(VolumeStepKind.Claim),
         { IsPlacement: true } => new(VolumeStepKind.Wait)
         {
             Error = "the node's disk is not the one that its tasks have used. Put the files back if they are missing; "

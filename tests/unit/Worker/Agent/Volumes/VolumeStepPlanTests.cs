@@ -34,6 +34,17 @@ public sealed class VolumeStepPlanTests
         Assert.Equal(new VolumeStep(VolumeStepKind.Wait) { WakeAfter = rest }, VolumeStepPlan.Next(facts));
     }
 
+    [Theory]
+    [InlineData(3UL, true)]
+    [InlineData(2UL, false)]
+    public void A_node_that_has_left_and_restored_its_cluster_goes_on_with_data_of_the_restored_epoch(ulong epoch, bool goesOn)
+    {
+        var (record, local) = (Record(Me, VolumeOriginKind.Existing) with { Status = new() { ActiveEpoch = 3 } }, Local(epoch: null));
+        var released = local with { Volume = local.Volume with { FormerOwner = new(record.Id, epoch) } };
+        var step = VolumeStepPlan.Next(Facts(record) with { Local = released });
+        Assert.Equal(goesOn ? VolumeStepKind.Claim : VolumeStepKind.Wait, step.Action);
+    }
+
     [Fact]
     public void A_volume_that_has_vanished_is_reported_and_never_created_again()
     {
