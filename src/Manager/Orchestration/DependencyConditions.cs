@@ -33,6 +33,8 @@ internal static class DependencyConditions
             || state.Tasks.InSlot(service.Id, SlotId.For(task)).Any(t => t.RunningSince is not null && ReferenceEquals(t.Spec, task.Spec));
         if (!isRestart || !state.Nodes.TryGetValue(task.NodeId, out var node))
             return null;
+        if (Awaited(state, service).ToList() is [_, ..] awaited && awaited.TrueForAll(other => IsGivenUp(state, other)))
+            return task.CreatedAt;
         // A shutdown makes the task long before its node is back. A node that keeps changing must not prolong the wait for ever.
         var created = state.CountedFrom(task.CreatedAt);
         return Decision.Earlier(Decision.Later(created, node.UpdatedAt), created + MaxRebootTime) + MaxRestartWait;
@@ -107,6 +109,10 @@ internal static class DependencyConditions
             ? null
             : $"waits for {name} to {words} ({Detail(state, service, other)})";
     }
+
+    /// <summary>Only a deploy starts it again.</summary>
+    private static bool IsGivenUp(ClusterState state, Service other) =>
+        RestartRule.FollowsCompose(other) && state.Tasks.IndexFor(other.Id).Counts is { Live: 0, Failed: > 0 };
 
     /// <summary>A setup service that has ended will not be healthy again.</summary>
     private static bool HasDoneItsWork(ClusterState state, Service other) => Dialect.IsCompose(other.Spec.Labels)

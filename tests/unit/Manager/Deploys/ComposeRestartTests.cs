@@ -77,15 +77,27 @@ public sealed class ComposeRestartTests
     }
 
     [Theory]
-    [InlineData(TaskState.Complete, "1")]
-    [InlineData(TaskState.Failed, "")]
-    public void A_dependency_that_has_ended_holds_no_restart_for_good(TaskState end, string servingAtFirst)
+    [InlineData(TaskState.Complete)]
+    [InlineData(TaskState.Failed)]
+    public void A_dependency_that_has_ended_holds_no_restart(TaskState end)
     {
         Deploy(Spec("setup", RestartCondition.None), Spec("web", RestartCondition.Any, "serve", Needs("setup")));
         lab.Report(Newest("setup"), end);
         Fail("web");
         lab.Pass(10);
-        Assert.Equal(servingAtFirst, lab.Serving("web"));
+        Assert.Equal("1", lab.Serving("web"));
+    }
+
+    [Fact]
+    public void A_dependency_that_does_not_come_back_holds_a_restart_for_a_minute()
+    {
+        var db = Spec("db", RestartCondition.Any);
+        db = db with { TaskTemplate = db.TaskTemplate with { RestartPolicy = new() { Delay = TimeSpan.FromHours(1) } } };
+        Deploy(db, Spec("web", RestartCondition.Any, "serve", Needs("db")));
+        Fail("db");
+        Fail("web");
+        lab.Pass(10);
+        Assert.Equal("", lab.Serving("web"));
         lab.Pass(60);
         Assert.Equal("1", lab.Serving("web"));
     }
