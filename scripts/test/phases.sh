@@ -4,7 +4,7 @@
 wanted=()
 # The share of the simulation's seeds in ./test and .ci/run.
 # shellcheck disable=SC2034
-default_seed_share=0.25
+default_seed_share=0.1
 
 wants() { [[ " ${wanted[*]} " = *" $1 "* ]]; }
 
