@@ -73,7 +73,7 @@ internal sealed class HostTiePlan(ClusterState state, string stack, StackPaths p
 
         if (!tools.MayMount(tie) && services.TrueForAll(service => FindTie(service, tie.Source!) is null))
         {
-            warnings.Add($"this stack {risk}: its deployers need the grant volume:{tie.Source}");
+            warnings.Add($"this stack {risk}: for each of its deployers, run \"orch user update NAME --grant-add volume:{tie.Source}\"");
             return services;
         }
 
@@ -125,7 +125,7 @@ internal sealed class HostTiePlan(ClusterState state, string stack, StackPaths p
         if (group.Exists(Reserves))
             return $"reservations decide its node: {Advice}";
         var isUnchanged = FindDeployed(service) is { } deployed && needs(deployed);
-        return isUnchanged && !paths.IsDialectStated ? $"it is deployed so: {DialectKey} in the file moves it" : null;
+        return isUnchanged && !paths.IsDialectStated ? $"a deployed service is moved only if its file has the line {DialectKey}" : null;
     }
 
     /// <summary>The stack's defaults cover all members of its own group, but not those of another stack.</summary>
