@@ -143,7 +143,7 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
     {
         var sleeps = Channel.CreateUnbounded<Action>();
         leader.Sleeps = words is ["stack", "rm", ..] ? sleeps.Writer : null;
-        var command = daemon.RunAsync(words);
+        var command = Task.Run(() => daemon.RunAsync(words)); // the client blocks its thread
         while (await Task.WhenAny(command, sleeps.Reader.WaitToReadAsync().AsTask()) != command)
         {
             await PauseAsync();
