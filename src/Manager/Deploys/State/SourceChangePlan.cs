@@ -37,12 +37,12 @@ internal sealed class SourceChangePlan(ClusterState state, IReadOnlyList<Service
            select change,
     ];
 
-    /// <summary>A folder is in a volume because it was writable once, so its readers stand for writers that have got <c>:ro</c>.</summary>
+    /// <summary>A folder is in a volume because it was writable once. If its record knows no writer, its readers stand for them.</summary>
     private static IEnumerable<MountUser> ListWriters(MountRecord record) => record switch
     {
         { Kind: MountKind.NodePath } when NodePaths.IsOfSystem(record.NodePath!) => [],
-        { Kind: MountKind.Folder } when record.Users.All(user => user.ReadOnly) => record.Users,
-        _ => record.Users.Where(user => !user.ReadOnly),
+        { Kind: MountKind.Folder } when !record.Users.Any(user => user.MayHaveWritten) => record.Users,
+        _ => record.Users.Where(user => user.MayHaveWritten),
     };
 
     /// <summary>A volume's name or a node's path, followed by the path inside.</summary>

@@ -55,6 +55,11 @@ public sealed record MountUser(string Service, string Target)
     public string Subpath { get; init => field = value ?? ""; } = "";
     public bool ReadOnly { get; init; }
 
+    /// <summary>The service only reads the volume now, but may have written it before.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool WasWriter { get; init; }
+
+    [JsonIgnore] public bool MayHaveWritten => !ReadOnly || WasWriter;
+
     /// <summary>The version of the files that the service's spec names.</summary>
     public string? Files { get; init; }
 }

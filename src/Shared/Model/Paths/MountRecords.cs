@@ -21,6 +21,7 @@ public static class MountRecords
         var former = stored.Select(record => record with { Users = [.. record.Users.Where(user => !present.Contains(user.Service))] })
             .ToList();
         var mounted = services.SelectMany(service => service.Mounts, (service, mount) => From(service.Name, mount)).OfType<MountRecord>()
+            .Select(record => WithFormerWriter(record, stored))
             .GroupBy(record => record.Key, StringComparer.Ordinal).OrderBy(same => same.Key, StringComparer.Ordinal)
             .Select(same => Join([.. same], former.Find(record => record.Key == same.Key))).ToList();
         var kept = former.Where(MayHaveData).Where(record => !mounted.Exists(other => IsOfSameData(other, record)));
@@ -76,6 +77,16 @@ public static class MountRecords
         var path = ProjectPath.Parse(label);
         record = record with { Source = path.Place, FileName = path.IsFile ? mount.VolumeOptions!.Subpath ?? path.FileName : null };
         return mount.Type == "volume" ? record with { Kind = MountKind.Folder } : record with { Kind = MountKind.Files, Volume = null };
+    }
+
+    /// <param name="mount">The record of one mount.</param>
+    private static MountRecord WithFormerWriter(MountRecord mount, IReadOnlyList<MountRecord> stored)
+    {
+        if (mount is not { Volume: not null, Users: [{ ReadOnly: true } reader] })
+            return mount;
+        var wasWriter = stored.Where(record => record.Volume == mount.Volume).SelectMany(record => record.Users)
+            .Where(user => user.Service == reader.Service && user.Target == reader.Target).Any(user => user.MayHaveWritten);
+        return mount with { Users = [reader with { WasWriter = wasWriter }] };
     }
 
     private static bool IsOfSameData(MountRecord a, MountRecord b) => a.Key == b.Key || (a.Volume is not null && a.Volume == b.Volume);
