@@ -31,6 +31,9 @@ internal sealed class SimulatedVolume(SimulatedCluster cluster, SimulatedHost ho
 
     private bool IsPrimary => record.Primary == host.Id;
 
+    /// <summary>The record lists a copy that this node has to retire. The agent responds to that also if its copies are the same.</summary>
+    private bool IsReportAwaited => record.IsActive && record.FormerCopies.Any(copy => copy.Node == host.Id && copy.KeptAs is null);
+
     private FolderVolume Folder => host.Folders[record.Name];
 
     private StoredVolume? Local => host.Store.Find(record.Name)?.Volume;
@@ -63,7 +66,7 @@ internal sealed class SimulatedVolume(SimulatedCluster cluster, SimulatedHost ho
             Restore = record.Restore is { IsDownloading: true } restore ? restore with { IsDownloaded = true } : null,
         };
         (var last, reported) = (reported, ModelJson.Write(report));
-        return last.SequenceEqual(reported) ? null : report;
+        return last.SequenceEqual(reported) && !IsReportAwaited ? null : report;
     }
 
     private async Task BeginEpochAsync()
