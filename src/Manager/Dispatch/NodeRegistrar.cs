@@ -87,6 +87,11 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.Volumes: null }
         && ClusterCapabilities.VolumeInventory.IsAvailable(state.NodeIndex.Managers.Values);
 
+    /// <summary>The same for the names of the node's own networks.</summary>
+    internal static bool LacksNetworkNames(ClusterState state, SessionRequest request) => HasNetworkNames(request.Description)
+        && state.Nodes.GetValueOrDefault(request.NodeId) is { Description: { } stored } && !HasNetworkNames(stored)
+        && ClusterCapabilities.ComposeNetworks.IsAvailable(state.NodeIndex.Managers.Values);
+
     /// <summary>The same for the node's number and the other facts about its paths.</summary>
     internal static bool LacksPath(ClusterState state, SessionRequest request) => state.Nodes.GetValueOrDefault(request.NodeId) is { } node
         && (request.BoundAddress != node.BoundAddr || NodeNumberPlan.IsMissing(node)
@@ -96,6 +101,8 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
     /// <summary>The same for the announcement of a planned stop, or its end.</summary>
     internal static bool HasOtherStop(ClusterState state, SessionRequest request) =>
         state.Nodes.GetValueOrDefault(request.NodeId) is { } node && node.Status.Stop != request.Stop && StopReplyPlan.IsAvailable(state);
+
+    private static bool HasNetworkNames(NodeDescription description) => description.UsedRanges.Any(range => range?.Network is not null);
 
     private static bool IsStored(SessionRequest request, Node? node) =>
         node is { Status.State: NodeState.Ready, Description: { } known }

@@ -154,7 +154,8 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
                 && session.Conditions.Take(node.Status.Conditions, Now) is { } due && NodeRegistrar.StoresConditions(state))
                 session.SetDescription(due);
             if (NodeRegistrar.LacksCsiPlugins(state, session.Request) || NodeRegistrar.LacksPath(state, session.Request)
-                || NodeRegistrar.LacksVolumes(state, session.Request) || NodeRegistrar.HasOtherStop(state, session.Request))
+                || NodeRegistrar.LacksVolumes(state, session.Request) || NodeRegistrar.HasOtherStop(state, session.Request)
+                || NodeRegistrar.LacksNetworkNames(state, session.Request))
                 session.HasNewDescription = true;
             if (session.HasNewDescription && !wasListed)
                 described.Add(session);

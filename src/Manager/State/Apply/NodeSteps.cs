@@ -79,6 +79,9 @@ internal static class NodeSteps
                 TunnelMtu = draft.Has(ClusterCapabilities.PathMtus) ? command.Description.TunnelMtu : null,
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
+                UsedRanges = draft.Has(ClusterCapabilities.ComposeNetworks)
+                    ? command.Description.UsedRanges
+                    : [.. command.Description.UsedRanges.Select(WithoutNetwork)],
             };
             (node, description) = WireGuardSteps.Register(draft, node, description);
             var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
@@ -96,6 +99,8 @@ internal static class NodeSteps
                 hasNumbers ? next with { Number = NodeNumberPlan.Choose(draft.State, node, next, draft.Version.Index) } : next);
         }
     }
+
+    private static UsedRange WithoutNetwork(UsedRange range) => range is { Network: not null } ? range with { Network = null } : range;
 
     internal static void ConfirmTls(Draft draft, ConfirmNodeTls command)
     {

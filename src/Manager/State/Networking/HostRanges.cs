@@ -17,7 +17,8 @@ internal static class HostRanges
     internal static UsedRange? Against(Node node, IpSubnet subnet, string network)
     {
         var used = Against(node, subnet);
-        return node.Spec.Role == NodeRole.Manager && used?.By == $"network {network} ({subnet})" ? null : used;
+        var isSameNetwork = used?.Network == network && IpSubnet.Parse(used.Subnet) == subnet;
+        return isSameNetwork && node.Spec.Role == NodeRole.Manager ? null : used;
     }
 
     /// <summary>Whether the task has run on the network, which shows that its host has the network.</summary>

@@ -65,7 +65,10 @@ public static partial class ClusterCapabilities
     public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 
     /// <summary>The stacks of Compose's dialect mark their networks, share them, and replace one whose subnet has changed.</summary>
-    public static ClusterCapability ComposeNetworks { get; } = Add(new("a network with Compose's rules", Release14, Managers));
+    public static ClusterCapability ComposeNetworks { get; } = Add(new("a network with Compose's rules", Release14, Managers)
+    {
+        StoredProperties = ["UsedRanges[].Network"],
+    });
 
     /// <summary>A primary of an older release gets no order for its files, and its volumes count as written.</summary>
     public static ClusterCapability MountRecords { get; } = Add(new("a mount with shared or moved_from", Release14, Managers)

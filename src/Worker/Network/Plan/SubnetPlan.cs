@@ -8,6 +8,9 @@ namespace Orchestrator.Worker.Network.Plan;
 /// <summary>A range that is in use, and a description of its owner, for example <c>the host's route 10.0.0.0/16 on eth1</c>.</summary>
 internal readonly record struct TakenRange(IPNetwork Prefix, string Owner)
 {
+    /// <summary>The name of the network that owns it; null for a route.</summary>
+    internal string? Network { get; init; }
+
     /// <summary>A network may have a part of it, because providers put all of a server's /64 on its link.</summary>
     internal bool IsDivisible { get; init; }
 

@@ -25,7 +25,7 @@ internal sealed class RangesInUse(HostState state, HostKernel kernel)
         from other in state.Networks.Values
         where choose(other.Network)
         from subnet in other.Network.Subnets
-        select new TakenRange(subnet.Prefix, $"network {other.Network.Name} ({subnet.Prefix})");
+        select new TakenRange(subnet.Prefix, $"network {other.Network.Name} ({subnet.Prefix})") { Network = other.Network.Name };
 
     private IEnumerable<TakenRange> OfRoutes(Func<string, bool> isOwn, bool withIpv6 = false)
     {

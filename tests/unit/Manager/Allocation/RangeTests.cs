@@ -1,12 +1,15 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
 
@@ -198,6 +201,22 @@ public sealed class RangeTests
         Assert.Equal(["10.1.0.0/24"], Subnets(front));
         Assert.StartsWith("10.1.0.", scene.State.Services[id].Endpoint.VirtualIps.Single().Addr, StringComparison.Ordinal);
         Assert.DoesNotContain("front", HostRanges.DescribeConflicts(scene.State, node), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_the_name_of_a_manager_s_own_network_exempts_its_range_once_all_managers_store_it()
+    {
+        var (id, subnet) = (new NodeId("node-1"), IpSubnet.Parse("10.9.7.0/24")!.Value);
+        UsedRange own = new() { Subnet = "10.9.7.0/24", By = "network front (10.9.7.0/24)", Network = "front" };
+        var request = new SessionRequest { NodeId = id, Description = scene.State.Nodes[id].Description! with { UsedRanges = [own] } };
+        scene.Do(new RegisterNode(id, request.Description, "") { At = scene.Now, Rules = 10 });
+        Assert.NotNull(HostRanges.Against(scene.State.Nodes[id], subnet, "front"));
+        Assert.True(NodeRegistrar.LacksNetworkNames(scene.State, request));
+
+        scene.Do(new RegisterNode(id, request.Description, "") { At = scene.Now, Rules = ApplyRules.Newest });
+        Assert.Null(HostRanges.Against(scene.State.Nodes[id], subnet, "front"));
+        Assert.Equal(own, HostRanges.Against(scene.State.Nodes[id], subnet, "back"));
+        Assert.False(NodeRegistrar.LacksNetworkNames(scene.State, request));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Tests.Unit.Manager.Users;
@@ -65,8 +66,8 @@ public sealed class ComposeNetworkTests : ComposeScene
     {
         Scene = new();
         var host = State.Nodes.Values.Single();
-        var described = host.Description! with { UsedRanges = [new() { Subnet = "172.30.0.0/24", By = "network proxy (172.30.0.0/24)" }] };
-        Scene.Do(new RegisterNode(host.Id, described, "") { At = Scene.Now });
+        var described = host.Description! with { UsedRanges = [new() { Subnet = "172.30.0.0/24", By = "a network", Network = "proxy" }] };
+        Scene.Do(new RegisterNode(host.Id, described, "") { At = Scene.Now, Rules = ApplyRules.Newest });
         Node.HostNetworks.Add(
             new() { Id = new("local"), Name = "proxy", Driver = "bridge", Ipam = new() { Config = [new() { Subnet = "172.30.0.0/24" }] } });
         await UpAsync(Stack(Service("a_web", "proxy")));
