@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;
 
@@ -13,8 +14,7 @@ internal sealed class RebalanceApi(ClusterAccess access, PlanGate gate)
     internal void Map(ClusterRoutes router)
     {
         router.Map("GET", "/orch/rebalance", Permission.ReadCluster, InspectAsync);
-        router.Map("GET", "/orch/rebalance/preview", Permission.ReadCluster, async request => await request.ReplyAsync(
-            await PlanAsync(new() { Services = request.Queries("service"), WithData = request.Flag("with-data") }, request.Stop)));
+        router.Map("GET", "/orch/rebalance/preview", Permission.ReadCluster, PreviewAsync);
         router.Map("POST", "/orch/rebalance", Permission.Admin, BeginAsync);
         router.Map("DELETE", "/orch/rebalance", Permission.Admin, async request =>
         {
@@ -23,7 +23,25 @@ internal sealed class RebalanceApi(ClusterAccess access, PlanGate gate)
         });
     }
 
-    private Task InspectAsync(ApiRequest request) => request.ReplyAsync(access.State.Rebalance ?? new RebalanceRun());
+    /// <summary>A move needs its placement volumes, but lists omit them.</summary>
+    internal static List<RebalanceMove> Show(ClusterState state, IEnumerable<RebalanceMove> moves) =>
+    [
+        .. from move in moves
+           let listed = move.Volumes.Where(name => state.Volumes.GetValueOrDefault(name) is not { IsPlacement: true })
+           select move with { Volumes = [.. listed] },
+    ];
+
+    private Task InspectAsync(ApiRequest request)
+    {
+        var state = access.State;
+        return request.ReplyAsync(state.Rebalance is { } run ? run with { Moves = Show(state, run.Moves) } : new RebalanceRun());
+    }
+
+    private async Task PreviewAsync(ApiRequest request)
+    {
+        var preview = await PlanAsync(new() { Services = request.Queries("service"), WithData = request.Flag("with-data") }, request.Stop);
+        await request.ReplyAsync(preview with { Moves = Show(access.State, preview.Moves) });
+    }
 
     private async Task BeginAsync(ApiRequest request)
     {

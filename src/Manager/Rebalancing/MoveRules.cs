@@ -73,11 +73,15 @@ internal static class MoveRules
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)
             return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together");
         if (!withData)
-            return new($"it has data in volume {string.Join(", ", owned.Select(volume => volume.Name))}; {Flag}");
+            return new($"{ExplainData(owned)}; {Flag}");
         return owned.Find(volume => volume.IsChanging || !volume.IsActive) is { } busy
-            ? new($"its volume {busy.Name} is being moved or restored", IsTemporary: true)
+            ? new($"{busy.Title} is being moved or restored", IsTemporary: true)
             : null;
     }
+
+    private static string ExplainData(List<OwnedVolume> owned) => owned.FindAll(volume => !volume.IsPlacement) is [_, ..] data
+        ? $"it has data in volume {string.Join(", ", data.Select(volume => volume.Name))}"
+        : $"it belongs to {owned[0].Title}";
 
     private static string ExplainExclusion(Slot slot, ServiceTask task) => slot.KeepsAddresses(task) ? "it keeps its address"
         : slot.Service.Spec.UpdateConfig?.Order == "stop-first" ? "its update order is stop-first"

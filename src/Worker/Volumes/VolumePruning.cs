@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Volumes.Plan;
@@ -7,7 +8,7 @@ namespace Orchestrator.Worker.Volumes;
 /// <summary>Removes the volumes that neither a container nor the cluster needs.</summary>
 internal static class VolumePruning
 {
-    /// <summary>Returns the removed volumes, and how many bytes were freed.</summary>
+    /// <summary>Returns the removed volumes without those of placements, and how many bytes were freed.</summary>
     /// <param name="named">Whether volumes with a name given by the user are removed as well; otherwise only anonymous ones.</param>
     /// <param name="isClaimed">Whether a task that is about to start needs the volume.</param>
     /// <exception cref="VolumeException">No manager says which named volumes its services need. Nothing was removed.</exception>
@@ -22,9 +23,11 @@ internal static class VolumePruning
         foreach (var name in unused.Except(await FindNeededAsync(store, unused, stop), StringComparer.Ordinal))
         {
             var size = await store.SizeAsync(name, stop);
+            var isListed = !PlacementVolumes.HasLabel(store.Find(name)?.Volume.Labels);
             if (IsHeld(name) || !await store.RemoveUnusedAsync(name, stop))
                 continue;
-            removed.Add(name);
+            if (isListed)
+                removed.Add(name);
             bytes += size;
         }
 

@@ -1,5 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Volumes;
@@ -136,7 +138,10 @@ public sealed class OneOffRunner
     {
         if (services.OwnedVolumes.WaitReason(order.Assignment) is { } reason)
             throw new TaskFailedException($"{reason}: try again");
-        if (order.OwnedVolumes.FirstOrDefault(name => services.Volumes.Find(name)?.Volume.Owner is null) is { } gone)
-            throw new TaskFailedException($"volume {gone} has left node {Environment.MachineName}: try again");
+        if (order.OwnedVolumes.FirstOrDefault(name => services.Volumes.Find(name)?.Volume.Owner is null) is not { } gone)
+            return;
+        var isPlacement = VolumeMounts.All(order.Assignment.Task.Spec).Where(PathMounts.IsPlacement).Any(mount => mount.Source == gone);
+        var subject = isPlacement ? "the service" : $"volume {gone}";
+        throw new TaskFailedException($"{subject} has left node {Environment.MachineName}: try again");
     }
 }

@@ -64,11 +64,11 @@ internal sealed class VolumeRunner : IVolumeGuard
         if (!role.IsPrimary)
         {
             var isUser = role.Record.Users.Contains(new VolumeUser(task.ServiceId, task.Slot));
-            return Refusal ?? (isUser && role.IsStandby ? $"volume {volume.Name} is on another node" : null);
+            return Refusal ?? (isUser && role.IsStandby ? $"{role.Record.Title} is on another node" : null);
         }
 
-        return Refusal ?? (Local?.Owner?.IsOf(role.Record) != true ? $"the data of volume {volume.Name} is not in place yet"
-            : role.NeedsLease && !lease.IsHeldFor(role) ? $"this node has no lease for volume {volume.Name}"
+        return Refusal ?? (Local?.Owner?.IsOf(role.Record) != true ? $"the data of {role.Record.Title} is not in place yet"
+            : role.NeedsLease && !lease.IsHeldFor(role) ? $"this node has no lease for {role.Record.Title}"
             : null);
     }
 
@@ -180,7 +180,8 @@ internal sealed class VolumeRunner : IVolumeGuard
     private void Report(VolumeFacts facts, VolumeStep step)
     {
         var error = facts.Role is { IsPrimary: true } ? null : step.Error;
-        services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, error is null ? null : $"volume {volume.Name}: {error}");
+        var title = facts.Role?.Record.Title ?? $"volume {volume.Name}";
+        services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, error is null ? null : $"{title}: {error}");
         if (ReferenceEquals(facts.Role, volume.Newest))
             services.Reporter.Set(volume.Name, () => VolumeReportPlan.Build(facts, step, jobs?.Volume.Observed));
     }

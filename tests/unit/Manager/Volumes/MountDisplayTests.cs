@@ -1,5 +1,7 @@
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Rebalancing;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
@@ -77,6 +79,19 @@ public sealed class MountDisplayTests
         Assert.StartsWith("the path /srv/db is on node host-3, which is down", Assert.Single(Problems), StringComparison.Ordinal);
         Assert.Contains(scene.Scene.Tasks, task => task.Status.Err?.Contains(Problems[0], StringComparison.Ordinal) == true);
         Assert.Equal("the node has the only up-to-date copy of the path /srv/db. ", Refusal);
+    }
+
+    [Theory]
+    [InlineData(true, "it has data in volume app_data; --with-data moves it", "app_data")]
+    [InlineData(false, "it belongs to a group of services of stack app; --with-data moves it", "")]
+    public void A_rebalancing_names_no_placement_volume(bool hasData, string reason, string listed)
+    {
+        Run(hasData ? [Data, Group] : [Group]);
+        var task = scene.Scene.Tasks.Single();
+        var blocker = MoveRules.Check(new(State, State.Services[task.ServiceId], scene.Scene.Now, scene.Scene.Ids), task, withData: false);
+        Assert.Equal(reason, blocker?.Reason);
+        var move = Assert.Single(RebalanceApi.Show(State, [new() { Volumes = [.. State.Volumes.Keys] }]));
+        Assert.Equal(listed, string.Join(' ', move.Volumes));
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
 
@@ -133,6 +134,16 @@ public sealed class VolumeStoreTests : IDisposable
         (removed, _) = await store.PruneAsync(named: true, new VolumeFilter { NotLabels = ["keep=yes"] }, _ => false, None);
         Assert.Equal(["named"], removed);
         Assert.Equal(["labelled", "used"], store.List().Select(v => v.Volume.Name));
+    }
+
+    [Fact]
+    public async Task Prune_removes_a_placement_volume_and_does_not_list_it()
+    {
+        var store = Start();
+        await store.CreateAsync(Named("app_engine-group", (PathMounts.PlacementLabel, PathMounts.GroupPlacement)), None);
+        await store.CreateAsync(Named("app_data"), None);
+        Assert.Equal(["app_data"], (await store.PruneAsync(named: true, new VolumeFilter(), _ => false, None)).Removed);
+        Assert.Empty(store.List());
     }
 
     [Fact]
