@@ -54,14 +54,11 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         }
 
         var source = FindSourceState();
-        foreach (var name in folder.Excluded.Append("").Where(name => !ignored.Contains(name) || !before.ContainsKey(name)))
+        var sentOnce = ignored.Where(before.ContainsKey);
+        foreach (var name in folder.Excluded.Append("").Except(sentOnce, StringComparer.Ordinal))
             AddDirectory(name);
-        var written = from file in found.Values.ToList()
-                      let old = before.GetValueOrDefault(file.Entry.Name)
-                      let entry = WithContent(file, stop)
-                      let getsNewOwner = IsMirrored && Chowned.Contains(entry.Name)
-                      where getsNewOwner || !entry.IsSameAs(old)
-                      select new FileChange(entry.Name, old, entry);
+        var written = found.Values.ToList().Select(file => WithContent(file, stop)).Where(IsChanged)
+            .Select(entry => new FileChange(entry.Name, before.GetValueOrDefault(entry.Name), entry));
         var deleted = ListDeleted(source).Select(entry => new FileChange(entry.Name, entry, null));
         return [.. written.Concat(deleted).OrderBy(change => change.Name, StringComparer.Ordinal)];
     }
@@ -84,12 +81,24 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     private bool IsSynced(string name) => sync?.Any(named => FileManifest.IsIn(named, name)) == true;
 
+    /// <summary>A directory above a path that <c>sync</c> names has to be sent too.</summary>
+    private bool HasSyncedFiles(string name) => sync?.Any(named => FileManifest.IsIn(name, named)) == true;
+
+    private bool IsNamedByProject(string name) => IsSynced(name) || Git.IsTracked(name);
+
+    private bool IsChanged(FileEntry entry)
+    {
+        var getsNewOwner = IsMirrored && Chowned.Contains(entry.Name);
+        return getsNewOwner || !entry.IsSameAs(before.GetValueOrDefault(entry.Name));
+    }
+
     private List<FileEntry> ListDeleted(SourceState source)
     {
-        var missing = before.Values.Where(entry => !found.ContainsKey(entry.Name) && !IsIgnored(entry.Name)).ToList();
-        if (IsMirrored && source == SourceState.Present)
+        var missing = before.Values.Where(entry => !found.ContainsKey(entry.Name)).Where(entry => !IsIgnored(entry.Name)).ToList();
+        var followsCheckout = IsMirrored && source == SourceState.Present;
+        if (followsCheckout)
             return missing;
-        var untracked = missing.Select(entry => entry.Name).Where(name => !IsSynced(name) && !Git.IsTracked(name));
+        var untracked = missing.Select(entry => entry.Name).Where(name => !IsNamedByProject(name));
         ignored.UnionWith(Git.ListIgnored(untracked.Where(name => before[name].Origin != FileOrigin.Ignored)));
         var committed = new Lazy<HashSet<string>>(Git.ListFormer);
         var rules = new DeletionRules(source, Git, IsSynced, name => committed.Value.Contains(name));
@@ -111,7 +120,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     private void AddDirectory(string name)
     {
         var entry = before.GetValueOrDefault(name) ?? new(name, FileEntryKind.Directory) { Mode = FileModes.Executable };
-        if (found.TryAdd(name, new(entry, null)) && name.Length > 0)
+        if (found.TryAdd(name, new(entry, null)))
             AddDirectory(FileManifest.ParentOf(name));
     }
 
@@ -120,50 +129,70 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             ? new(path, name, status, index.Find(name))
             : null;
 
-    private IEnumerable<string> ListLeaves(ContextFile file) =>
-        file.Status.Kind != LocalFileKind.Directory || folder.Excluded.Contains(file.Name)
-            ? []
-            : project.Files.ListNames(file.Path).Where(leaf => leaf != ".git");
+    private IEnumerable<string> ListLeaves(ContextFile file)
+    {
+        var isEntered = file.Status.Kind == LocalFileKind.Directory && !folder.Excluded.Contains(file.Name);
+        return isEntered ? project.Files.ListNames(file.Path).Where(leaf => leaf != ".git") : [];
+    }
 
-    /// <summary>A copy of the project without its repository goes by what the last checkout has said.</summary>
+    /// <summary>A copy of the project without its repository goes by what the last checkout has said. Null: Git decides.</summary>
+    private FileEntry? FindLastStatus(string name)
+    {
+        var isTop = name.Length == 0;
+        return Git.IsCheckout || isTop ? null : before.GetValueOrDefault(name);
+    }
+
+    private bool IsIgnoredByGit(string name) => Git.IsIgnored(name) || FindLastStatus(name) is { Origin: FileOrigin.Ignored };
+
+    private FileTracking FindTracking(string name)
+    {
+        if (IsNamedByProject(name) || HasSyncedFiles(name))
+            return FileTracking.Tracked;
+        if (FindLastStatus(name) is { Tracking: FileTracking.Tracked })
+            return FileTracking.Tracked;
+        return IsMirrored ? FileTracking.Unknown : FileTracking.Untracked;
+    }
+
     private void Visit(string path, string name, bool isInIgnored, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         if (Find(path, name) is not { } file)
             return;
-        var last = Git.IsCheckout || name.Length == 0 ? null : before.GetValueOrDefault(name);
-        var isIgnored = isInIgnored || Git.IsIgnored(name) || last?.Origin == FileOrigin.Ignored;
-        var hasSyncedFiles = IsSynced(name) || sync?.Any(named => FileManifest.IsIn(name, named)) == true;
-        var isInGit = Git.IsTracked(name) || last?.Tracking == FileTracking.Tracked;
-        var isTracked = hasSyncedFiles || isInGit;
         NoteOwner(file);
-        var isSentOnce = isIgnored && !isTracked;
+        var isIgnored = isInIgnored || IsIgnoredByGit(name);
+        var tracking = FindTracking(name);
+        var isSentOnce = isIgnored && tracking != FileTracking.Tracked;
         if (isSentOnce && !IsMirrored)
         {
-            ignored.Add(name);
-            if (sync is not [] && Differs(file, stop))
-                Held.Add(name);
+            Skip(file, stop);
             return;
         }
 
-        var untracked = IsMirrored ? FileTracking.Unknown : FileTracking.Untracked;
-        var entry = Describe(file) with
-        {
-            Origin = isSentOnce ? FileOrigin.Ignored : FileOrigin.Project, Tracking = isTracked ? FileTracking.Tracked : untracked,
-        };
+        var entry = Describe(file) with { Origin = isSentOnce ? FileOrigin.Ignored : FileOrigin.Project, Tracking = tracking };
         found[name] = new(entry, file);
         DemandLimits(entry);
         foreach (var leaf in ListLeaves(file))
             Visit(Path.Combine(path, leaf), Join(name, leaf), isIgnored, stop);
     }
 
+    private void Skip(ContextFile file, CancellationToken stop)
+    {
+        ignored.Add(file.Name);
+        var warns = sync is not [];
+        if (warns && Differs(file, stop))
+            Held.Add(file.Name);
+    }
+
     private void NoteOwner(ContextFile file)
     {
+        if (before.GetValueOrDefault(file.Name)?.Uid is not { } sent)
+            return;
         var isCompared = folder.Record.Volume is null || folder.Record.Users.Any(user => user.Subpath == file.Name);
-        if (!isCompared || before.GetValueOrDefault(file.Name)?.Uid is not { } sent)
+        if (!isCompared)
             return;
         var owner = project.Files.FindOwner(file.Path).Uid;
-        if (owner != sent && owner != project.Owner)
+        var isKnownOwner = owner == sent || owner == project.Owner;
+        if (!isKnownOwner)
             Chowned.Add(file.Name);
     }
 
@@ -216,7 +245,8 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     private void DemandLimits(FileEntry entry)
     {
         bytes += entry.Size;
-        if (found.Count > FileManifest.MaxEntries || bytes > FileManifest.MaxBytes)
+        var isTooLarge = found.Count > FileManifest.MaxEntries || bytes > FileManifest.MaxBytes;
+        if (isTooLarge)
         {
             throw new IOException($"it has more than {FileManifest.MaxEntries} files or {Humanized.BinarySize(FileManifest.MaxBytes)}: "
                 + "mount a named volume there, and fill that with \"orch volume cp\"");
