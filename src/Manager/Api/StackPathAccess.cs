@@ -48,7 +48,8 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
         var asksAll = query.Paths.Count > 0 || primaries.Contains(null);
         List<Node> nodes = [.. state.Nodes.Values.Where(asked => asksAll || primaries.Contains(asked.Id))];
         List<string> withheld = [.. wanted.Paths.Except(query.Paths, StringComparer.Ordinal)];
-        var reports = await askNodes(nodes, query with { Stack = stack }, request.Stop);
+        List<VolumeQuery> volumes = [.. query.Volumes.Select(volume => volume with { Versions = ListVersions(state, volume) })];
+        var reports = await askNodes(nodes, query with { Stack = stack, Volumes = volumes }, request.Stop);
         return
         [
             .. nodes.Zip(reports, (asked, report) =>
@@ -97,4 +98,8 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
             .Refuse(scope, scope.State, new() { Name = stack }, new() { Type = type, Source = source, ReadOnly = true })
             .All(refusal => refusal is null);
     }
+
+    /// <summary>Only a client of release 0.13.0 asks about changes and not about writes.</summary>
+    private static IReadOnlyList<string> ListVersions(ClusterState state, VolumeQuery query) =>
+        query is { AsksForWrites: false, Changes.Count: > 0 } ? state.Volumes.GetValueOrDefault(query.Name)?.Files?.Versions ?? [] : [];
 }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -12,6 +13,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Tests.Simulation.Histories;
@@ -66,6 +68,14 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
         return new(string.Join(' ', words), code, output.ToString(), error.ToString());
     }
 
+    internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(PathQuery query)
+    {
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, stop) => ConnectAsync(stop) });
+        using var body = new ByteArrayContent(ModelJson.Write(query)) { Headers = { ContentType = new("application/json") } };
+        using var response = await client.PostAsync(new Uri("http://localhost/orch/stacks/app/paths"), body);
+        return ModelJson.Read<IReadOnlyList<PathReport>>(await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync());
+    }
+
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
     public Task ProcessRequestAsync(HttpContext context) => router.DispatchAsync(context);
@@ -78,5 +88,12 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
     {
         await server.StopAsync(CancellationToken.None);
         server.Dispose();
+    }
+
+    private async ValueTask<Stream> ConnectAsync(CancellationToken stop)
+    {
+        var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await connection.ConnectAsync(new UnixDomainSocketEndPoint(socket), stop);
+        return new NetworkStream(connection, ownsSocket: true);
     }
 }

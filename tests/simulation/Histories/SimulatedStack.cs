@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Orchestrator.Linux;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Histories;
 using Orchestrator.Tests.Histories.Model;
 using Orchestrator.Worker.Images;
@@ -62,6 +63,14 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
         var compose = ComposeFile.Format(project, "/backups");
         Transcript.Append(compose);
         return await TryAsync($"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app");
+    }
+
+    /// <summary>Asks as a client of release 0.13.0 does before it sends the changes of a folder.</summary>
+    internal async Task<IReadOnlyList<string>> ListOlderClientConflictsAsync(string volume, Func<FileManifest, FileChange> change)
+    {
+        var manifest = await cluster.Images.ReadManifestAsync(leader.State.Volumes[volume].Files!.Image, "app", CancellationToken.None);
+        var reports = await daemon.AskNodesAsync(new() { Volumes = [new(volume) { Changes = [change(manifest)] }] });
+        return Assert.Single(Assert.Single(reports).Volumes).Conflicts;
     }
 
     public Task<int?> ReadNumberAsync() => Task.FromResult(leader.State.StackHistories.GetValueOrDefault("app")?.NewestNumber);

@@ -70,6 +70,9 @@ public sealed record FileChange(string Name, FileEntry? Before, FileEntry? After
 
     [JsonIgnore] public bool IsOfDirectory => Newest.Kind == FileEntryKind.Directory;
 
+    /// <summary>Only its mode or its owner changes.</summary>
+    [JsonIgnore] public bool KeepsContent => After?.HasContentOf(Before) == true;
+
     public bool Has(FileTracking tracking) => Before?.Tracking == tracking || After?.Tracking == tracking;
 }
 

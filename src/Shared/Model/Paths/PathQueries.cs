@@ -66,6 +66,9 @@ public sealed record VolumeQuery(string Name)
     /// <summary>Asks for <see cref="FolderVolumeStatus.Writes"/>.</summary>
     public bool AsksForWrites { get; init; }
 
+    /// <summary>The volume's versions, oldest first. The manager sets them for <see cref="OlderClientRules"/>.</summary>
+    public IReadOnlyList<string> Versions { get; init => field = value ?? []; } = [];
+
     /// <summary>The version to which a rollback wants to go, in place of the changes.</summary>
     public string? RollbackImage { get; init; }
 

@@ -64,6 +64,8 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
 
         var deleted = upload.Deleted.ToHashSet(StringComparer.Ordinal);
         var kept = (below?.Files.Manifest.Entries ?? []).Where(old => !sent.ContainsKey(old.Name) && !deleted.Contains(old.Name)).ToList();
+        if (upload.Tracking is null)
+            KeepTracked(below?.Files.Manifest ?? new());
         var manifest = FileManifest.From(kept.Concat(sent.Values).Select(entry => WithTracking(entry, upload)));
         DemandLimits(manifest.Entries.Count, manifest.Entries.Sum(entry => entry.Size));
         FileManifestCheck.Demand(manifest);
@@ -79,6 +81,16 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
         layer.Write(header, new MemoryStream(list));
         var written = layer.Commit();
         return lower.Add(new() { MediaType = MediaTypes.Layer, Digest = written.Digest, Size = written.Size });
+    }
+
+    /// <summary>A client of release 0.13.0 does not say what Git tracks, so the word of the last client that did stays.</summary>
+    private void KeepTracked(FileManifest below)
+    {
+        foreach (var old in below.Entries.Where(old => old.Tracking == FileTracking.Tracked))
+        {
+            if (sent.TryGetValue(old.Name, out var entry))
+                sent[old.Name] = entry with { Tracking = FileTracking.Tracked };
+        }
     }
 
     private static FileEntry WithTracking(FileEntry entry, FileUpload upload) =>

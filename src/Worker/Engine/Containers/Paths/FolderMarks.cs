@@ -16,6 +16,7 @@ internal static class FolderMarks
     private const string UnfinishedAttribute = "trusted.orch.unfinished";
     private const string FillAttribute = "trusted.orch.filled";
     private const string FileAttribute = "trusted.orch.sent";
+    private const string SettledAttribute = "trusted.orch.settled";
 
     /// <summary>The image whose files the volume has got last. Empty: it was filled from a node's path.</summary>
     internal static string? ReadImage(string top) => Read(top, ImageAttribute);
@@ -42,17 +43,28 @@ internal static class FolderMarks
     internal static void WriteSent(string path, FileEntry entry)
     {
         if (entry is { Kind: FileEntryKind.File, Origin: FileOrigin.Project })
-            Write(path, FileAttribute, $"{ShortHash(entry.Name)} {(int)entry.Tracking} {entry.Size} {entry.Content}");
+            WriteEntry(path, FileAttribute, entry);
     }
 
     /// <summary>The file as it was sent, without its mode; null if it has no mark for this name.</summary>
-    internal static FileEntry? ReadSent(string path, string name)
+    internal static FileEntry? ReadSent(string path, string name) => ReadEntry(path, FileAttribute, name);
+
+    /// <summary>Marks a tracked file whose conflict the user has settled, before a rollback leaves the version that says so.</summary>
+    internal static void WriteSettled(FolderTree volume, FileEntry? entry)
     {
-        if (Read(path, FileAttribute)?.Split(' ') is not [var hash, [>= '0' and <= '2' and var tracking], var size, var content])
-            return null;
-        return hash == ShortHash(name) && long.TryParse(size, CultureInfo.InvariantCulture, out var bytes)
-            ? new(name, FileEntryKind.File) { Size = bytes, Content = content, Tracking = (FileTracking)(tracking - '0') }
-            : null;
+        if (entry is not { Kind: FileEntryKind.File, Origin: FileOrigin.Application, Tracking: FileTracking.Tracked })
+            return;
+        using var parent = volume.OpenParentOfFile(entry.Name);
+        if (parent is not null)
+            WriteEntry(FolderTree.PathIn(parent, entry.Name), SettledAttribute, entry);
+    }
+
+    /// <summary>The file as it was settled, without its mode; null if it has no mark for this name.</summary>
+    internal static FileEntry? ReadSettled(FolderTree volume, string name)
+    {
+        using var parent = volume.OpenParentOfFile(name);
+        var entry = parent is null ? null : ReadEntry(FolderTree.PathIn(parent, name), SettledAttribute, name);
+        return entry is null ? null : entry with { Origin = FileOrigin.Application };
     }
 
     /// <summary>Called when a container's image has filled the directory. No task has written those files.</summary>
@@ -77,6 +89,18 @@ internal static class FolderMarks
         }
 
         return $"{count} {sum}";
+    }
+
+    private static void WriteEntry(string path, string attribute, FileEntry entry) =>
+        Write(path, attribute, $"{ShortHash(entry.Name)} {(int)entry.Tracking} {entry.Size} {entry.Content}");
+
+    private static FileEntry? ReadEntry(string path, string attribute, string name)
+    {
+        if (Read(path, attribute)?.Split(' ') is not [var hash, [>= '0' and <= '2' and var tracking], var size, var content])
+            return null;
+        return hash == ShortHash(name) && long.TryParse(size, CultureInfo.InvariantCulture, out var bytes)
+            ? new(name, FileEntryKind.File) { Size = bytes, Content = content, Tracking = (FileTracking)(tracking - '0') }
+            : null;
     }
 
     private static string AttributeOf(string service) => $"trusted.orch.started.{ShortHash(service)}";

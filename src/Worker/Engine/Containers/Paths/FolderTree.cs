@@ -24,6 +24,10 @@ internal sealed class FolderTree(string top)
         return directory;
     }
 
+    /// <summary>Null unless the entry is a regular file.</summary>
+    internal SafeFileHandle? OpenParentOfFile(string name) =>
+        Status(name)?.Kind == FileKind.Regular ? OpenDirectory(FileManifest.ParentOf(name)) : null;
+
     /// <summary>The name by which the entry's parent knows it.</summary>
     internal static string LeafOf(string name) => name.Length == 0 ? "." : Path.GetFileName(name);
 

@@ -55,7 +55,7 @@ internal sealed class FolderUpdate(FolderTree volume, IReadOnlyList<FileChange> 
         var (name, before, after) = change;
         if (volume.Status(name) is not { } status)
             return after is not null && IsBelowOtherFile(name);
-        if (after?.HasContentOf(before) == true || volume.Has(after))
+        if (change.KeepsContent || volume.Has(after))
             return false;
         if (status.Kind == FileKind.Directory && before?.Kind == FileEntryKind.Directory)
             return after is not null && HasOtherFiles(name);
@@ -115,7 +115,7 @@ internal sealed class FolderUpdate(FolderTree volume, IReadOnlyList<FileChange> 
         using var parent = FolderOwners.EnsureDirectory(volume, FileManifest.ParentOf(after.Name));
         var present = FileOps.Status(parent, FolderTree.LeafOf(after.Name));
         var mode = present is { } kept && change.Before?.Mode == after.Mode ? kept.Permissions : after.Mode;
-        if (present is { } same && (after.HasContentOf(change.Before) || volume.Has(after)))
+        if (present is { } same && (change.KeepsContent || volume.Has(after)))
         {
             ChangeMode(after.Name, mode);
             undo.Push(() => ChangeMode(after.Name, same.Permissions));

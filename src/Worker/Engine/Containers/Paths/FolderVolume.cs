@@ -98,7 +98,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
             Image = FolderMarks.ReadImage(top) is [_, ..] image ? image : null,
         };
         if (query is { AsksForWrites: false, RollbackImage: null, Parts.Count: 0 })
-            return status with { Conflicts = ListConflicts(new(new(top), query.Changes)) };
+            return status with { Conflicts = await ListOlderClientConflictsAsync(query, stack, stop) };
         var isKnown = status.Image is not null || query is { AsksForWrites: false, RollbackImage: null };
         var scanner = (isKnown ? await FindScannerAsync(stack, stop) : null) ?? await RecoverAsync(stack, [], stop);
         status = status with
@@ -117,8 +117,11 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
     private static List<string> NamesOf(IEnumerable<FileChange> changes) =>
         [.. changes.Where(change => !change.IsOfDirectory).Select(change => change.Name).Take(VolumeFilesStatus.MaxNames)];
 
+    private static ILookup<FileAction, FileChange> PlanDeploy(WriteScanner scanner, List<FileChange> changes) =>
+        changes.Select(scanner.ReplaceSettled).ToLookup(_ => FileAction.Apply);
+
     private static ILookup<FileAction, FileChange> PlanRollback(WriteScanner scanner, List<FileChange> changes) =>
-        changes.ToLookup(new FileRules(scanner.Compare(changes)).ForRollback);
+        changes.Select(scanner.FromSettled).ToLookup(new FileRules(scanner.Compare(changes)).ForRollback);
 
     /// <summary>Ignored files differ only between versions that began with different first deploys. Beside data they stay.</summary>
     private static List<FileChange> ListChanges(WriteScanner scanner, FileManifest target)
@@ -132,6 +135,22 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
     }
 
     private bool IsWritten(WriteScanner scanner, string part) => scanner.IsWritten(part) && !FolderMarks.IsAsFilled(top);
+
+    private async Task<List<string>> ListOlderClientConflictsAsync(VolumeQuery query, string stack, CancellationToken stop)
+    {
+        var volume = new FolderTree(top);
+        var conflicts = ListConflicts(new(volume, query.Changes));
+        if (query.Versions.Count == 0 || await FindScannerAsync(stack, stop) is not { } scanner)
+            return conflicts;
+        var writes = scanner.Compare([.. query.Changes.Where(change => !change.KeepsContent && volume.Status(change.Name) is not null)]);
+        if (writes.Beside.Count + writes.Below.Count == 0)
+            return conflicts;
+        FileManifest? first = null;
+        foreach (var version in query.Versions)
+            first ??= await FindManifestAsync(version, stack, stop);
+        var data = OlderClientRules.ListConflicts(first ?? scanner.Sent, scanner.Sent, writes);
+        return [.. conflicts.Union(data, StringComparer.Ordinal).Take(VolumeFilesStatus.MaxNames)];
+    }
 
     /// <summary>The tasks of a trial need the application's data, so with any they share the volume with the tasks that serve.</summary>
     private async Task BeginTrialAsync(VolumeFiles order, CancellationToken stop)
@@ -183,7 +202,9 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         await EditAsync(() =>
         {
             var changes = ListChanges(scanner, image.Manifest);
-            var actions = order.IsDeploy ? changes.ToLookup(_ => FileAction.Apply) : PlanRollback(scanner, changes);
+            var actions = order.IsDeploy ? PlanDeploy(scanner, changes) : PlanRollback(scanner, changes);
+            foreach (var held in actions[FileAction.Hold])
+                FolderMarks.WriteSettled(new(top), held.Before);
             conflicts = NamesOf(actions[FileAction.Conflict]);
             Commit(new(new(top), [.. actions[FileAction.Apply]]), image);
         });

@@ -53,7 +53,7 @@ internal sealed class WriteScanner(FolderTree volume, FileManifest sent, TimePro
     /// <param name="proposed">In ordinal order. They may refer to another version than the one that the volume has.</param>
     internal FolderWrites Compare(IReadOnlyList<FileChange> proposed)
     {
-        var changes = proposed.Select(change => change with { Before = entries.GetValueOrDefault(change.Name) }).ToList();
+        var changes = proposed.Select(change => ReplaceSettled(change with { Before = entries.GetValueOrDefault(change.Name) })).ToList();
         var byDirectory = changes.Where(change => change.Name.Length > 0).GroupBy(change => FileManifest.ParentOf(change.Name));
         var deleted = changes.Where(change => change.After is null).Select(change => change.Name).ToList();
         var used = deleted.SelectMany(FileManifest.Ancestors).Distinct(StringComparer.Ordinal)
@@ -66,6 +66,17 @@ internal sealed class WriteScanner(FolderTree volume, FileManifest sent, TimePro
             Below = deleted.FindAll(name => FileManifest.Ancestors(name).Any(used.Contains)),
         };
     }
+
+    /// <summary>A settled file that a rollback has kept is in no present version. The change begins with it, if it is unchanged.</summary>
+    internal FileChange FromSettled(FileChange change)
+    {
+        if (FolderMarks.ReadSettled(volume, change.Name) is not { } settled || settled.HasContentOf(change.After))
+            return change;
+        return volume.Has(settled) ? change with { Before = settled with { Mode = (change.Before ?? change.Newest).Mode } } : change;
+    }
+
+    /// <summary>A deploy may replace a settled file, but never deletes it.</summary>
+    internal FileChange ReplaceSettled(FileChange change) => change.After is { Kind: FileEntryKind.File } ? FromSettled(change) : change;
 
     private bool IsThereAlready(FileChange change) =>
         change.After is { Kind: not FileEntryKind.Directory } after && !after.HasContentOf(change.Before) && volume.Has(after);

@@ -1,0 +1,124 @@
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Tests.Histories.Model;
+
+namespace Orchestrator.Tests.Simulation.Histories;
+
+/// <summary>The events in the life of the folder <c>./src</c> for which the model of histories has no step.</summary>
+public sealed class FolderRuleTests : IAsyncLifetime
+{
+    private const string Index = "src/index";
+
+    private SimulatedStack stack = null!;
+    private Project project = new Project().WithMount(new(Targets.Code, SourceKind.Checkout, "src"));
+
+    public async ValueTask InitializeAsync()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root for the attributes trusted.*");
+        stack = (SimulatedStack)await SimulatedStack.StartAsync(workers: 0);
+    }
+
+    public ValueTask DisposeAsync() => stack?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_settled_conflict_does_not_return_after_rollbacks(int rollbacks)
+    {
+        await SettleAsync();
+        for (var count = 0; count < rollbacks; count++)
+        {
+            (await stack.TryAsync("stack rollback app")).Succeeded();
+            Assert.Equal("settled", await ReadAsync(Index));
+        }
+
+        await DeployAsync("next", Index);
+        Assert.Equal("next", await ReadAsync(Index));
+    }
+
+    [Fact]
+    public async Task A_write_to_a_settled_file_is_a_new_conflict()
+    {
+        await SettleAsync();
+        (await stack.TryAsync("stack rollback app")).Succeeded();
+        await stack.WriteAsync("web", Index, "written");
+        var refused = await stack.DeployAsync(project.WithFiles("next", Index), "");
+        Assert.Contains("the application has changed index", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("written", await ReadAsync(Index));
+    }
+
+    [Fact]
+    public async Task No_deploy_deletes_a_settled_file_after_a_rollback()
+    {
+        await SettleAsync();
+        (await stack.TryAsync("stack rollback app")).Succeeded();
+        var refused = await stack.DeployAsync(project.WithoutFiles(path => path == Index), "");
+        Assert.Contains("which the project has deleted", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("settled", await ReadAsync(Index));
+    }
+
+    [Fact]
+    public async Task An_older_client_gets_the_first_deploy_s_files_beside_a_write_as_conflicts()
+    {
+        await DeployAsync("first", "src/db/rows", "src/lib/code");
+        Assert.Empty(await ReplaceAsync("db/rows"));
+
+        await stack.WriteAsync("web", "src/db/log", "written");
+        Assert.Equal(["db/rows"], await ReplaceAsync("db/rows"));
+        Assert.Equal(["db/rows"], await DeleteAsync("db/rows"));
+        Assert.Empty(await ReplaceAsync("lib/code"));
+    }
+
+    [Fact]
+    public async Task An_older_client_deletes_no_file_of_the_first_deploy_below_a_write()
+    {
+        await DeployAsync("first", "src/old/photo");
+        await stack.WriteAsync("web", "src/upload", "written");
+        Assert.Equal(["old/photo"], await DeleteAsync("old/photo"));
+    }
+
+    [Fact]
+    public async Task An_older_client_changes_the_files_of_a_directory_that_deploys_have_edited()
+    {
+        await DeployAsync("first", Index, "src/other", "src/lib/code", "src/db/rows");
+        await DeployAsync("edited", Index);
+        await stack.WriteAsync("web", "src/log", "written");
+        await stack.WriteAsync("web", "src/db/log", "written");
+        Assert.Empty(await ReplaceAsync("other"));
+        Assert.Empty(await DeleteAsync("lib/code"));
+        Assert.Equal(["db/rows"], await ReplaceAsync("db/rows"));
+    }
+
+    [Fact]
+    public async Task An_older_client_changes_a_tracked_file_beside_a_write()
+    {
+        project = project with { HasGit = true };
+        await DeployAsync("first", Index, "src/other");
+        await stack.WriteAsync("web", "src/log", "written");
+        Assert.Empty(await ReplaceAsync("other"));
+    }
+
+    /// <summary>The user copies the project's file into the volume, after the application has changed it there.</summary>
+    private async Task SettleAsync()
+    {
+        project = project with { HasGit = true };
+        await DeployAsync("first", Index, "src/other");
+        await DeployAsync("second", Index);
+        await stack.WriteAsync("web", Index, "settled");
+        await DeployAsync("settled", Index);
+    }
+
+    private async Task DeployAsync(string content, params string[] paths)
+    {
+        project = project.WithFiles(content, paths);
+        (await stack.DeployAsync(project, "")).Succeeded();
+    }
+
+    private async Task<string> ReadAsync(string path) => (await stack.ObserveAsync("web"))!.Files[path];
+
+    private Task<IReadOnlyList<string>> ReplaceAsync(string name) => AskAsync(name, sent => sent with { Content = new('0', 32) });
+
+    private Task<IReadOnlyList<string>> DeleteAsync(string name) => AskAsync(name, _ => null);
+
+    private Task<IReadOnlyList<string>> AskAsync(string name, Func<FileEntry, FileEntry?> edit) =>
+        stack.ListOlderClientConflictsAsync("app_src", files => new(name, files.ByName()[name], edit(files.ByName()[name])));
+}
