@@ -12,7 +12,7 @@ namespace Orchestrator.Daemon.Usage;
 /// </summary>
 internal sealed class UsageCounterReader(Func<IReadOnlyDictionary<TaskId, TaskCounters>> readTasks, string dataRoot)
 {
-    /// <summary>The lines that are needed come first in <c>/proc/stat</c> and <c>/proc/meminfo</c>.</summary>
+    /// <summary>The line that is needed comes first in <c>/proc/stat</c>.</summary>
     private const int HeadBytes = 512;
 
     internal UsageCounters Read(TimeSpan at)
@@ -20,7 +20,8 @@ internal sealed class UsageCounterReader(Func<IReadOnlyDictionary<TaskId, TaskCo
         var tasks = readTasks();
         Span<byte> head = stackalloc byte[HeadBytes];
         var ticks = ParseCpuTicks(KernelFile.ReadStart("/proc/stat", head));
-        var used = ParseMemory(KernelFile.ReadStart("/proc/meminfo", head));
+        var memory = HostMemory.Read();
+        var used = new UsedAmount(memory.Total - memory.Available, memory.Total);
         var disk = FileSystemUsage.Read(dataRoot);
         return new(at, Environment.ProcessorCount, ticks, used, new(disk.Bytes - disk.AvailableBytes, disk.Bytes), tasks);
     }
@@ -42,12 +43,5 @@ internal sealed class UsageCounterReader(Func<IReadOnlyDictionary<TaskId, TaskCo
         }
 
         return new(busy, total);
-    }
-
-    /// <summary>proc_meminfo(5), which counts in kibibytes.</summary>
-    internal static UsedAmount ParseMemory(ReadOnlySpan<byte> text)
-    {
-        var total = CgroupStatParser.Value(text, "MemTotal:"u8) ?? 0;
-        return new((total - (CgroupStatParser.Value(text, "MemAvailable:"u8) ?? total)) << 10, total << 10);
     }
 }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Engine;
@@ -33,7 +33,7 @@ internal sealed record MachineFacts
             OperatingSystem = release.GetValueOrDefault("PRETTY_NAME") ?? release.GetValueOrDefault("NAME") ?? "Linux",
             OsVersion = release.GetValueOrDefault("VERSION_ID") ?? "",
             Architecture = HostPlatform.Machine,
-            Memory = MemoryTotal(ReadOrEmpty(root, "proc/meminfo")),
+            Memory = HostMemory.Read().Total,
             Ipv4Forwarding = new[] { "ip_forward", "conf/default/forwarding" }.Any(
                 name => ReadOrEmpty(root, "proc/sys/net/ipv4/" + name).Trim() == "1"),
         };
@@ -45,14 +45,6 @@ internal sealed record MachineFacts
         .Where(parts => parts.Length == 2 && !parts[0].StartsWith('#'))
         .GroupBy(parts => parts[0], StringComparer.Ordinal)
         .ToDictionary(group => group.Key, group => group.Last()[1].Trim('"', '\''), StringComparer.Ordinal);
-
-    /// <summary><c>MemTotal</c> of proc_meminfo(5), converted from kibibytes to bytes.</summary>
-    internal static long MemoryTotal(string text)
-    {
-        var line = text.Split('\n').FirstOrDefault(l => l.StartsWith("MemTotal:", StringComparison.Ordinal));
-        var number = line?["MemTotal:".Length..].Replace("kB", "", StringComparison.Ordinal).Trim();
-        return long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var kibibytes) ? kibibytes * 1024 : 0;
-    }
 
     private static string ReadOrEmpty(string root, string path)
     {

@@ -22,11 +22,6 @@ public sealed class UsageTests
         new UsedAmount(137, 1037), UsageCounterReader.ParseCpuTicks("cpu  100 1 30 800 100 2 3 1 50 0\ncpu0 9 9 9 9\n"u8));
 
     [Fact]
-    public void Memory_that_the_kernel_can_free_is_not_in_use() => Assert.Equal(
-        new UsedAmount(400 << 10, 1000 << 10),
-        UsageCounterReader.ParseMemory("MemTotal:       1000 kB\nMemFree:         100 kB\nMemAvailable:    600 kB\n"u8));
-
-    [Fact]
     public void A_counter_is_found_by_its_full_name()
     {
         var stat = "total_inactive_file 9\ninactive_file_extra 8\ninactive_file 7"u8;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Runtime.Cgroups;
 
 namespace Orchestrator.Worker.Engine.Containers.Processes;
 
@@ -14,7 +15,7 @@ internal sealed record ProcessHost(
     internal static ProcessHost Read(TimeProvider time) => new(
         time.GetLocalNow(),
         (long)(double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture) * 100),
-        Usage.HostMemory.Total,
+        HostMemory.Read().Total,
         Names("/etc/passwd"),
         Names("/etc/group"));
 

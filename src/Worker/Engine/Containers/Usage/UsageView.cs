@@ -1,4 +1,5 @@
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Engine.Containers.Usage;
@@ -29,7 +30,7 @@ internal static class UsageView
         {
             Usage = memory.Usage, MaxUsage = memory.Peak, FailCount = memory.Failures, Stats = memory.Stat,
             // If the container has no limit, its limit is the host's memory.
-            Limit = Math.Min(memory.Limit ?? long.MaxValue, HostMemory.Total),
+            Limit = Math.Min(memory.Limit ?? long.MaxValue, HostMemory.Read().Total),
         },
         Blkio = new BlkioUsage
         {

@@ -16,7 +16,6 @@ public sealed class EngineResponsesTests
     {
         Assert.Equal("Debian GNU/Linux 12 (bookworm)",
             MachineFacts.OsRelease("PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nID=debian\n# NAME=x\n")["PRETTY_NAME"]);
-        Assert.Equal(24_682_496L * 1024, MachineFacts.MemoryTotal("MemTotal:       24682496 kB\nMemFree: 1 kB\n"));
     }
 
     [Theory]

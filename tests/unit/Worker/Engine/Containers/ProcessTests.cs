@@ -1,4 +1,5 @@
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Processes;
 using Orchestrator.Worker.Engine.Containers.Usage;
@@ -52,7 +53,6 @@ public sealed class ProcessTests
     {
         var host = HostCpu.Parse("cpu  1 2 3 4 5 6 7 8 9 10\ncpu0 1 1 1 1\ncpu1 1 1 1 1\nintr 5\n");
         Assert.Equal(new HostCpu(280_000_000, 2), host);
-        Assert.Equal(2048, HostMemory.Parse("MemTotal:       2 kB\nMemFree: 1 kB\n"));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class ProcessTests
         var names = new ContainerStats { Id = "x", Name = "/x" };
         var shown = UsageView.Build(names, usage, new HostCpu(9, 2), DateTimeOffset.UnixEpoch, ownNetwork: false);
         Assert.Null(shown.Networks);
-        Assert.Equal(HostMemory.Total, shown.Memory.Limit);
+        Assert.Equal(HostMemory.Read().Total, shown.Memory.Limit);
         Assert.Equal([("read", 10L), ("write", 20L)], shown.Blkio.Bytes!.Select(e => (e.Operation, e.Value)));
         Assert.Equal(
             6, UsageView.Build(names, usage, new HostCpu(9, 2), DateTimeOffset.UnixEpoch, ownNetwork: true).Networks!["eth0"].TxPackets);
