@@ -335,10 +335,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private Task<string?> PluginUserAsync(string plugin) => PluginUsers.FindAsync(plugin, Plugins, clusterVolumes, Volumes, networks);
 
     private async Task<IReadOnlyList<UsedRange>> UsedRangesAsync() =>
-    [
-        .. (await networks.ListUsedRangesAsync())
-            .Select(range => new UsedRange { Subnet = range.Prefix.ToString(), By = range.Owner, Network = range.Network }),
-    ];
+        [.. (await networks.ListUsedRangesAsync()).Select(range => range.Describe())];
 
     private TaskImages CreateTaskImages(ILogger log, Func<string, RegistryAuth, CancellationToken, Task> pull) =>
         new(new(Images.Has, (pullRequest, stop) => pull(pullRequest.Image, pullRequest.Credentials, stop)), pulls, log)

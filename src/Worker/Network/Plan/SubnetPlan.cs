@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Network.Plan;
@@ -13,6 +14,8 @@ internal readonly record struct TakenRange(IPNetwork Prefix, string Owner)
 
     /// <summary>A network may have a part of it, because providers put all of a server's /64 on its link.</summary>
     internal bool IsDivisible { get; init; }
+
+    internal UsedRange Describe() => new() { Subnet = Prefix.ToString(), By = Owner, Network = Network };
 
     /// <summary>Every link has its own link-local addresses.</summary>
     internal bool Excludes(IPNetwork subnet) => !subnet.BaseAddress.IsIPv6LinkLocal
