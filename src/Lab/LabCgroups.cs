@@ -57,6 +57,25 @@ public sealed class LabCgroups(CgroupLayout layout, string path, TimeProvider ti
         KernelFile.MakeDirectory($"{unified}/{System}");
     }
 
+    /// <summary>Gives everything in the host this much memory, and none of the machine's swap.</summary>
+    public void LimitMemory(long bytes)
+    {
+        var limit = bytes.ToString(CultureInfo.InvariantCulture);
+        if (layout.LegacyMount("memory") is { } legacy)
+        {
+            KernelFile.Write($"{legacy}{path}/memory.limit_in_bytes", limit);
+            if (layout.SwapAccounting)
+                KernelFile.Write($"{legacy}{path}/memory.memsw.limit_in_bytes", limit);
+            return;
+        }
+
+        if (!layout.HasController("memory"))
+            throw new LabException("--memory needs the memory controller of cgroups, which this kernel has not enabled");
+        KernelFile.Write($"{Unified}/memory.max", limit);
+        if (File.Exists($"{Unified}/memory.swap.max"))
+            KernelFile.Write($"{Unified}/memory.swap.max", "0");
+    }
+
     /// <summary>
     /// Opens the host's own groups in the v1 hierarchies, where its first process starts. Each is named by its directory.
     /// </summary>

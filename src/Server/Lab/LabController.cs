@@ -38,8 +38,12 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
         var host = State.Host(name);
         if (host.Holder?.Process.IsAlive == true)
             throw new CommandException($"{name} is already powered on");
+        if (host.Disk is { } disk)
+            await LabDisk.AttachAsync(paths, name, disk, shell.Time, stop);
         var holder = await HoldAsync(name, stop);
         file.Change(s => s.With(s.Host(name) with { Holder = holder, Daemon = null }));
+        if (host.Memory is { } memory)
+            groups.ForHost(name).LimitMemory(memory);
         var index = State.Hosts.TakeWhile(other => other.Name != name).Count();
         var segments = LabTopologyPlan.Ports(State)[index].Addresses.ToDictionary(
             own => own.Address.AddressFamily, own => (IPNetwork?)own.Network);

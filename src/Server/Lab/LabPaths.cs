@@ -31,6 +31,8 @@ internal sealed partial record LabPaths(string Root, string Name)
 
     internal string Data(string host) => Path.Combine(HostFolder(host), "data");
 
+    internal string Disk(string host) => Path.Combine(HostFolder(host), "disk.img");
+
     /// <summary>The socket through which this machine reaches the host's daemon.</summary>
     internal string Socket(string host) => Path.Combine(HostFolder(host), "orch.sock");
 

@@ -78,6 +78,12 @@ internal sealed record LabHostState
     /// <summary>See <see cref="LabPort.PathMtu"/>.</summary>
     public int? PathMtu { get; init; }
 
+    /// <summary>The limit of its memory in bytes; null: it shares the machine's.</summary>
+    public long? Memory { get; init; }
+
+    /// <summary>The size of its <see cref="LabDisk"/> in bytes; null: its data root is a folder on the machine's disk.</summary>
+    public long? Disk { get; init; }
+
     /// <summary>Whether it joined as a manager. Only the cluster knows its present role.</summary>
     public bool Manager { get; init; }
 

@@ -68,15 +68,7 @@ internal static class LabTopologyPlan
         }
 
         HashSet<int> Numbers(string flag, IEnumerable<string> values) =>
-            [.. values.SelectMany(value => value.Split(',')).Select(name => Number(flag, name)).OfType<int>()];
-
-        int? Number(string flag, string name)
-        {
-            if (Integer(name.StartsWith("host", StringComparison.Ordinal) ? name[4..] : name) is > 0 and var number && number <= count)
-                return number;
-            problems.Add($"{flag}: '{name}' is not one of host1 to host{count}");
-            return null;
-        }
+            [.. values.SelectMany(value => value.Split(',')).Select(name => FindHost(flag, name, count, problems)).OfType<int>()];
 
         Dictionary<int, int> Sizes(string flag, IEnumerable<string> values)
         {
@@ -85,12 +77,21 @@ internal static class LabTopologyPlan
             {
                 if (Integer(one.Value ?? "") is not { } size || size < min || size > MaxMtu)
                     problems.Add($"{flag} '{one.Text}' must be HOST=BYTES with {min} to {MaxMtu} bytes, such as host1=1280");
-                else if (Number(flag, one.Key) is { } number)
+                else if (FindHost(flag, one.Key, count, problems) is { } number)
                     sizes[number] = size;
             }
 
             return sizes;
         }
+    }
+
+    /// <summary>The number of the host that a flag names; null, with a problem, if the lab has no such host.</summary>
+    internal static int? FindHost(string flag, string name, int count, List<string> problems)
+    {
+        if (Integer(name.StartsWith("host", StringComparison.Ordinal) ? name[4..] : name) is > 0 and var number && number <= count)
+            return number;
+        problems.Add($"{flag}: '{name}' is not one of host1 to host{count}");
+        return null;
     }
 
     internal static List<LabPort> Ports(LabState state) => [.. state.Hosts.Select((host, index) => Port(state, host, index + 1))];

@@ -23,20 +23,14 @@ internal static class LabUpCommand
         var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default it trusts only the lab's network");
         var arguments = Flags.List(
             "--daemon-arg", "Additional argument for every host's daemon, as in --daemon-arg=--debug; may be repeated", "ARG");
-        var providers = Flags.Integer("--providers", "Number of routed segments, over which the hosts are spread in turn (default 1)");
-        var nat = Flags.List("--nat", "Put this host behind NAT that only lets it call out; may be repeated", "HOST");
-        var publicNat = Flags.List(
-            "--public-nat", "Give this host a public address that is on none of its links, as clouds do; may be repeated", "HOST");
-        var mtu = Flags.List("--mtu", "MTU of a host's link (default 1500); may be repeated", "HOST=BYTES");
-        var pathMtu =
-            Flags.List("--path-mtu", "Drop a host's larger packets beyond its link, without notice; may be repeated", "HOST=BYTES");
-        var ipv6 = Flags.Text("--ipv6", "Give the hosts IPv6 beside IPv4 (dual) or instead of it (only)", "dual|only");
+        var topology = new LabTopologyFlags();
+        var memory = Flags.List("--memory", "Memory of every host, or of one, as in 512m or host2=1g; may be repeated", "[HOST=]SIZE");
+        var disk = Flags.List("--disk", "Size of every host's disk, or of one, as in 2g or host2=500m; may be repeated", "[HOST=]SIZE");
         var speed = Flags.Integer(
             "--speed", "Divide the leases of volumes and the waits for a deploy's verdict by this number (default 1)");
         return new Command("up", "Start hosts on this machine and join them to one cluster").WithAction(
             shell,
-            flags.With(
-                hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments, providers, nat, publicNat, mtu, pathMtu, ipv6, speed),
+            flags.With([hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments, .. topology.All, memory, disk, speed]),
             async (call, stop) =>
         {
             var paths = flags.Paths(call);
@@ -46,20 +40,10 @@ internal static class LabUpCommand
             {
                 Managers = call.Get(managers), Subnet = call.Get(subnet), DaemonArguments = call.Get(arguments) ?? [],
                 Firewall = !call.Get(noFirewall), Speed = call.Get(speed),
-                Topology = new()
-                {
-                    Providers = call.Get(providers) ?? 1, Nat = call.Get(nat) ?? [], PublicNat = call.Get(publicNat) ?? [],
-                    Mtu = call.Get(mtu) ?? [], PathMtu = call.Get(pathMtu) ?? [], Ipv6 = call.Get(ipv6),
-                },
+                Memory = call.Get(memory) ?? [], Disk = call.Get(disk) ?? [], Topology = topology.Read(call),
             }, LabFile.Boot());
             using var file = await LabFile.OpenAsync(paths, shell.Time, stop);
-            if (file.Current is { } have)
-            {
-                throw new CommandException(have.Complete
-                    ? $"lab '{paths.Name}' is already running with {have.Hosts.Length} hosts: list them with 'orch lab ls', or remove them with 'orch lab down'"
-                    : $"lab '{paths.Name}' is incomplete: remove it first with 'orch lab down --name {paths.Name}'");
-            }
-
+            RefuseExisting(file.Current);
             var controller = new LabController(file, paths, shell);
             try
             {
@@ -106,6 +90,15 @@ internal static class LabUpCommand
             await shell.Out.WriteLineAsync($"Removed lab '{paths.Name}'.");
             return 0;
         });
+    }
+
+    private static void RefuseExisting(LabState? lab)
+    {
+        if (lab is null)
+            return;
+        throw new CommandException(lab.Complete
+            ? $"lab '{lab.Name}' is already running with {lab.Hosts.Length} hosts: list them with 'orch lab ls', or remove them with 'orch lab down'"
+            : $"lab '{lab.Name}' is incomplete: remove it first with 'orch lab down --name {lab.Name}'");
     }
 
     private static async Task BringUpAsync(

@@ -15,6 +15,8 @@ internal sealed record LabRequest(int Hosts)
     public IReadOnlyList<string> DaemonArguments { get; init; } = [];
     public bool Firewall { get; init; } = true;
     public int? Speed { get; init; }
+    public IReadOnlyList<string> Memory { get; init; } = [];
+    public IReadOnlyList<string> Disk { get; init; } = [];
     public LabTopologyRequest Topology { get; init; } = new();
 }
 
@@ -62,6 +64,8 @@ internal static class LabUpPlan
         if (request.Managers > reachable.Count && reachable.Count < planned.Count)
             problems.Add($"--managers {request.Managers} is more than the hosts without --nat: all hosts have to reach the managers");
         var managers = reachable.Take(request.Managers ?? DefaultManagers(reachable.Count)).ToList();
+        var memory = LabSizePlan.Read("--memory", request.Memory, LabSizePlan.MinMemory, planned.Count, problems);
+        var disks = LabSizePlan.Read("--disk", request.Disk, LabSizePlan.MinDisk, planned.Count, problems);
         if (problems.Count > 0)
             throw new CommandException(string.Join('\n', problems));
         return new LabState
@@ -73,7 +77,10 @@ internal static class LabUpPlan
             Firewall = request.Firewall,
             Speed = request.Speed,
             Ipv6 = request.Topology.Ipv6,
-            Hosts = [.. planned.Select(host => host with { Manager = managers.Contains(host) })],
+            Hosts =
+            [
+                .. planned.Select((host, at) => host with { Manager = managers.Contains(host), Memory = memory[at], Disk = disks[at] }),
+            ],
         };
     }
 }

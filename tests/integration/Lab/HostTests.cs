@@ -8,7 +8,7 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
 {
     private readonly LabCluster lab = hosts.Lab;
 
-    public sealed class ThreeHosts() : SharedLab(3, "--apart");
+    public sealed class ThreeHosts() : SharedLab(3, "--apart", "--memory", "host3=1g", "--disk", "host3=300m");
 
     [Fact]
     public async Task A_host_has_a_name_a_network_processes_and_runtime_state_of_its_own()
@@ -23,6 +23,13 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
         Assert.Equal("0::/system\n", (await In("host2", "grep", "^0:", "/proc/self/cgroup")));
         Assert.Contains($"{lab.Address("host3")} host3\n", await In("host2", "cat", "/etc/hosts"), StringComparison.Ordinal);
         Assert.NotEqual(await In("host1", "readlink", "/proc/self/ns/net"), await In("host2", "readlink", "/proc/self/ns/net"));
+    }
+
+    [Fact]
+    public async Task A_host_has_the_memory_and_the_disk_that_it_was_given()
+    {
+        Assert.Equal("1073741824\n", await In("host3", "orch", "info", "--format", "{{.MemTotal}}"));
+        Assert.InRange(new DriveInfo(lab.DataRoot("host3")).TotalSize, 250 << 20, 300 << 20);
     }
 
     [Fact]

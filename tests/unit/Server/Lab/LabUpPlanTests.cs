@@ -32,6 +32,25 @@ public sealed class LabUpPlanTests
             Assert.Throws<CommandException>(() => LabUpPlan.Make(Paths, new(1) { Speed = 4 }, "boot")).Message);
     }
 
+    [Fact]
+    public void The_size_of_one_host_has_priority_over_that_of_all()
+    {
+        var state = LabUpPlan.Make(Paths, new(3) { Memory = ["host2=1g", "512m"], Disk = ["host3=100M"] }, "boot");
+
+        Assert.Equal([512 << 20, 1 << 30, 512 << 20], state.Hosts.Select(host => host.Memory));
+        Assert.Equal([null, null, 100 << 20], state.Hosts.Select(host => host.Disk));
+    }
+
+    [Fact]
+    public void All_wrong_sizes_are_refused_at_once() => Assert.Equal(
+        """
+        --memory '512' must be at least 128m
+        --memory: 'host4' is not one of host1 to host3
+        --disk: 'large' is not a size: write it as in 64m, 512M or 1.5g
+        """,
+        Assert.Throws<CommandException>(
+            () => LabUpPlan.Make(Paths, new(3) { Memory = ["512", "host4=1g"], Disk = ["host1=large"] }, "boot")).Message);
+
     [Theory]
     [InlineData("10.1.2.0/28", 3, true)]
     [InlineData("10.1.2.0/28", 5, false)]
