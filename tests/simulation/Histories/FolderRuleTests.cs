@@ -3,7 +3,7 @@ using Orchestrator.Tests.Histories.Model;
 
 namespace Orchestrator.Tests.Simulation.Histories;
 
-/// <summary>The events in the life of the folder <c>./src</c> for which the model of histories has no step.</summary>
+/// <summary>The events in the life of the folder <c>./src</c> for which the model of histories has no step, or allows a refusal.</summary>
 public sealed class FolderRuleTests : IAsyncLifetime
 {
     private const string Index = "src/index";
@@ -54,6 +54,23 @@ public sealed class FolderRuleTests : IAsyncLifetime
         var refused = await stack.DeployAsync(project.WithoutFiles(path => path == Index), "");
         Assert.Contains("which the project has deleted", refused.Error, StringComparison.Ordinal);
         Assert.Equal("settled", await ReadAsync(Index));
+    }
+
+    [Theory]
+    [InlineData(false, "src", null)]
+    [InlineData(false, "third", "./src")]
+    [InlineData(true, "third", "src")]
+    public async Task The_former_name_still_means_the_data_after_a_rename_has_failed(bool isVolume, string source, string? movedFrom)
+    {
+        var first = new ProjectMount(Targets.Code, isVolume ? SourceKind.NamedVolume : SourceKind.Checkout, "src");
+        project = project.WithMount(first);
+        await DeployAsync("first", Index);
+        await stack.WriteAsync("web", "src/log", "written");
+        var renamed = project.WithMount(first with { Source = "second", MovedFrom = project.SourceText(first) }).WithService("migrate");
+        Assert.Equal(1, (await stack.DeployAsync(renamed with { Broken = "migrate" }, "")).ExitCode);
+
+        (await stack.DeployAsync(renamed.WithMount(first with { Source = source, MovedFrom = movedFrom }), "")).Succeeded();
+        Assert.Equal("written", await ReadAsync("src/log"));
     }
 
     [Fact]

@@ -20,7 +20,7 @@ internal sealed class SourcePlan
     internal SourcePlan(IReadOnlyList<ServiceSpec> services, MountContext context)
     {
         (this.services, this.context, paths) = (services, context, BoundPath.List(services, context));
-        records = [.. context.Deployed.Records.Select(FollowMovedFile)];
+        records = [.. context.Deployed.Records.Select(FollowMovedFile).Select(FollowDeployedName)];
         paths.ForEach(FollowMovedFrom);
         Query = new()
         {
@@ -77,6 +77,25 @@ internal sealed class SourcePlan
         return record with { Source = candidates.FirstOrDefault(one => one.IsExact || !isStillNamed).Place ?? record.Source };
     }
 
+    /// <summary>After a rename that has not reached all services, the file may refer to the name that the others still mount.</summary>
+    private MountRecord FollowDeployedName(MountRecord record)
+    {
+        var isStillNamed = Overlapping(record.Source).Any() || IsMovedFrom(record.Source);
+        if (record.Kind != MountKind.Folder || isStillNamed)
+            return record;
+        var names =
+            from service in context.Deployed.Services
+            from mount in service.Mounts
+            where mount.Source == record.Volume
+            let name = MountRecords.From(service.Name, mount)?.Source
+            where !context.Deployed.Records.Any(other => other.Source == name)
+            where paths.Exists(path => path.Place == name) || IsMovedFrom(name)
+            select name;
+        return record with { Source = names.FirstOrDefault() ?? record.Source };
+    }
+
+    private bool IsMovedFrom(string? source) => source is not null && context.Paths.Sources.Any(stated => stated.MovedFrom == source);
+
     private void FollowMovedFrom(BoundPath path)
     {
         if (FindFormer(path.Stated, path.Place) is not { } former || StaysOnNode(path))
@@ -94,7 +113,8 @@ internal sealed class SourcePlan
         if (stated.MovedFrom is not { } name || name == source)
             return null;
         var own = records.Find(record => record.Source == source);
-        var former = records.Find(record => record.Kind != MountKind.Files && IsCalled(record, name));
+        var former = records.Find(record => record.Kind != MountKind.Files && IsCalled(record, name))
+            ?? records.Find(record => record.Kind == MountKind.Volume && IsCalled(record with { Source = record.Volume! }, name));
         if (former is null || former == own)
             return null;
         if (former.Kind == MountKind.NodePath && own is { Volume: not null, Users.Count: > 0 })
