@@ -52,8 +52,13 @@ postgres_archive() {
 postgres_programs() { printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1; }
 
 deploy_postgres() {
-    postgres_archive | on_with_input 12 orch import - postgres:1 && on 12 orch node update --availability pause debian12 || return
-    stack_deploy /dev/stdin <<END || return
+    on 12 orch node update --availability pause debian12 && postgres_deploy '{copies: 1, every: 5m}' &&
+        on 12 orch node update --availability active debian12
+}
+
+postgres_deploy() { # VOLUME'S-SETTINGS
+    postgres_archive | on_with_input 12 orch import - postgres:1 || return
+    stack_deploy /dev/stdin <<END
 services:
   db:
     image: postgres:1
@@ -69,9 +74,8 @@ services:
     volumes: [data:/data]
 volumes:
   data:
-    x-orch: {copies: 1, every: 5m}
+    x-orch: $1
 END
-    on 12 orch node update --availability active debian12
 }
 
 sql() { client timeout 20 "$(postgres_programs)/psql" -qXAt -h 10.213.0.12 -U postgres -c "$1"; }
