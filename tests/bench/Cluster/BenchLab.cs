@@ -31,12 +31,12 @@ internal sealed class BenchLab : IAsyncDisposable
     internal static Task<BenchLab> UpAsync(int hosts, int managers) => UpAsync(hosts, managers, OrchBinary.Path, "bench");
 
     /// <param name="name">Labs that run at the same time need different names.</param>
-    internal static async Task<BenchLab> UpAsync(int hosts, int managers, string binary, string name)
+    internal static async Task<BenchLab> UpAsync(int hosts, int managers, string binary, string name, params string[] flags)
     {
         var lab = new BenchLab(hosts, managers, binary, name);
         try
         {
-            await lab.RunAsync("up", $"{hosts}", "--managers", $"{managers}");
+            await lab.RunAsync("up", [$"{hosts}", "--managers", $"{managers}", .. flags]);
             foreach (var host in Enumerable.Range(1, hosts).Select(n => $"host{n}"))
             {
                 var printed = await lab.RunAsync("env", host);

@@ -21,8 +21,7 @@ internal static class SoakRun
     internal static async Task<int> RunAsync(string[] arguments)
     {
         var minutes = arguments.Length > 0 ? double.Parse(arguments[0], CultureInfo.InvariantCulture) : 60;
-        await using var lab = await BenchLab.UpAsync(hosts: 5, managers: 3);
-        await using var disk = await SmallDisk.MakeAsync(lab, SoakFault.SmallDisk);
+        await using var lab = await BenchLab.UpAsync(hosts: 5, managers: 3, OrchBinary.Path, "bench", $"--disk={SoakFault.SmallDisk}=400m");
         await lab.ReadyAsync();
         await lab.Driver("host1").PostAsync("networks/create", new JsonObject { ["Name"] = "soak", ["Driver"] = "overlay" });
         for (var service = 0; service < Services; service++)
