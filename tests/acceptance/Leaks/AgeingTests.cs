@@ -1,0 +1,122 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace Orchestrator.Tests.Acceptance.Leaks;
+
+/// <summary>
+/// Three small servers get a year's work without a command that frees anything. A round has five deploys with a build, fifty runs of jobs,
+/// a stack that comes and goes, and a backup. <c>ORCH_AGEING_ROUNDS=100</c> is a year.
+/// </summary>
+public sealed class AgeingTests(ITestOutputHelper output)
+{
+    private const int DeploysInRound = 5, Jobs = 2, RunsInRound = 50;
+
+    [Fact]
+    public async Task Disk_memory_and_descriptors_level_off_without_an_operator()
+    {
+        var rounds = int.Parse(Environment.GetEnvironmentVariable("ORCH_AGEING_ROUNDS") ?? "12", CultureInfo.InvariantCulture);
+        using var folder = new ScratchFolder();
+        await using var lab = await LabCluster.UpAsync(3, "--memory", "1g", "--disk", "300m", "--daemon-arg=--cleanup-min-age=15s");
+        var orch = lab.Orch().WithVariable("ORCH_MONITOR", "100ms");
+        await DeployDatabaseAsync(orch, folder);
+        var database = await orch.RunAsync("service ps --quiet shop_db");
+
+        List<HostUsage[]> samples = [];
+        for (var round = 1; round <= rounds; round++)
+        {
+            await Task.WhenAll(ReleaseAsync(orch, folder, round), RunJobsAsync(orch), PreviewAsync(orch, folder, round));
+            await orch.RunAsync("volume backup shop_data");
+            samples.Add([.. lab.Hosts.Select(host => HostUsage.Read(lab, host))]);
+            output.WriteLine($"round {round}: {string.Join(" | ", samples[^1].AsEnumerable())}");
+        }
+
+        Assert.Equal(database, await orch.RunAsync("service ps --quiet shop_db"));
+        await orch.EventuallyAsync("problems", "Nothing needs a person");
+        AssertLevel(samples, "MiB of disk", usage => usage.Disk, maxGrowth: 40);
+        AssertLevel(samples, "inodes", usage => usage.Inodes, maxGrowth: 1000);
+        AssertLevel(samples, "MiB of memory", usage => usage.Memory, maxGrowth: 30);
+        AssertLevel(samples, "descriptors", usage => usage.Descriptors, maxGrowth: 30);
+    }
+
+    /// <summary>Compares the peak of the last third with that of the rounds before, because a clean-up makes a sawtooth.</summary>
+    private static void AssertLevel(List<HostUsage[]> samples, string resource, Func<HostUsage, long> read, long maxGrowth)
+    {
+        var lastThird = samples.Count * 2 / 3;
+        var before = samples[..lastThird].SelectMany(hosts => hosts).Max(read);
+        var after = samples[lastThird..].SelectMany(hosts => hosts).Max(read);
+        Assert.True(after <= before + maxGrowth, $"the peak has grown from {before} to {after} {resource}");
+    }
+
+    private static async Task DeployDatabaseAsync(CommandRunner orch, ScratchFolder folder)
+    {
+        await orch.WithInput("the password").RunAsync("secret create password -");
+        await orch.WithInput($$"""
+            x-job: &job {image: busybox, command: echo done, deploy: {mode: replicated-job, restart_policy: {condition: none} } }
+            services:
+              db:
+                image: busybox
+                init: true
+                command: [sh, -ec, "while :; do head -c 200k /dev/urandom >/data/table; sync /data/table; sleep 1; done"]
+                volumes: [data:/data]
+              job0: *job
+              job1: *job
+            volumes:
+              data:
+                x-orch: {copies: 1, backup: {to: {{folder.At("backups")}}, password: password, keep: {last: 3} } }
+            secrets:
+              password: {external: true}
+            """).RunAsync("stack deploy --quiet -c - shop");
+    }
+
+    private static async Task ReleaseAsync(CommandRunner orch, ScratchFolder folder, int round)
+    {
+        for (var deploy = 0; deploy < DeploysInRound; deploy++)
+            await BuildAndDeployAsync(orch, folder, "site", $"{round}.{deploy}");
+    }
+
+    private static async Task PreviewAsync(CommandRunner orch, ScratchFolder folder, int round)
+    {
+        await BuildAndDeployAsync(orch, folder, $"pr{round}", $"{round}");
+        await orch.RunAsync($"stack rm --volumes --force pr{round}");
+    }
+
+    /// <summary>Each version has a new layer of a hundredth of the disk, and a new version of a mounted folder.</summary>
+    private static async Task BuildAndDeployAsync(CommandRunner orch, ScratchFolder folder, string stack, string version)
+    {
+        var project = Directory.CreateDirectory(folder.At($"{stack}/www")).Parent!.FullName;
+        await File.WriteAllTextAsync($"{project}/www/index.html", version);
+        await File.WriteAllTextAsync($"{project}/Dockerfile", $"FROM busybox\nRUN head -c 3m /dev/urandom >/app # {stack} {version}\n");
+        await File.WriteAllTextAsync($"{project}/compose.yml", """
+            services:
+              web:
+                build: .
+                command: httpd -f -h /www
+                stop_signal: SIGKILL
+                volumes: ["./www:/www:ro"]
+                deploy: {replicas: 2, update_config: {parallelism: 0, monitor: 100ms}}
+            """);
+        await orch.RunAsync($"stack deploy --quiet -c {project}/compose.yml {stack}");
+    }
+
+    private static Task RunJobsAsync(CommandRunner orch) => Task.WhenAll(Enumerable.Range(0, Jobs).Select(async job =>
+    {
+        for (var run = 0; run < RunsInRound / Jobs; run++)
+            await orch.RunAsync($"service run --quiet shop_job{job}");
+    }));
+
+    /// <param name="Memory">The daemon's anonymous memory.</param>
+    private sealed record HostUsage(long Disk, long Inodes, long Memory, long Descriptors)
+    {
+        internal static HostUsage Read(LabCluster lab, string host)
+        {
+            var disk = Orchestrator.Linux.FileSystemUsage.Read(lab.DataRoot(host));
+            using var daemon = Process.GetProcessById(lab.DaemonPid(host));
+            var status = File.ReadLines($"/proc/{daemon.Id}/status");
+            var anonymous = status.Single(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));
+            var kibibytes = long.Parse(anonymous["RssAnon:".Length..^"kB".Length], CultureInfo.InvariantCulture);
+            return new((disk.Bytes - disk.AvailableBytes) >> 20, disk.Inodes - disk.AvailableInodes, kibibytes >> 10, daemon.HandleCount);
+        }
+
+        public override string ToString() => $"disk {Disk} MiB, {Inodes} inodes, memory {Memory} MiB, {Descriptors} descriptors";
+    }
+}
