@@ -14,7 +14,7 @@ public sealed class ChaosTests
         var steps = settings.ChooseSteps();
         ShopRun.Log($"ORCH_CHAOS_SEED={settings.Seed}");
         using var folder = new ShopFolder(Environment.GetEnvironmentVariable("ORCH_CHAOS_FAILOVER_AFTER"));
-        await using var lab = await LabCluster.UpAsync(3);
+        await using var lab = await LabCluster.UpAsync(3, "--memory", "1g");
         await using var disks = await LabDisks.AttachAsync(lab);
         await Wait.UntilAsync(() => lab.AssertNodesReadyAsync("host1"));
         var before = Measure(lab).ToList();

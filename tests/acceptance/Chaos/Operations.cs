@@ -8,6 +8,9 @@ internal sealed record Operation(string Name, Impact Impact, Func<ShopRun, strin
 {
     /// <summary>The short run does it once, to the store's host.</summary>
     internal bool IsInShortRun { get; init; }
+
+    /// <summary>See <see cref="Step.LosesDisk"/>.</summary>
+    internal bool LosesDisk { get; init; }
 }
 
 /// <summary>The acts of operators, and the faults.</summary>
@@ -50,6 +53,7 @@ internal static class Operations
         new("cut-network", Impact.Fault, (run, host) => run.Cluster.CutNetworkAsync(host, [], Seconds(10))),
         new("cut-pair", Impact.Fault, (run, host) => run.Cluster.CutNetworkAsync(host, [run.Cluster.Manager], Seconds(35))),
         new("partition", Impact.Fault, PartitionAsync) { IsInShortRun = true },
+        .. ServerFaults.All,
     ];
 
     internal static Operation Named(string name) => All.FirstOrDefault(operation => operation.Name == name)

@@ -76,7 +76,8 @@ internal sealed class ShopRun(ShopCluster cluster, ShopFolder folder, ShopStack 
         {
             await operation.RunAsync(this, host);
             var (ended, volumes) = await Recovery.WaitAsync();
-            steps.Add(new(operation.Name, host, operation.Impact, new(began, ended)) { Volumes = volumes });
+            var step = new Step(operation.Name, host, operation.Impact, new(began, ended));
+            steps.Add(step with { Volumes = volumes, LosesDisk = operation.LosesDisk });
         }
         catch (Exception failure) when (failure is XunitException or InvalidOperationException or TimeoutException)
         {

@@ -66,7 +66,7 @@ internal sealed class LabDisks : IAsyncDisposable
         {
             // A new device each time: another mount namespace may still hold the file system that was shut down.
             var device = await Machine.RunAsync($"losetup --find --show {images.At(host)}");
-            var mount = await Machine.TryAsync($"mount -o noinit_itable {device} {lab.DataRoot(host)}");
+            var mount = await Machine.TryAsync($"mount -o noinit_itable,errors=remount-ro {device} {lab.DataRoot(host)}");
             await Machine.RunAsync($"losetup --detach {device}"); // takes effect with the last unmount
             mount.Succeeded();
             devices[host] = device;
@@ -74,6 +74,33 @@ internal sealed class LabDisks : IAsyncDisposable
         }
         await lab.PowerOnAsync(hosts);
     }
+
+    /// <summary>Every write to the host's disk waits until the outage has ended.</summary>
+    internal async Task FreezeAsync(string host, Func<Task> outage)
+    {
+        await Machine.RunAsync($"fsfreeze --freeze {MountPointOf(host)}");
+        try
+        {
+            await outage();
+        }
+        finally
+        {
+            await Machine.RunAsync($"fsfreeze --unfreeze {MountPointOf(host)}");
+        }
+    }
+
+    /// <summary>The file system meets an error, and takes no write until the host's next start.</summary>
+    internal Task TurnReadOnlyAsync(string host) =>
+        File.WriteAllTextAsync($"/sys/fs/ext4/{Path.GetFileName(devices[host])}/trigger_fs_error", "test");
+
+    /// <summary>Copies the disk of a running host, as a provider does.</summary>
+    internal Task TakeSnapshotAsync(string host) =>
+        FreezeAsync(host, () => Machine.RunAsync($"cp --sparse=always {images.At(host)} {SnapshotOf(host)}"));
+
+    internal string SnapshotOf(string host) => images.At($"{host}.snapshot");
+
+    /// <summary>Puts the disk of a host that is off back to its snapshot.</summary>
+    internal void RestoreSnapshot(string host) => File.Move(SnapshotOf(host), images.At(host), overwrite: true);
 
     public async ValueTask DisposeAsync()
     {
@@ -83,4 +110,8 @@ internal sealed class LabDisks : IAsyncDisposable
         await Machine.RunAsync($"umount --lazy {lab.Folder}");
         images.Dispose();
     }
+
+    /// <summary>Without a disk of its own, the data root is a folder on the machine's disk, which must never be frozen.</summary>
+    private string MountPointOf(string host) =>
+        devices.ContainsKey(host) ? lab.DataRoot(host) : throw new InvalidOperationException($"{host} is off");
 }

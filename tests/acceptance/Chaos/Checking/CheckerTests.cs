@@ -43,6 +43,17 @@ public sealed class CheckerTests
         Assert.Equal("lost-for-good", Codes(WithRows(2, new("data", [1, 3, 4], [], []))));
 
     [Fact]
+    public void A_lost_disk_may_take_the_writes_that_no_standby_had()
+    {
+        var steps = Valid.Steps.Select(step => step with
+        {
+            Volumes = [step.Volumes[0] with { Kept = [] }], LosesDisk = step.Impact == Impact.Fault,
+        });
+
+        Assert.Equal("", Codes(Valid with { Steps = [.. steps] }));
+    }
+
+    [Fact]
     public void A_write_may_not_arrive_twice() => Assert.Equal("write-repeated", Codes(WithRows(0, new("data", [1, 1], [], []))));
 
     [Fact]

@@ -13,7 +13,7 @@ internal static class DataChecker
     private static List<Violation> CheckVolume(History history, string name)
     {
         List<Violation> found = [];
-        HashSet<int> missed = [], copied = [];
+        HashSet<int> missed = [], copied = [], destroyed = [];
         foreach (var step in history.Steps)
         {
             if (step.Volumes.Find(volume => volume.Name == name) is not { } rows)
@@ -28,7 +28,10 @@ internal static class DataChecker
             Report("lost-unreported", "missing writes outside of the reported spans", lost.Where(
                 write => !history.ReportedLosses.Exists(loss => loss.Volume == name && loss.Period.Overlaps(write.Period))));
             Report("lost-although-copied", "missing writes that the standbys had", lost.Where(write => copied.Contains(write.Id)));
-            Report("lost-for-good", "acknowledged writes that no disk has", missing.ExceptBy(rows.Kept, write => write.Id));
+            if (step.LosesDisk)
+                destroyed.UnionWith(missing.Select(write => write.Id).Except(rows.Kept));
+            var gone = missing.ExceptBy(destroyed.Union(rows.Kept), write => write.Id);
+            Report("lost-for-good", "acknowledged writes that no disk has", gone);
             Report("write-repeated", "rows that exist twice", rows.Live.CountBy(row => row).Where(n => n.Value > 1).Select(n => n.Key));
             missed.UnionWith(lost.Select(write => write.Id));
             copied.UnionWith(rows.Copied);

@@ -54,6 +54,9 @@ internal sealed record Step(string Name, string Host, Impact Impact, Period Peri
 {
     internal string? Failure { get; init; }
 
+    /// <summary>It destroys what only the host's disk has, so no copy can keep these writes.</summary>
+    internal bool LosesDisk { get; init; }
+
     /// <summary>Read after the period. Empty if the step has failed.</summary>
     internal ImmutableList<VolumeRows> Volumes { get; init; } = [];
 

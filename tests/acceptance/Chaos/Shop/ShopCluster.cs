@@ -14,6 +14,8 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
 
     internal LabCluster Lab => lab;
 
+    internal LabDisks Disks => disks ?? throw new InvalidOperationException("the hosts have no disks of their own");
+
     internal IReadOnlyList<string> Hosts { get; } = lab.Hosts;
 
     /// <summary>The program of each host's daemon, and of the commands against it.</summary>
@@ -79,9 +81,11 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
         await lab.HealAsync();
     }
 
-    private async Task UnlockAsync(string host)
+    internal async Task UnlockAsync(CommandRunner daemon)
     {
-        if (await On(host).RunAsync("info --format {{.Swarm.LocalNodeState}}") == "locked")
-            await On(host).WithInput(unlockKey).RunAsync("swarm unlock");
+        if (await daemon.RunAsync("info --format {{.Swarm.LocalNodeState}}") == "locked")
+            await daemon.WithInput(unlockKey).RunAsync("swarm unlock");
     }
+
+    private Task UnlockAsync(string host) => UnlockAsync(On(host));
 }
