@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Network.Plan;
@@ -8,8 +9,13 @@ namespace Orchestrator.Worker.Network.Plan;
 /// <summary>A range that is in use, and a description of its owner, for example <c>the host's route 10.0.0.0/16 on eth1</c>.</summary>
 internal readonly record struct TakenRange(IPNetwork Prefix, string Owner)
 {
+    /// <summary>The name of the network that owns it; null for a route.</summary>
+    internal string? Network { get; init; }
+
     /// <summary>A network may have a part of it, because providers put all of a server's /64 on its link.</summary>
     internal bool IsDivisible { get; init; }
+
+    internal UsedRange Describe() => new() { Subnet = Prefix.ToString(), By = Owner, Network = Network };
 
     /// <summary>Every link has its own link-local addresses.</summary>
     internal bool Excludes(IPNetwork subnet) => !subnet.BaseAddress.IsIPv6LinkLocal
