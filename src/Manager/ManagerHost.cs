@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Dispatch.Capacity;
 using Orchestrator.Manager.DnsRecords;
 using System.Collections.Immutable;
 using System.Globalization;
@@ -121,12 +122,13 @@ public sealed partial class ManagerHost : IAsyncDisposable
         cluster.GuardBy((state, command) => command is UpdateNode or LeaveNode ? RolePlan.Refuse(state, managers.View, command) : null);
         LeaderContext For<T>() => new(cluster, options.Time, options.Logs.CreateLogger<T>());
         var canaries = new CanaryMonitor(For<Dispatcher>());
-        var requests = new RequestMonitor(For<Dispatcher>());
+        var (requests, measurements) = (new RequestMonitor(For<Dispatcher>()), new MeasurementLoop(For<Dispatcher>()));
         var autoscale = new AutoscaleLoop(For<Dispatcher>(), () => dispatcher!.Sessions.Period);
         dispatcher = new(cluster, new(LeaderAddress, ids, () => options.Random.Fraction()), options.Time, For<Dispatcher>().Log);
         dispatcher.HeartbeatReceived += canaries.Add;
         dispatcher.HeartbeatReceived += requests.Add;
         dispatcher.HeartbeatReceived += autoscale.Add;
+        dispatcher.HeartbeatReceived += measurements.Add;
         control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
         clusterVolumes = options.Csi is { } csi ? new(For<ClusterVolumeLoop>(), csi) : null;
         images = options.Images is { } open ? new(For<ImageReplicaLoop>(), node => open(cluster.Current, node, peers.Channel(node))) : null;
@@ -144,7 +146,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
             [
                 ("control plane", control.RunAsync), ("dispatcher", dispatcher.RunAsync), ("autoscaling", autoscale.RunAsync),
                 ("canaries", canaries.RunAsync), ("deploys", new DeployLoop(For<DeployLoop>(), Finder, ids).RunAsync),
-                ("failing requests", requests.RunAsync),
+                ("failing requests", requests.RunAsync), ("measurements", measurements.RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),

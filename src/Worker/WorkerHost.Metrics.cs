@@ -1,10 +1,13 @@
+using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Agent.Tasks;
 using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Containers.Usage;
 using Orchestrator.Worker.Metrics;
+using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker;
 
@@ -39,5 +42,13 @@ public sealed partial class WorkerHost
         to.Counter("engine_daemon_events_total", "The number of events logged", Events.Published);
         to.Gauge("engine_daemon_events_subscribers_total", "The number of current subscribers to events", Events.Watchers);
         EngineMetricsWriter.Network(to, await networks.CountAsync().WaitAsync(stop));
+    }
+
+    /// <summary>The folder of the volumes may be on a disk of its own.</summary>
+    private FreeResources ReadFreeResources()
+    {
+        var volumes = Path.Combine(options.DataRoot, "volumes");
+        var disk = new SpaceGuard(Directory.Exists(volumes) ? volumes : options.DataRoot);
+        return new(HostMemory.Read().Available, disk.AvailableBytes, disk.AvailableInodes);
     }
 }

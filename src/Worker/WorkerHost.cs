@@ -261,7 +261,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
                 Proxy = proxy,
                 Stop = Stop,
-                TaskCounters = Containers.Usage.ReadTaskCounters, Incidents = Incidents,
+                TaskCounters = Containers.Usage.ReadTaskCounters, Incidents = Incidents, FreeResources = ReadFreeResources,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
                 Conditions = Conditions,

@@ -57,6 +57,8 @@ internal static class KeyPlan
             keys.AddRange(WorkKey.Networks, Addresses);
         if (!ReferenceEquals(before.Attachments, after.Attachments))
             keys.AddRange(WorkKey.Attachments, Addresses, Capacity);
+        if (!ReferenceEquals(before.MeasuredNodes, after.MeasuredNodes))
+            keys.Add(Capacity); // a standby may wait for a node with disk space
         if (after.Rebalance is { IsActive: true } && after.Differs(before, StateParts.Members | StateParts.Work))
             keys.Add(WorkKey.Rebalance);
         if (!ReferenceEquals(before.Registry, after.Registry))

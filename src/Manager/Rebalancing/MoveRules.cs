@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -55,6 +56,10 @@ internal static class MoveRules
             ? null
             : new("its task is being replaced", IsTemporary: true);
     }
+
+    /// <summary>The reason why the node does not get the task; null if it may. A task that runs is not moved into a shortage.</summary>
+    internal static string? ExplainRefusal(Candidate target, ServiceTask task) =>
+        target.ExplainRefusal(task) ?? (target.MemoryShortage(task) > 0 ? "too little free memory on 1 node" : null);
 
     private static string? FindWritableBind(TaskSpec template) =>
         template.ContainerSpec?.Mounts.FirstOrDefault(mount => mount is { Type: "bind", ReadOnly: false })?.Source;

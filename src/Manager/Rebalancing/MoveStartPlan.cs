@@ -56,7 +56,7 @@ internal static class MoveStartPlan
             }
 
             var (task, target) = (state.Tasks[move.TaskId], candidates.Find(move.To)!);
-            var refusal = target.ExplainRefusal(task) ?? CheckVolumes(state, move, now);
+            var refusal = MoveRules.ExplainRefusal(target, task) ?? CheckVolumes(state, move, now);
             if (refusal is not null && moving.Count > 0)
                 break; // the plan may have counted on the resources that those moves free
             changes.Add(new(i, refusal is null ? RebalanceMoveState.Moving : RebalanceMoveState.Skipped, refusal));

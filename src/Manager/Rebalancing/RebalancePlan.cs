@@ -164,6 +164,7 @@ internal sealed class RebalancePlan
 
     /// <summary>The new task needs its resources beside the old one's, which <see cref="Candidate.Passes"/> counts.</summary>
     private bool MayTake(ServiceSpread service, ServiceTask task, Candidate node) => node.Passes(task) && !HasFailedOn(service, node)
+        && node.MemoryShortage(task) == 0
         && (scope.Returned is null || service.NewestTaskAt >= scope.Returned.GetValueOrDefault(node.Node.Id)?.From)
         && (TaskVolumes.Used(state, task).FirstOrDefault() is not { } volume
             || (NodeFit.TakesVolumes(node.Node) && new VolumeGroup(state, volume).FindOtherWriter(node.Node.Id) is null));
@@ -203,7 +204,7 @@ internal sealed class RebalancePlan
         var fullest = !service.MayBeUneven ? null
             : service.Context.Index.LiveByNode.Keys.Select(candidates.Find).OfType<Candidate>().Max(Order(service, null));
         var refusal = fullest is null ? null : targets.Where(node => service.Compare(fullest, node, fullest) > 0)
-            .Select(node => node.ExplainRefusal(service.Sample)).FirstOrDefault(text => text is not null);
+            .Select(node => MoveRules.ExplainRefusal(node, service.Sample)).FirstOrDefault(text => text is not null);
         var reason = refusal is not null ? $"an emptier node cannot take its tasks: {refusal}"
             : scope.Services.Count > 0 ? "no move would spread it better"
             : null;

@@ -15,6 +15,7 @@ namespace Orchestrator.Manager.Scheduling;
 internal sealed class GroupScheduler(ClusterState state)
 {
     private readonly CandidateSet candidates = CandidateSet.Build(state);
+    private readonly MemoryPreference memory = new(state);
 
     /// <summary>By the attributes of the placement preferences.</summary>
     private readonly Dictionary<string, NodeHeap> heaps = new(StringComparer.Ordinal);
@@ -105,7 +106,7 @@ internal sealed class GroupScheduler(ClusterState state)
         var heap = HeapFor(left[0].Spec.Placement?.Preferences ?? []);
         heap.RankAll(ranks);
         var done = 0;
-        for (; done < left.Count && heap.Best is { } best; done++)
+        for (memory.Begin(); done < left.Count && memory.FindBest(left[done], heap, ranks) is { } best; done++)
         {
             Assign(left[done], best, placed);
             ranks[best.Number] = Passes(filter, best, ++counts[best.Number]) ? ranks[best.Number] + 1 : NodeHeap.Refused;

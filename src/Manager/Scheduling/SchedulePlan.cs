@@ -9,8 +9,9 @@ namespace Orchestrator.Manager.Scheduling;
 /// <summary>
 /// The scheduler: assigns pending tasks to nodes. Of the nodes that pass every filter, it takes those in the emptiest groups of the
 /// service's placement preferences, of these the one with the fewest tasks of the service, then the one with the fewest tasks at all, then
-/// the first by id. Nodes with a condition come after all others, and nodes on which the slot has failed after those. A task whose slot has
-/// local volumes gets only their node (<see cref="VolumeAffinity"/>).
+/// the first by id. Nodes that lack the measured memory come later (<see cref="MemoryPreference"/>), nodes with a condition after all
+/// others, and nodes on which the slot has failed after those. A task whose slot has local volumes gets only their node
+/// (<see cref="VolumeAffinity"/>).
 /// </summary>
 internal static class SchedulePlan
 {

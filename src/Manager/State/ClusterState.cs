@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
@@ -85,6 +86,12 @@ public sealed record ClusterState
 
     /// <summary>Follows <see cref="Services"/>, <see cref="Swarm"/>, <see cref="Nodes"/> and <see cref="Registry"/>.</summary>
     internal RouteIndex RouteIndex { get; private init; } = RouteIndex.Empty;
+
+    /// <summary>They are apart from the nodes and services, whose changes reach watchers and other nodes.</summary>
+    internal BTreeMap<NodeId, MeasuredNode> MeasuredNodes { get; init; } = BTreeMap<NodeId, MeasuredNode>.Empty;
+
+    /// <inheritdoc cref="MeasuredNodes"/>
+    internal BTreeMap<ServiceId, MeasuredService> MeasuredServices { get; init; } = BTreeMap<ServiceId, MeasuredService>.Empty;
 
     public TaskTable Tasks { get; init; } = TaskTable.Empty;
 

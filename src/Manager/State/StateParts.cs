@@ -9,7 +9,7 @@ internal enum StateParts
     /// <summary>The swarm, its security, its nodes and users, revoked certificates, and the settings and tokens of its registry.</summary>
     Members = 1,
 
-    /// <summary>Services, tasks, networks, owned volumes, manually attached containers and registry credentials.</summary>
+    /// <summary>Services, tasks, networks, owned volumes, manually attached containers, registry credentials and measurements.</summary>
     Work = 2,
 
     /// <summary>Secrets and configs.</summary>

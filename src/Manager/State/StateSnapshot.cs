@@ -5,6 +5,7 @@ using System.Text.Json;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
@@ -25,6 +26,8 @@ internal sealed record SnapshotRecord
     public ClusterSecurity? Security { get; init; }
     public Revocation? Revocation { get; init; }
     public Node? Node { get; init; }
+    public MeasuredNode? MeasuredNode { get; init; }
+    public MeasuredService? MeasuredService { get; init; }
     public Network? Network { get; init; }
     public Network? LeavingNetwork { get; init; }
     public Attachment? Attachment { get; init; }

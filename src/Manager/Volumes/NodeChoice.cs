@@ -12,6 +12,11 @@ namespace Orchestrator.Manager.Volumes;
 /// <summary>Chooses nodes for a group of volumes, by the scheduler's filters for all of its tasks at once. Used for one plan.</summary>
 internal sealed class NodeChoice(VolumeGroup group)
 {
+    /// <summary>Worse than all other ranks of a standby.</summary>
+    private const int SmallDiskRank = 4;
+
+    internal StandbyDisks Disks => field ??= new(group);
+
     private ClusterState State => group.State;
 
     /// <summary>The resources of tasks that are stopping are free by the time the data has arrived.</summary>
@@ -43,51 +48,91 @@ internal sealed class NodeChoice(VolumeGroup group)
         && group.IsAllowedOn(node);
 
     /// <summary>
-    /// The best node that can take the group. A standby comes first, because it has most of the data. The rest is the scheduler's order,
-    /// with the volumes that are on their way to a node counted as tasks. It passes over all nodes, once for each move.
+    /// The best node that can take the group. Of those with the memory, a standby comes first, because it has most of the data. The rest is
+    /// the scheduler's order, with the volumes that are on their way to a node counted as tasks. It passes over all nodes, once for each
+    /// move.
     /// </summary>
     internal NodeId? FindTarget(IReadOnlyCollection<NodeId> excluded)
     {
         var nodes = State.Nodes.Values.Where(node => !excluded.Contains(node.Id) && MayReceive(node) && SuitsShutdown(node.Id));
         var byZone = Services.SelectMany(service => State.Tasks.IndexFor(service).LiveByNode)
             .ToLookup(count => Zone(State.Nodes.GetValueOrDefault(count.Key)), count => count.Value, StringComparer.Ordinal);
-        return nodes.OrderBy(node => Candidates.Find(node.Id)!.IsImpaired)
+        var ordered = nodes.OrderBy(IsImpaired)
             .ThenByDescending(node => group.Volumes.Count(volume => volume.CopyOn(node.Id) is not null))
             .ThenBy(node => byZone[Zone(node)].Sum())
             .ThenBy(node => TasksOfServices(node.Id) + Arriving(node.Id).Count(IsOfServices))
-            .ThenBy(node => Candidates.Find(node.Id)!.Tasks + Arriving(node.Id).Count())
-            .FirstOrDefault(node => HasCapacity(node.Id))?.Id;
+            .ThenBy(node => Candidates.Find(node.Id)!.Tasks + Arriving(node.Id).Count());
+        return PreferMemory(ordered.Where(node => HasCapacity(node.Id)), (a, b) => IsImpaired(a) == IsImpaired(b));
     }
 
     /// <summary>
-    /// The best node for another standby copy: by <see cref="StandbyRank"/>, then one in a zone without a copy, without
-    /// other members of the service, and with the fewest volumes. It passes over all nodes.
+    /// The best node for another standby copy: by <see cref="StandbyRank"/>, then one with the memory for the tasks, in a zone without a
+    /// copy, without other members of the service, and with the fewest volumes. It passes over all nodes.
     /// </summary>
     internal NodeId? FindStandby(OwnedVolume volume)
     {
         var zones = volume.Standbys.Append(volume.Primary).Select(id => Zone(State.Nodes.GetValueOrDefault(id))).ToList();
 
         // A node that has yet to retire a replica could delete the new one, and one with the volume left in place may use it.
-        return State.Nodes.Values
+        var ordered = State.Nodes.Values
             .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && MayKeepCopies(node)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
             .OrderBy(StandbyRank)
-            .ThenBy(node => Candidates.Find(node.Id)!.IsImpaired)
+            .ThenBy(IsImpaired)
             .ThenBy(node => zones.Count(zone => zone == Zone(node)))
             .ThenBy(node => TasksOfServices(node.Id))
-            .ThenBy(node => State.VolumeIndex.OnNode(node.Id).Count())
-            .FirstOrDefault()?.Id;
+            .ThenBy(node => State.VolumeIndex.OnNode(node.Id).Count());
+        return PreferMemory(ordered, (a, b) => StandbyRank(a) == StandbyRank(b) && IsImpaired(a) == IsImpaired(b));
     }
 
     /// <summary>
-    /// Lower is better. A standby should be able to run the tasks. It should not be a manager that the quorum needs: its loss would end
-    /// both sources of the primary's lease.
+    /// Lower is better. A standby needs the disk space, and should be able to run the tasks. It should not be a manager that the quorum
+    /// needs: its loss would end both sources of the primary's lease.
     /// </summary>
-    internal int StandbyRank(Node node) => (NodeFit.TakesVolumes(node) && !CanRun(node) ? 2 : 0)
-        + (State.NodeIndex.Managers.Count < 3 && State.NodeIndex.Managers.ContainsKey(node.Id) ? 1 : 0);
+    internal int StandbyRank(Node node)
+    {
+        if (Disks.IsTooSmall(node.Id))
+            return SmallDiskRank;
+        return (NodeFit.TakesVolumes(node) && !CanRun(node) ? 2 : 0)
+            + (State.NodeIndex.Managers.Count < 3 && State.NodeIndex.Managers.ContainsKey(node.Id) ? 1 : 0);
+    }
 
     /// <summary>Whether the scheduler could place all tasks of the group on the node.</summary>
     internal bool CanRun(Node node) => group.IsAllowedOn(node) && HasCapacity(node.Id);
+
+    private bool IsImpaired(Node node) => Candidates.Find(node.Id)!.IsImpaired;
+
+    /// <summary>Of the first node's tier: the first node that has the measured memory, or else the one that lacks the least.</summary>
+    private NodeId? PreferMemory(IEnumerable<Node> ordered, Func<Node, Node, bool> areInOneTier)
+    {
+        var (best, minShortage) = (default(Node), long.MaxValue);
+        foreach (var node in ordered.TakeWhile(node => best is null || areInOneTier(best, node)))
+        {
+            if (MemoryShortage(node.Id) is var shortage && shortage < minShortage)
+                (best, minShortage) = (node, shortage);
+            if (minShortage == 0)
+                break;
+        }
+
+        return best?.Id;
+    }
+
+    /// <summary>The tasks of other volumes that are on their way to the node count before they are placed there.</summary>
+    private long MemoryShortage(NodeId node)
+    {
+        var own = EstimateAbsent(group.Users, node);
+        if (own < TaskMemory.MinBytes)
+            return 0;
+        var others = Arriving(node).SelectMany(volume => volume.Users).Except(group.Users);
+        return Candidates.Find(node)!.MemoryShortage(own + EstimateAbsent(others, node));
+    }
+
+    /// <summary>The memory of the slots that have no task on the node yet.</summary>
+    private long EstimateAbsent(IEnumerable<VolumeUser> users, NodeId node) => users.Sum(user =>
+    {
+        var live = State.Tasks.InSlot(user.ServiceId, new(user.Slot)).Where(task => task.IsLive).ToList();
+        return live.Count == 0 || live.Exists(task => task.NodeId == node) ? 0 : TaskMemory.Estimate(State, live[^1]);
+    });
 
     private bool AllowsStay(NodeId id) => State.Nodes.GetValueOrDefault(id) is
         { Status: { State: not NodeState.Down, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Drain } node

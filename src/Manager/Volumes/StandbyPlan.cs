@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Volumes;
 /// <summary>
 /// Gives each volume its number of standbys, on nodes where its writers could run. The volumes of a group take them from one list, so that
 /// they can fail over together. A standby that is replaced keeps its copy until the others have theirs, and nothing changes while the
-/// primary is down.
+/// primary is down. A standby whose disk is too small stays until then even without a copy, so no node is tried twice.
 /// </summary>
 internal static class StandbyPlan
 {
@@ -28,13 +28,15 @@ internal static class StandbyPlan
         var choice = new NodeChoice(group.Writers);
         var nodes = group.Volumes.SelectMany(other => other.Standbys).Distinct().Where(node => node != volume.Primary)
             .Select(state.Nodes.GetValueOrDefault).OfType<Node>().ToList();
-        var fitting = nodes.Where(node => Fits(group.Writers, node) && !(ReplacedAt(group, node) <= now)).OrderBy(choice.StandbyRank)
+        var usable = nodes.FindAll(node => Fits(group.Writers, node) && !(ReplacedAt(group, node) <= now));
+        var fitting = usable.OrderBy(choice.StandbyRank).ThenBy(node => choice.Disks.IsFailing(node.Id))
             .ThenByDescending(node => group.Volumes.Count(other => other.CopyOn(node.Id) is not null))
             .ThenBy(node => node.Id.Value, StringComparer.Ordinal).Select(node => node.Id).Take(volume.Policy.Copies).ToList();
-        var isCovered = fitting.Count(node => volume.CopyOn(node) is not null) == volume.Policy.Copies;
+        var isCovered = fitting.Count(node => volume.CopyOn(node) is not null && !choice.Disks.IsFailing(node)) == volume.Policy.Copies;
         foreach (var node in volume.Standbys.Except(fitting))
         {
-            if (isCovered || volume.CopyOn(node) is null || !state.Nodes.ContainsKey(node))
+            var wasTried = choice.Disks.IsTooSmall(node) && usable.Exists(other => other.Id == node);
+            if (isCovered || (volume.CopyOn(node) is null && !wasTried) || !state.Nodes.ContainsKey(node))
                 return new([Drop(group, volume, node)]);
         }
 

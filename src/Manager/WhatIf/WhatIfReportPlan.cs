@@ -12,6 +12,7 @@ internal static class WhatIfReportPlan
         var slots = TaskOutcomePlan.Plan(run);
         var (before, after) = (WhatIfRun.CountServing(run.Before), WhatIfRun.CountServing(run.After));
         var (services, findings) = (new List<WhatIfService>(), ClusterFindings(run).ToList());
+        findings.AddRange(MemoryOutcomePlan.Plan(run, slots)); // before the other notes, because a survey shows only the first
         foreach (var ofService in slots.GroupBy(slot => slot.Service.Id).OrderBy(own => own.First().Task.Service, StringComparer.Ordinal))
         {
             var id = ofService.Key;

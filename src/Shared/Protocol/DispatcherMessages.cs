@@ -263,6 +263,8 @@ public sealed record HeartbeatRequest : IWritesEmpty
     public IReadOnlyList<Model.Routes.RequestSample>? Requests { get; init; }
     /// <summary>Null unless the node has tasks or routes of autoscaled services. Releases before 0.11.0 do not read it.</summary>
     public LoadReport? Load { get; init; }
+    /// <summary>Null if it has not changed since the node last sent it in this session. Releases before 0.14.0 do not read it.</summary>
+    public CapacityReport? Capacity { get; init; }
 
     /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
     public PlannedStop? Stop { get; init; }

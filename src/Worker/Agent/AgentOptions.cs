@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes.Csi;
+using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Agent.Volumes.Csi;
@@ -58,6 +59,9 @@ internal sealed record AgentOptions
 
     /// <summary>Reads the counters of the running tasks that the predicate chooses. Null: the node sends no samples of tasks.</summary>
     public Func<Func<TaskId, bool>, IReadOnlyDictionary<TaskId, TaskCounters>>? TaskCounters { get; init; }
+
+    /// <summary>Reads the host's free memory and disk space. Null: the node reports no capacity (most simulations).</summary>
+    public Func<FreeResources>? FreeResources { get; init; }
 
     /// <summary>Null: the node keeps no history (the simulation).</summary>
     public Tasks.TaskIncidents? Incidents { get; init; }

@@ -21,6 +21,8 @@ internal sealed class HeartbeatSender(
 
     internal required LoadReporter Load { get; init; }
 
+    internal required CapacityReporter Capacity { get; init; }
+
     /// <param name="sequence">The message that brought the endpoints.</param>
     /// <param name="awaited">Other nodes wait for it: the next heartbeat is sent at once.</param>
     internal void InForce(ulong sequence, bool awaited)
@@ -37,7 +39,7 @@ internal sealed class HeartbeatSender(
     internal async Task SendAsync(Assignments first, SessionRequest request, CancellationTokenSource session)
     {
         var id = first.SessionId;
-        var (known, reported) = (request.Description, request.Conditions);
+        var (known, reported, capacity) = (request.Description, request.Conditions, default(CapacityReport));
         var watching = Task.WhenAll(
             options.VolumeInventory?.WatchAsync(SendNow, session.Token) ?? Task.CompletedTask,
             options.PathMtu?.WatchAsync(known.TunnelMtu, SendNow, session.Token) ?? Task.CompletedTask,
@@ -64,14 +66,15 @@ internal sealed class HeartbeatSender(
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
                     Conditions = ReferenceEquals(current, reported) ? null : current, Canaries = options.Proxy?.TakeCanarySamples(),
                     Load = Load.Take(), Requests = options.Proxy?.TakeRequestSamples(),
-                    Stop = announcer?.Current,
+                    Stop = announcer?.Current, Capacity = ReferenceEquals(Capacity.Current, capacity) ? null : Capacity.Current,
                 };
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
                 options.Volumes?.Agent.EndHeartbeat(leaseBegan, reply);
-                (known, reported) = (now, current);
+                (known, reported, capacity) = (now, current, heartbeat.Capacity ?? capacity);
                 Load.UseSession(SendNow, reply.Spread);
                 conditions.CompareClocks(sent, reply.Time);
+                Capacity.Sample();
                 period = reply.Period > TimeSpan.Zero ? reply.Period : FirstPeriod;
                 if (announcer is not null && await announcer.FollowAsync(heartbeat.Stop, reply.Stop, session.Token) is { } early)
                     period = early + (reply.Spread / 10);

@@ -29,6 +29,7 @@ internal sealed class NodeAgent(
     private readonly NodeDescriber describer = new(options, loop.Time, loop.Log);
     private readonly ConditionReporter conditions = new(options.Conditions, loop.Time);
     private readonly LoadReporter load = new(options, loop.Time, loop.Log);
+    private readonly CapacityReporter capacity = new(options, loop.Time, loop.Log);
     private readonly TableAddresses backends = new();
     private readonly TableApplier<EndpointTable> endpoints = new("applying endpoints", executor.ApplyEndpointsAsync, loop);
     private readonly TableApplier<OverlayTable> tunnels = new("setting up the tunnels to other nodes", executor.ApplyOverlayAsync, loop);
@@ -112,7 +113,7 @@ internal sealed class NodeAgent(
     private async Task<bool> HoldSessionAsync(TaskRunnerServices services, CancellationToken stop)
     {
         using var session = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var heartbeats = new HeartbeatSender(dispatcher, options, describer, conditions, time) { Load = load };
+        var heartbeats = new HeartbeatSender(dispatcher, options, describer, conditions, time) { Load = load, Capacity = capacity };
         Task? sending = null;
         ulong? last = null;
         try

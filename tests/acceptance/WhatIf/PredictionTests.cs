@@ -50,7 +50,7 @@ public sealed class PredictionTests(ITestOutputHelper output)
         await orch.RunAsync($"swarm update --node-lost-after {LostAfter}s");
         foreach (var host in lab.Hosts)
             await orch.RunAsync($"node update --label-add zone=z{random.Below(2)} {host}");
-        var stack = RandomStack.Write(random, (await lab.ListAsync<Node>("host1", "/nodes"))[0].Description!.Resources.MemoryBytes);
+        var stack = RandomStack.Write(random, (await lab.ListAsync<Node>("host1", "/nodes"))[0].Description!.Resources.NanoCpus / 1e9m);
         output.WriteLine(stack);
         await orch.WithInput(stack).RunAsync("stack deploy --detach -c - p");
         await Wait.UntilAsync(async () =>

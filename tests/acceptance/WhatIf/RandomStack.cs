@@ -8,17 +8,17 @@ internal static class RandomStack
     private const string Volumes =
         "volumes: {data: {}, copied: {x-orch: {copies: 1, every: 2s}}, member: {name: 'member-{{.Service.Name}}-{{.Task.Slot}}'}}";
 
-    /// <param name="memory">The bytes of one node.</param>
-    internal static string Write(SeededRandom random, long memory) =>
-        $"services:\n{string.Concat(Enumerable.Range(1, 5).Select(number => $"  s{number}: {Service(random, memory)}\n"))}{Volumes}\n";
+    /// <param name="cpus">Those of one node. Reserved memory would be compared with what other tests leave free at the time.</param>
+    internal static string Write(SeededRandom random, decimal cpus) =>
+        $"services:\n{string.Concat(Enumerable.Range(1, 5).Select(number => $"  s{number}: {Service(random, cpus)}\n"))}{Volumes}\n";
 
-    private static string Service(SeededRandom random, long memory)
+    private static string Service(SeededRandom random, decimal cpus)
     {
         var any = 1 + random.Below(4);
         var (replicas, deploy, keys) = random.Below(10) switch
         {
-            0 => (any, $"resources: {{reservations: {{memory: '{memory * 55 / 100}'}}}}", ""),
-            1 => (any, $"resources: {{reservations: {{memory: '{memory * 30 / 100}'}}}}", ""),
+            0 => (any, $"resources: {{reservations: {{cpus: '{cpus * 0.55m}'}}}}", ""),
+            1 => (any, $"resources: {{reservations: {{cpus: '{cpus * 0.3m}'}}}}", ""),
             2 => (any, $"placement: {{constraints: [node.labels.zone==z{random.Below(2)}], max_replicas_per_node: 2}}", ""),
             3 => (any, "placement: {preferences: [spread: node.labels.zone]}", ""),
             4 => (any, "", "ports: [{target: 80, published: 9000, mode: host}], healthcheck: {test: [CMD, 'true'], interval: 1s}"),

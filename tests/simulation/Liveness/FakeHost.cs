@@ -7,6 +7,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Usage;
 using Orchestrator.Worker.Images;
@@ -28,6 +29,7 @@ internal sealed class FakeHost : ITaskExecutor
     private readonly TaskImages images;
     private readonly Dictionary<TaskId, TaskCompletionSource<int>> running = [];
     private readonly Dictionary<TaskId, int> ended = [];
+    private readonly Dictionary<TaskId, ServiceTask> started = [];
     private readonly Dictionary<TaskId, (DateTimeOffset At, long Nanoseconds)> cpuTimes = [];
 
     internal FakeHost(VirtualTime time, SeededRandom random)
@@ -76,16 +78,23 @@ internal sealed class FakeHost : ITaskExecutor
     /// <summary>The CPUs that each running task uses now.</summary>
     internal Func<double> Cpus { get; set; } = () => 0;
 
+    /// <summary>The memory that programs outside the cluster leave.</summary>
+    internal long MemoryBytes { get; set; } = 1000 << 20;
+
+    internal Func<ServiceTask, long> MemoryOf { get; set; } = _ => 0;
+
     internal IReadOnlyCollection<TaskId> Running => running.Keys;
 
     internal int Starts(TaskId task) => History.Count(s => s.What == "start" && s.Task == task);
+
+    internal FreeResources ReadFree() => new(MemoryBytes - running.Keys.Sum(task => MemoryOf(started[task])), 1L << 30, 1 << 20);
 
     internal IReadOnlyDictionary<TaskId, TaskCounters> ReadTaskCounters(Func<TaskId, bool> isWanted) =>
         running.Keys.Where(isWanted).ToDictionary(task => task, task =>
         {
             var (at, spent) = cpuTimes.GetValueOrDefault(task, (time.GetUtcNow(), 0));
             cpuTimes[task] = (time.GetUtcNow(), spent + (long)((time.GetUtcNow() - at).TotalNanoseconds * Cpus()));
-            return new TaskCounters(default, cpuTimes[task].Nanoseconds, 0);
+            return new TaskCounters(started[task].ServiceId, cpuTimes[task].Nanoseconds, 0) { OwnMemoryBytes = MemoryOf(started[task]) };
         });
 
     internal void Exit(TaskId task, int code)
@@ -138,6 +147,7 @@ internal sealed class FakeHost : ITaskExecutor
         {
             await Mounting(task);
             running.Add(task.Task.Id, new());
+            started[task.Task.Id] = task.Task;
             Record("start", task.Task.Id);
         }
 

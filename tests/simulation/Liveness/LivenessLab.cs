@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Dispatch.Autoscaling;
+using Orchestrator.Manager.Dispatch.Capacity;
 using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
@@ -29,7 +30,8 @@ internal sealed class LivenessLab
     private readonly HashSet<NodeId> everDown = [];
 
     /// <param name="runsAgents">False: the caller runs the nodes' agents (<see cref="Join"/>).</param>
-    internal LivenessLab(ulong seed, int managers, int nodes, bool runsAgents = true)
+    /// <param name="measuresMemory">The agents report their hosts' capacity.</param>
+    internal LivenessLab(ulong seed, int managers, int nodes, bool runsAgents = true, bool measuresMemory = false)
     {
         random = new(seed);
         ids = new(Fill);
@@ -48,7 +50,8 @@ internal sealed class LivenessLab
             var number = i;
             var host = new FakeHost(world.Time, new(random.Next()));
             Hosts.Add(host);
-            world.Post(_ => _ = AgentOf(number, host, options => options).RunAsync(CancellationToken.None), null);
+            AgentOptions Configure(AgentOptions options) => measuresMemory ? options with { FreeResources = host.ReadFree } : options;
+            world.Post(_ => _ = AgentOf(number, host, Configure).RunAsync(CancellationToken.None), null);
         }
 
         Until(s => s.Nodes.Values.All(n => n.Status.State == NodeState.Ready), TimeSpan.FromSeconds(5), "all nodes are ready");
@@ -221,11 +224,13 @@ internal sealed class LivenessLab
         var (canaries, autoscale) = (new CanaryMonitor(leader), new AutoscaleLoop(leader, () => dispatcher.Sessions.Period));
         dispatcher.HeartbeatReceived += canaries.Add;
         dispatcher.HeartbeatReceived += autoscale.Add;
+        var measurements = new MeasurementLoop(leader);
+        dispatcher.HeartbeatReceived += measurements.Add;
         var loops = new LeaderLoops(
             replica,
             [
                 ("control plane", new ControlLoop(leader, ids).RunAsync), ("dispatcher", dispatcher.RunAsync),
-                ("autoscaling", autoscale.RunAsync), ("canaries", canaries.RunAsync),
+                ("autoscaling", autoscale.RunAsync), ("canaries", canaries.RunAsync), ("measurements", measurements.RunAsync),
             ],
             world.Time, NullLogger.Instance);
         world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
@@ -38,6 +39,7 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
             Orchestration = new() { TaskHistoryRetentionLimit = random.Below(4) },
         }) { At = at },
         11 or 12 when state.Volumes.Count > 0 => Activate(state, at),
+        13 when random.Chance(40) => Measure(state, at),
         _ => Report(state, at, share: specs.Pick(30, 100), failures: specs.Pick(0, 0, 25)),
     };
 
@@ -59,6 +61,15 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
             .Where(t => t.Status.State != t.Task.Status.State || (t.Status.State == TaskState.Running && t.Status.Err != t.Task.Status.Err))
             .Select(t => new NodeReport(t.Task.NodeId, [new() { TaskId = t.Task.Id, Status = t.Status with { Timestamp = at } }])),
     ]) { At = at };
+
+    private RecordMeasurements Measure(ClusterState state, DateTimeOffset at) => new()
+    {
+        At = at,
+        Nodes = [.. state.Nodes.Keys.Where(_ => random.Chance(50)).Select(id => new MeasuredNode(id, Bytes(1000), Bytes(2), 1000))],
+        Services = [.. state.Services.Keys.Where(_ => random.Chance(50)).Select(id => new MeasuredService(id, Bytes(500)))],
+    };
+
+    private long Bytes(int maxMebibytes) => (long)random.Below(maxMebibytes) << 20;
 
     private static ServiceTaskStatus Progress(ServiceTask task) => new()
     {

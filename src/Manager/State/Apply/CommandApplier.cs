@@ -122,6 +122,7 @@ internal static class CommandApplier
             case JoinNode join: NodeSteps.Join(draft, join); break;
             case RegisterNode register: NodeSteps.Register(draft, register); break;
             case SetNodeState set: NodeSteps.SetState(draft, set); break;
+            case RecordMeasurements record: MeasurementSteps.Record(draft, record); break;
             case ConfirmNodeTls confirm: NodeSteps.ConfirmTls(draft, confirm); break;
             case SetManager set: NodeSteps.SetManager(draft, set); break;
             case LeaveNode leave: NodeSteps.Leave(draft, leave); break;

@@ -163,6 +163,7 @@ internal static class ServiceSteps
             {
                 draft.Remove(StoredKinds.Services, id);
                 draft.Remove(StoredKinds.RegistryLogins, id);
+                draft.Remove(StoredKinds.MeasuredServices, id);
             }
         }
     }

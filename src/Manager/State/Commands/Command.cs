@@ -112,6 +112,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(JoinNode), "node-join")]
 [JsonDerivedType(typeof(RegisterNode), "node-register")]
 [JsonDerivedType(typeof(SetNodeState), "node-state")]
+[JsonDerivedType(typeof(RecordMeasurements), "measurements-record")]
 [JsonDerivedType(typeof(ConfirmNodeTls), "node-tls")]
 [JsonDerivedType(typeof(SetManager), "node-manager")]
 [JsonDerivedType(typeof(LeaveNode), "node-leave")]

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -181,6 +182,13 @@ internal sealed record RegisterNode(NodeId Id, NodeDescription Description, stri
 
     /// <summary>A member and not a command of its own, because managers of older releases ignore members that they do not know.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>Replaces the measurements of some nodes and services.</summary>
+internal sealed record RecordMeasurements : LeaderCommand
+{
+    public IReadOnlyList<MeasuredNode> Nodes { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<MeasuredService> Services { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>A node proved that it uses a certificate of this issuer, and reported which roots it trusts.</summary>

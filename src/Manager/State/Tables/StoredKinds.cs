@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Users;
@@ -30,6 +31,18 @@ internal static class StoredKinds
     {
         Key = n => n.Id, Get = state => state.Nodes, Set = (state, table) => state with { Nodes = table },
         ToRecord = n => new() { Node = n }, FromRecord = record => record.Node, Part = StateParts.Members, IsWatched = true,
+    };
+
+    internal static readonly StoredKind<NodeId, MeasuredNode> MeasuredNodes = new()
+    {
+        Key = m => m.Id, Get = state => state.MeasuredNodes, Set = (state, table) => state with { MeasuredNodes = table },
+        ToRecord = m => new() { MeasuredNode = m }, FromRecord = record => record.MeasuredNode, Part = StateParts.Work,
+    };
+
+    internal static readonly StoredKind<ServiceId, MeasuredService> MeasuredServices = new()
+    {
+        Key = m => m.Id, Get = state => state.MeasuredServices, Set = (state, table) => state with { MeasuredServices = table },
+        ToRecord = m => new() { MeasuredService = m }, FromRecord = record => record.MeasuredService, Part = StateParts.Work,
     };
 
     internal static readonly StoredKind<NetworkId, Network> Networks = new()
@@ -230,6 +243,6 @@ internal static class StoredKinds
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
         Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances, Owners,
-        UserUses, AddressRecords, Mounts,
+        UserUses, AddressRecords, Mounts, MeasuredNodes, MeasuredServices,
     ];
 }

@@ -23,7 +23,7 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
            let known = VolumeIncidents.AreStored(state) ? report : report with { StoppedNodes = null }
-           let limited = VolumeReports.Limit(volume, ForAllManagers(state, WithoutWrites(state, known)))
+           let limited = VolumeReports.Limit(volume, ForAllManagers(state, WithoutNeeds(state, WithoutWrites(state, known))))
            where VolumeReports.Merge(state, volume, node, limited) is not { } merged
                || !StateJson.Same(volume, merged, StateJson.OwnedVolume)
            select new NodeVolumeReport(node, limited),
@@ -33,6 +33,12 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
     private static VolumeReport WithoutWrites(ClusterState state, VolumeReport report) =>
         report.Status is { } status && !VolumeFilesPlan.IsAvailable(state)
             ? report with { Status = status with { IsWritten = null } }
+            : report;
+
+    /// <inheritdoc cref="WithoutWrites"/>
+    private static VolumeReport WithoutNeeds(ClusterState state, VolumeReport report) =>
+        report.Status is { } status && !ClusterCapabilities.Measurements.IsAvailable(state.NodeIndex.Outdated.Values)
+            ? report with { Status = status with { Standbys = [.. status.Standbys.Select(standby => standby with { Needs = null })] } }
             : report;
 
     /// <summary>Leaves out the members that a manager of release 0.11.0 would drop.</summary>

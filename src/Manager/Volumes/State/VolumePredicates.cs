@@ -28,6 +28,9 @@ internal static class VolumePredicates
         internal bool IsChanging =>
             volume.Move is not null || volume.Reset is not null || (!volume.IsActive && volume.Origin.Kind != VolumeOriginKind.Existing);
 
+        /// <summary>A standby is being replaced.</summary>
+        internal bool HasExtraStandby => volume.Standbys.Count > volume.Policy.Copies;
+
         /// <summary>The one definition of "no data": its node has looked, and no task has written there.</summary>
         internal bool IsUnwritten => volume.Status.IsWritten == false;
 

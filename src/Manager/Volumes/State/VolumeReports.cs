@@ -95,9 +95,13 @@ internal static class VolumeReports
     private static StandbyStatus? MergeStandby(OwnedVolume volume, NodeId node, VolumeStatus reported)
     {
         var stored = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
-        return reported.Standbys.FirstOrDefault(standby => standby.Node == node) is not { } status ? stored
-            : reported.ActiveEpoch == volume.Epoch && (status.Epoch == 0 || status.Epoch == volume.Epoch) ? status
-            : (stored ?? new() { Node = node }) with { Error = status.Error };
+        if (reported.Standbys.FirstOrDefault(standby => standby.Node == node) is not { } status)
+            return stored;
+        var isOfEpoch = reported.ActiveEpoch == volume.Epoch && (status.Epoch == 0 || status.Epoch == volume.Epoch);
+        var merged = isOfEpoch ? status : (stored ?? new() { Node = node }) with { Error = status.Error };
+
+        // A disk that is full only now and then must not end each replacement before that has its copy.
+        return merged with { Needs = status.Needs ?? (volume.HasExtraStandby ? stored?.Needs : null) };
     }
 
     /// <summary>The order of the stored list is kept, and so is a kind by which the leader has saved a copy from its deletion.</summary>

@@ -78,6 +78,12 @@ public static partial class ClusterCapabilities
         ],
     });
 
+    /// <summary>A node of an older release reports no measurement, and is taken to have memory for every task.</summary>
+    public static ClusterCapability Measurements { get; } = Add(new("placement by measured memory and disk space", Release14, Managers)
+    {
+        StoredProperties = ["(kind=measurements-record)", "snapshot.MeasuredNode", "snapshot.MeasuredService", "Standbys[].Needs"],
+    });
+
     /// <summary>The leader leaves the host out of the proxies' table, so proxies of every release send that of the request.</summary>
     public static ClusterCapability PreservedAuthHost { get; } = Add(new("a route with forward_auth.preserve_host", Release14, Managers)
     {

@@ -79,7 +79,13 @@ public sealed record StandbyStatus
 
     [JsonPropertyName("Instant")] public DateTimeOffset? SnapshotTime { get; init; }
     public string? Error { get; init; }
+
+    /// <summary>Set if a copy has not fitted the standby's disk: the space that another node must have to do better.</summary>
+    public StandbySpace? Needs { get; init; }
 }
+
+/// <summary>The free space for a standby copy.</summary>
+public sealed record StandbySpace(long Bytes, long Inodes);
 
 /// <summary>The result of a volume's last backups, or of its last test restores.</summary>
 public sealed record BackupStatus

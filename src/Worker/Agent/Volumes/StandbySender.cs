@@ -54,7 +54,7 @@ internal sealed class StandbySender(ActiveVolume volume)
             {
                 if (error != e.Message)
                     services.Log.VolumeJobFailed(name, $"the copy to node {node}", error = e.Message);
-                volume.ReportStandby(node, standby => standby with { Error = e.Message });
+                volume.ReportStandby(node, standby => standby with { Error = e.Message, Needs = (e as ReplicationException)?.Needs });
 
                 // A standby that was reached may have cost a freeze, and may fail in the same way again, as on a full disk.
                 var maxInterval = CopyIntervals.Max(volume.Role.Record);

@@ -75,7 +75,7 @@ internal static class VolumeReportPlan
 
     /// <summary>A standby keeps its last instant when the next copy fails.</summary>
     private static StandbyStatus? Standby(StandbyStatus? observed, StandbyStatus? known) =>
-        observed is { Epoch: 0 } && known is not null ? known with { Error = observed.Error } : observed ?? known;
+        observed is { Epoch: 0 } && known is not null ? known with { Error = observed.Error, Needs = observed.Needs } : observed ?? known;
 
     /// <summary>The node's own stop is reported by its next session, so the record's change tells the primary that it is back.</summary>
     private static IReadOnlyList<NodeId>? ChangedStops(VolumeFacts facts, VolumeRole role) =>

@@ -173,7 +173,7 @@ public sealed class Replica
                 }
                 catch (ReplicationException e)
                 {
-                    channel.TryReport($"on the receiving node: {e.Message}");
+                    channel.TryReport((e.IsLackOfSpace ? ReplicationException.NoSpaceOnReceiver : "on the receiving node: ") + e.Message);
                     throw;
                 }
             },

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Replication;
 
@@ -7,6 +8,15 @@ namespace Orchestrator.Worker.Volumes.Replication;
 public sealed class ReplicationException(string message, Exception? inner = null) : IOException(Printable(message), inner)
 {
     private const int MaxLength = 1000;
+
+    /// <summary>A receiver's reason is a text. It begins with this one if the copy has not fitted its disk.</summary>
+    internal const string NoSpaceOnReceiver = "no space on the receiving node: ";
+
+    /// <summary>This node's disk lacks bytes or inodes.</summary>
+    internal bool IsLackOfSpace { get; init; }
+
+    /// <summary>On the sender, if the copy has not fitted the receiver's disk. See <see cref="StandbyStatus.Needs"/>.</summary>
+    internal StandbySpace? Needs { get; init; }
 
     /// <summary>Another freeze, after another pass, may succeed.</summary>
     internal bool IsWorthRetrying { get; init; }
@@ -16,13 +26,15 @@ public sealed class ReplicationException(string message, Exception? inner = null
 
     internal static bool IsDiskFull(Exception e) => ((e as LinuxException)?.Errno ?? e.HResult) is Errno.ENOSPC or Errno.EDQUOT;
 
+    internal static ReplicationException LackOfSpace(string message) => new(message) { IsLackOfSpace = true };
+
     /// <param name="folder">The folder of this node in which the work was done.</param>
     internal static ReplicationException Explain(Exception e, string folder) => e switch
     {
         ReplicationException explained => explained,
         InvalidDataException => new(
             $"{e.Message}. The next copy sends the data again; if this recurs, check the memory, disks and network of both nodes", e),
-        _ when IsDiskFull(e) => new($"the disk of {folder} is full ({e.Message}): free some space there", e),
+        _ when IsDiskFull(e) => new($"the disk of {folder} is full ({e.Message}): free some space there", e) { IsLackOfSpace = true },
         _ => new($"the copy failed in {folder}: {e.Message}. Check that disk and its file system", e),
     };
 

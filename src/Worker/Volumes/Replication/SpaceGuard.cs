@@ -34,7 +34,7 @@ internal sealed class SpaceGuard(string folder)
         sinceCheck = 0;
         Spare.FreeUntil(() => AvailableBytes >= bytes + CheckInterval);
         if (AvailableBytes < bytes)
-            throw new ReplicationException($"the disk of {folder} is nearly full: free some space there");
+            throw ReplicationException.LackOfSpace($"the disk of {folder} is nearly full: free some space there");
     }
 
     /// <summary>For a program whose writes cannot be counted: call it often.</summary>
@@ -42,7 +42,7 @@ internal sealed class SpaceGuard(string folder)
     {
         Spare.FreeUntil(() => AvailableBytes > 0);
         if (AvailableBytes == 0)
-            throw new ReplicationException($"the disk of {folder} is nearly full: free some space there");
+            throw ReplicationException.LackOfSpace($"the disk of {folder} is nearly full: free some space there");
     }
 
     internal void Require(long bytes, long inodes, string work = "the update")
@@ -50,11 +50,11 @@ internal sealed class SpaceGuard(string folder)
         Spare.FreeUntil(() => AvailableBytes >= bytes && AvailableInodes >= inodes);
         if (AvailableBytes is var available && available < bytes)
         {
-            throw new ReplicationException(
+            throw ReplicationException.LackOfSpace(
                 $"the disk of {folder} has {Describe(available)} free, and {work} needs {Describe(bytes)}: free some space there");
         }
 
         if (AvailableInodes < inodes)
-            throw new ReplicationException($"the disk of {folder} has no inodes for {inodes} more files: delete some files there");
+            throw ReplicationException.LackOfSpace($"the disk of {folder} has no inodes for {inodes} more files: delete some files there");
     }
 }

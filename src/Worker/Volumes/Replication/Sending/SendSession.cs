@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Replication.Format;
 using Orchestrator.Worker.Volumes.Replication.Reading;
 
@@ -15,6 +16,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     private readonly Channel<bool> finishedPasses = Channel.CreateBounded<bool>(1);
     private Task commit = Task.CompletedTask;
     private ManifestFolder? manifests;
+    private ReplicaOffer? offered;
     private long reported = -ProgressInterval, expected;
 
     internal static CopyResult Run(
@@ -31,6 +33,8 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         catch (Exception e)
         {
             var reason = session.Fail(e, cancel);
+            if (reason.Message.StartsWith(ReplicationException.NoSpaceOnReceiver, StringComparison.Ordinal))
+                throw session.WithNeeds(reason, cancel);
             if (reason != e)
                 throw reason;
             throw;
@@ -42,7 +46,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         var asked = new CopyMark(request.VolumeId, request.Epoch, request.Sequence, request.Kind, volume.Time.GetUtcNow());
         new CopyProposal(asked, volume.Freeze.IsAllowed, request.IsBeforeMove).Write(channel.Writer);
         channel.Writer.Flush();
-        var offer = ReplicaOffer.Read(channel.Reader);
+        var offer = offered = ReplicaOffer.Read(channel.Reader);
         manifests = volume.OpenManifests(offer.Key);
         manifests.Retain(offer.Digest);
         var cached = manifests.Find(offer.Digest);
@@ -88,17 +92,36 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         {
             throw new ReplicationException(
                 $"the copy needs {SpaceGuard.Describe(bytes - offer.Bytes)}, and its disk has {SpaceGuard.Describe(offer.AvailableBytes)} "
-                + "free: free some space on the receiving node, or choose another one");
+                + "free: free some space on the receiving node, or choose another one") { Needs = FindNeeds(bytes, inodes) };
         }
 
         if (offer.Bytes == 0 && inodes > offer.AvailableInodes)
         {
             throw new ReplicationException(
                 $"the copy needs {inodes} inodes, and its disk has {offer.AvailableInodes} free: "
-                + "delete some files on the receiving node, or choose another one");
+                + "delete some files on the receiving node, or choose another one") { Needs = FindNeeds(bytes, inodes) };
         }
 
         return bytes;
+    }
+
+    /// <summary>The last copy that has succeeded says nothing about the volume's present size.</summary>
+    private ReplicationException WithNeeds(Exception reason, CancellationToken cancel)
+    {
+        var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Work, cancel);
+        return new(reason.Message, reason) { Needs = FindNeeds(bytes, inodes) };
+    }
+
+    /// <summary>
+    /// An update needs space beside the replica, so a disk can hold the volume and still be too small. The next disk must have more than
+    /// this one had, or the copy would go back and forth between the two.
+    /// </summary>
+    private StandbySpace FindNeeds(long bytes, long inodes)
+    {
+        var size = bytes + (inodes * BlockList.BlockBytes);
+        return offered is { } offer && offer.AvailableInodes < inodes
+            ? new(size, inodes + offer.AvailableInodes)
+            : new(Math.Max(size, (offered?.Bytes + offered?.AvailableBytes) ?? 0), inodes);
     }
 
     /// <summary>
