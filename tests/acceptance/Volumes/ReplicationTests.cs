@@ -58,6 +58,7 @@ public sealed class ReplicationTests : IDisposable
             copy.Change($"head -c {(isFirst ? 9 : megabytes)}M /dev/urandom >a");
             var failure = await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
             Assert.Contains("free some space", failure.Message);
+            Assert.InRange(failure.Needs!.Bytes, 4 << 20, 10 << 20); // no less than this disk has, even if the volume is smaller
             Assert.Equal(mark, copy.Replica.Mark);
             Assert.True(isFirst || tree == CopyFixture.Describe(copy.Copy));
             // A process that another test is starting can keep the deleted redo log open until its exec.

@@ -127,13 +127,16 @@ internal sealed class MeasurementTable
         /// <summary>The figure to store; null: the stored one stays, as it does for a service that runs no task.</summary>
         internal long? Judge(MeasuredService? stored, DateTimeOffset now)
         {
+            if (!IsLower(lowerPeak, stored))
+                LowerSince = null; // that peak has been stored, and the next hour begins
             if (ByNode.Count == 0 && LowerSince is null)
                 return null;
             var peak = Math.Max(LowerSince is null ? 0 : lowerPeak, Bound(ByNode.Values.MaxBy(used => used.Bytes)?.Bytes ?? 0));
-            var isLower = stored?.TaskMemoryBytes - peak > CapacityTolerance.ForTask(peak);
-            (LowerSince, lowerPeak) = (isLower ? LowerSince ?? now : null, peak);
+            (LowerSince, lowerPeak) = (IsLower(peak, stored) ? LowerSince ?? now : null, peak);
             var isHigher = stored is null || peak - stored.TaskMemoryBytes > CapacityTolerance.ForTask(stored.TaskMemoryBytes);
             return isHigher || LowerSince + PeakDuration <= now ? peak : null;
         }
+
+        private static bool IsLower(long peak, MeasuredService? stored) => stored?.TaskMemoryBytes - peak > CapacityTolerance.ForTask(peak);
     }
 }

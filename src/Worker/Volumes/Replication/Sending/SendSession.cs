@@ -108,8 +108,15 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     /// <summary>The last copy that has succeeded says nothing about the volume's present size.</summary>
     private ReplicationException WithNeeds(Exception reason, CancellationToken cancel)
     {
-        var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Work, cancel);
-        return new(reason.Message, reason) { Needs = FindNeeds(bytes, inodes) };
+        try
+        {
+            var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Work, cancel);
+            return new(reason.Message, reason) { Needs = FindNeeds(bytes, inodes) };
+        }
+        catch (Exception e) when (ReplicationException.CanExplain(e))
+        {
+            return new(reason.Message, e); // the receiver's reason matters more, and the next attempt measures again
+        }
     }
 
     /// <summary>
