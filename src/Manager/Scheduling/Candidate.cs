@@ -17,12 +17,6 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
     private long reservedMemory = usage.MemoryBytes;
     private bool usesHostPorts = usage.HostPorts > 0;
 
-    /// <summary>The estimated memory that the state's tasks leave; null until it is needed.</summary>
-    private long? spareMemory;
-
-    /// <summary>The estimated memory of the tasks that the current plan has added.</summary>
-    private long addedMemory;
-
     internal int Number { get; } = number;
     internal Node Node { get; } = node;
     internal bool IsAvailable { get; } = node.TakesTasks;
@@ -36,8 +30,6 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
 
     /// <summary>Tasks meant to run here. One that has to stop keeps its resources until it has ended, but is not counted.</summary>
     internal int Tasks { get; private set; } = usage.LiveTasks;
-
-    private bool IsMeasured => set.State.MeasuredNodes.Count > 0 && set.State.MeasuredNodes.ContainsKey(Node.Id);
 
     private PortSet HostPorts => field ??= set.ReadHostPorts(Node.Id);
 
@@ -57,16 +49,10 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
     internal bool Passes(ServiceTask task) => set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is null;
 
     /// <summary>The memory that the node would lack with the task, by the measurements; 0 if it has the memory.</summary>
-    internal long MemoryShortage(ServiceTask task) => IsMeasured ? MemoryShortage(TaskMemory.Estimate(set.State, task)) : 0;
+    internal long MemoryShortage(ServiceTask task) => set.Memory?.Shortage(this, TaskMemory.Estimate(set.State, task)) ?? 0;
 
-    /// <summary>The same for tasks of this estimated size. The first call reads the node's tasks.</summary>
-    internal long MemoryShortage(long bytes)
-    {
-        if (bytes < TaskMemory.MinBytes || !IsMeasured)
-            return 0;
-        spareMemory ??= TaskMemory.FindFree(set.State, Node.Id) - TaskMemory.Margin(Node);
-        return Math.Max(0, bytes + addedMemory - spareMemory!.Value);
-    }
+    /// <summary>The same for tasks of this estimated size.</summary>
+    internal long MemoryShortage(long bytes) => set.Memory?.Shortage(this, bytes) ?? 0;
 
     /// <summary>The message of the first filter that refuses the task here; null if it passes.</summary>
     internal string? ExplainRefusal(ServiceTask task) =>
@@ -128,7 +114,7 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
         var reserved = task.Spec.Resources?.Reservations;
         reservedNanoCpus += sign * (reserved?.NanoCpus ?? 0);
         reservedMemory += sign * (reserved?.MemoryBytes ?? 0);
-        addedMemory += IsMeasured ? sign * TaskMemory.Estimate(set.State, task) : 0;
+        set.Memory?.Add(this, sign * TaskMemory.Estimate(set.State, task));
         Tasks += sign;
         set.CountsOf(task.ServiceId).Add(this, sign);
     }

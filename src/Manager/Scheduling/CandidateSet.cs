@@ -23,12 +23,16 @@ internal sealed class CandidateSet
     {
         (State, this.countsStopping) = (state, countsStopping);
         Networks = new(state, IsCounted);
+        Memory = state.MeasuredNodes.Count > 0 ? new(state) : null;
     }
 
     internal ClusterState State { get; }
     internal NetworkFit Networks { get; }
     internal ClusterVolumeFit ClusterVolumes => field ??= new(State);
     internal NodeCache Cache { get; } = new();
+
+    /// <summary>Null while no node is measured.</summary>
+    internal MemoryFit? Memory { get; }
 
     /// <summary>In the order of the ids.</summary>
     internal Candidate[] All => all ??= BuildAll();
