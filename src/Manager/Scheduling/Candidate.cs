@@ -48,6 +48,12 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
 
     internal bool Passes(ServiceTask task) => set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is null;
 
+    /// <summary>The memory that the node would lack with the task, by the measurements; 0 if it has the memory.</summary>
+    internal long MemoryShortage(ServiceTask task) => set.Memory?.Shortage(this, TaskMemory.Estimate(set.State, task)) ?? 0;
+
+    /// <summary>The same for tasks of this estimated size.</summary>
+    internal long MemoryShortage(long bytes) => set.Memory?.Shortage(this, bytes) ?? 0;
+
     /// <summary>The message of the first filter that refuses the task here; null if it passes.</summary>
     internal string? ExplainRefusal(ServiceTask task) =>
         set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is { } filter
@@ -108,6 +114,7 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
         var reserved = task.Spec.Resources?.Reservations;
         reservedNanoCpus += sign * (reserved?.NanoCpus ?? 0);
         reservedMemory += sign * (reserved?.MemoryBytes ?? 0);
+        set.Memory?.Add(this, sign * TaskMemory.Estimate(set.State, task));
         Tasks += sign;
         set.CountsOf(task.ServiceId).Add(this, sign);
     }
