@@ -123,6 +123,12 @@ internal static partial class DaemonLog
     [LoggerMessage(71, LogLevel.Warning, "Waiting for {Point}, which the data root needs: mount it, or remove it from /etc/fstab")]
     public static partial void WaitsForMount(this ILogger log, string point);
 
+    [LoggerMessage(76, LogLevel.Error, "A disk has failed: {Fault}")]
+    public static partial void DiskFailed(this ILogger log, string fault);
+
+    [LoggerMessage(77, LogLevel.Information, "The disk of {Folder} takes writes again")]
+    public static partial void DiskWorks(this ILogger log, string folder);
+
     [LoggerMessage(72, LogLevel.Critical, "The data root {Root} was replaced, as by a mount. Exiting at once")]
     public static partial void DataRootReplaced(this ILogger log, string root);
 }

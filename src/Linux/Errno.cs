@@ -33,6 +33,7 @@ public static class Errno
     public const int ELOOP = 40;
     public const int EXFULL = 54;
     public const int ENODATA = 61;
+    public const int EBADMSG = 74;
     public const int EMSGSIZE = 90;
     public const int EOPNOTSUPP = 95;
     public const int EAFNOSUPPORT = 97;
@@ -40,5 +41,6 @@ public static class Errno
     public const int ENETUNREACH = 101;
     public const int ENOBUFS = 105;
     public const int EHOSTUNREACH = 113;
+    public const int EUCLEAN = 117;
     public const int EDQUOT = 122;
 }

@@ -33,6 +33,9 @@ public static unsafe partial class FileBlocks
             done += Counted(pwrite(file, bytes[done..], bytes.Length - done, offset + done), "write");
     }
 
+    /// <summary>Writes no bytes. Like any write, that waits for a frozen file system, and fails on one that an error has stopped.</summary>
+    public static void WriteNothing(SafeFileHandle file) => Counted(pwrite(file, [0], 0, 0), "write");
+
     /// <summary>The first offset from this one on that has data; null if no data follows.</summary>
     public static long? FindData(SafeFileHandle file, long offset) => Seek(file, offset, SEEK_DATA);
 

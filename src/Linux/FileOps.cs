@@ -9,7 +9,7 @@ namespace Orchestrator.Linux;
 /// </summary>
 public static partial class FileOps
 {
-    private const int O_WRONLY = 1, O_CREAT = 0x40, O_EXCL = 0x80;
+    private const int O_WRONLY = 1, O_CREAT = 0x40, O_EXCL = 0x80, O_DSYNC = 0x1000;
     private const int O_CLOEXEC = 0x80000, O_PATH = 0x200000;
     private const int AT_FDCWD = -100, AT_SYMLINK_NOFOLLOW = 0x100, AT_REMOVEDIR = 0x200, AT_EMPTY_PATH = 0x1000;
     private const uint STATX_BASIC_STATS = 0x7ff;
@@ -108,6 +108,10 @@ public static partial class FileOps
         var length = readlink(near.Text, buffer, maxLength);
         return length < 0 ? throw LinuxException.Last($"readlink {path}") : FileNames.Read(new(buffer, (int)length));
     }
+
+    /// <summary>Opens or creates a private file whose writes return when their data is on the disk.</summary>
+    public static SafeFileHandle OpenSynced(string path) =>
+        Opened(open(path, O_WRONLY | O_CREAT | O_DSYNC | O_NOFOLLOW | O_CLOEXEC, 0b110_000_000), "open", path);
 
     /// <summary>Writes a file's data to disk.</summary>
     public static void Sync(SafeFileHandle file, string name) => Check(fsync(file), "fsync", name);

@@ -99,7 +99,8 @@ public sealed class DaemonHost
         var levels = new LogFilter(loaded.Options.Level);
         LogLineFormat format = loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text;
         var isJournal = LogLine.IsJournal(Environment.GetEnvironmentVariable("JOURNAL_STREAM"), new FileInfo("/proc/self/fd/2").LinkTarget);
-        var console = new ConsoleLog(Console.Error, TimeProvider.System, isJournal ? LogLine.WithPriority(format) : format);
+        await using var output = new DetachedWriter(Console.Error);
+        var console = new ConsoleLog(output, TimeProvider.System, isJournal ? LogLine.WithPriority(format) : format);
         using var factory = new DaemonLoggers(console.Factory(levels), new(TimeProvider.System));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var signals = new StopSignals(ending);
@@ -226,6 +227,8 @@ public sealed class DaemonHost
         StartExport(new(worker, proxy, membership, router.Requests), worker.Conditions);
         StartLoop("clean-up", new CleanupLoop(worker, options.DataRoot, new ClusterImageSource(membership, log).AskAsync, time, log).RunAsync);
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
+        foreach (var disk in DiskProbe.List(options.DataRoot))
+            StartLoop($"disk of {disk.Folder}", new DiskMonitor(disk, worker.Conditions, new(time, log)).RunAsync);
         parts.Add("leadership", node.TransferLeadershipAsync);
         return (Task.WhenAny(worker.Failed, node.Failed).Unwrap(), worker);
     }

@@ -266,15 +266,18 @@ internal sealed class ActiveNode : IAsyncDisposable
         UserPort = new(manager, own, parts);
         WithManager("users' port", UserPort.RunAsync);
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
+        WithManager("failed disk", stop => manager.LeadershipTransfer.FollowDiskAsync(parts.Worker.Conditions, manager.Cluster, stop));
         loops.Start("manager", async stop =>
         {
             try
             {
                 await manager.Failed.WaitAsync(stop);
             }
-            catch (JournalException) when (manager.LostServer is not null)
+            catch (JournalException)
             {
-                roles.Wake(); // its loop starts another manager when the server is back
+                if (manager.LostServer is null && !await Manager.TrySuspendForDiskAsync(stop))
+                    throw;
+                roles.Wake(); // its loop starts another manager when the server or the disk is back
             }
         }, LoopFailurePolicy.FailHost);
     }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Identity;
+using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Linux;
 using Orchestrator.Manager;
@@ -26,6 +27,8 @@ internal sealed class LocalManager(
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ILogger log = parts.Log;
+    private readonly DiskProbe journalDisk =
+        DiskProbe.List(parts.Options.DataRoot).First(disk => disk.Uses.Contains(DiskUses.Journal, StringComparison.Ordinal));
     private volatile ManagerHost? host;
     private volatile RunningManager? running;
 
@@ -46,12 +49,12 @@ internal sealed class LocalManager(
     internal ManagerHost? Host => host;
 
     /// <summary>The parts of the manager that the API uses; null while none runs here.</summary>
-    internal RunningManager? Running => host is { LostServer: null } ? running : null;
+    internal RunningManager? Running => host is { LostServer: null } && outage is null ? running : null;
 
     /// <summary>Whether this node is a manager whose journal needs the unlock key.</summary>
     internal bool Locked => locked;
 
-    /// <summary>The reason why the manager is suspended until its journal's server is back; null if it is not suspended.</summary>
+    /// <summary>The reason why the manager is suspended until its journal's server or disk is back; null if it is not.</summary>
     internal string? Outage => host?.LostServer ?? outage;
 
     /// <summary>The reason why this node's manager does not run, with the remedy; null if it runs, or if the node is a worker.</summary>
@@ -64,11 +67,11 @@ internal sealed class LocalManager(
 
     /// <summary>
     /// Like <see cref="StartAsync"/> without a key, but a journal that is locked, or whose server is unreachable, is only logged: the node
-    /// is a member without its manager then. Replaces a manager that has lost its server.
+    /// is a member without its manager then. Replaces a manager that has lost its server or its disk.
     /// </summary>
     internal async Task ResumeAsync(CancellationToken stop)
     {
-        if (host is { LostServer: { } lost } former)
+        if (host is { } former && Outage is { } lost)
         {
             keptKey = former.UnlockKey;
             Suspend(lost);
@@ -76,6 +79,8 @@ internal sealed class LocalManager(
             await former.DisposeAsync();
         }
 
+        if (outage is not null && await TrySuspendForDiskAsync(stop))
+            return;
         try
         {
             await StartAsync(keptKey, stop);
@@ -90,6 +95,18 @@ internal sealed class LocalManager(
         {
             Suspend((JournalUnavailableException.In(e) ?? e).Message);
         }
+    }
+
+    /// <summary>
+    /// Suspends the manager if its journal's disk takes no writes. The daemon then goes on as a worker and reports the disk, whereas a new
+    /// daemon could not start on it.
+    /// </summary>
+    internal async Task<bool> TrySuspendForDiskAsync(CancellationToken stop)
+    {
+        var fault = await journalDisk.CheckAsync(writes: true).WaitAsync(stop);
+        if (fault is not null)
+            Suspend(fault);
+        return fault is not null;
     }
 
     private void Suspend(string reason)

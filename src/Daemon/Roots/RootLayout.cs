@@ -28,7 +28,7 @@ internal sealed record RootLayout
         [
             "agent", "build", "build-cache", "build-history", "cache-mounts", "containers", "content", "engine-id", "image", "layers",
             "manager", "network", "plugins", "proxy", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
-            "log", "history",
+            "log", "history", DiskProbe.FileName,
         ],
         LegacyMarkers = ["cgroup-root"],
         LegacyFirstFiles = ["daemon.lock"],

@@ -62,10 +62,10 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
         var report = manager?.Problems.Report();
         IEnumerable<ClusterProblem> found = report?.Problems ?? [];
 
-        // Without a leader, the node's conditions do not reach the state.
-        if (incomplete is not null)
-            found = found.UnionBy(node.Conditions.Select(condition => NodeProblems.From(node.Subject, condition)), problem => problem.Key);
-        else if (report is { MayHideOld: true })
+        // Without a leader, the node's conditions do not reach the state. Nor does the failure of a disk that the quorum needs.
+        var own = node.Conditions.Where(condition => incomplete is not null || condition.Type == ConditionTypes.DiskFailed);
+        found = found.UnionBy(own.Select(condition => NodeProblems.From(node.Subject, condition)), problem => problem.Key);
+        if (incomplete is null && report is { MayHideOld: true })
             incomplete = "this manager has just started, and lists some problems only when it has seen them last";
         var visible = Visible(found, request);
         var listed = request.Flag("all") ? visible : visible.FindAll(problem => problem.NeedsPerson);

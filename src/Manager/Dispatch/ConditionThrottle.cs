@@ -28,12 +28,20 @@ internal sealed class ConditionThrottle(IReadOnlyList<NodeCondition> first)
     /// <summary>Returns the conditions to store now, and counts that as an entry; null: the stored ones stay.</summary>
     internal IReadOnlyList<NodeCondition>? Take(IReadOnlyList<NodeCondition> stored, TimeSpan now)
     {
-        if (stored.Count + reported.Count == 0 || stored.SequenceEqual(reported) || paidUntil - now > Interval * (Burst - 1)
+        if (stored.Count + reported.Count == 0 || stored.SequenceEqual(reported))
+            return null;
+
+        // A delay would hold a failover up, or let one go on from a disk that works again.
+        if (stored.Count(IsFailedDisk) != reported.Count(IsFailedDisk))
+            return reported;
+        if (paidUntil - now > Interval * (Burst - 1)
             || (now - reportedAt < SettleTime && stored.Select(WithoutNumbers).SequenceEqual(reported.Select(WithoutNumbers))))
             return null;
         paidUntil = (paidUntil > now ? paidUntil : now) + Interval;
         return reported;
     }
+
+    private static bool IsFailedDisk(NodeCondition condition) => condition.Type == ConditionTypes.DiskFailed;
 
     private static NodeCondition WithoutNumbers(NodeCondition condition) =>
         condition with { Message = string.Concat(condition.Message.Where(c => !char.IsAsciiDigit(c) && c != '.')), Since = default };

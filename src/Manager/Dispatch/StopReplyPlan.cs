@@ -37,7 +37,7 @@ internal static class StopReplyPlan
         return (announced is not null || losesLeases) && IsAvailable(state) && state.Nodes.TryGetValue(id, out var node)
             ? new()
             {
-                Stored = node.Status.Stop, LosesLeases = losesLeases, IsReady = IsReady(state, node, now),
+                Stored = Confirm(state, node), LosesLeases = losesLeases, IsReady = IsReady(state, node, now),
                 DueTasks = [.. state.Tasks.OnNode(id).Where(task => IsDue(state, node, task, now)).Select(task => task.Id)],
             }
             : null;
@@ -56,6 +56,12 @@ internal static class StopReplyPlan
                 || (node.StopsAllTasks && state.ClusterVolumeIndex.PublishedOn(node.Id).Any())
                 || Volumes(state, node.Id).Any(volume => IsLeaving(state, node, volume, now) || IsArriving(state, node, volume)));
     }
+
+    /// <summary>A node that reads its suspension in the reply thaws all containers, so one that is fenced must not read it.</summary>
+    private static PlannedStop? Confirm(ClusterState state, Node node) =>
+        node.Status.Stop is { FailoverSuspendedAt: not null } stop && Volumes(state, node.Id).Any(volume => volume.Fences(node.Id))
+            ? stop with { FailoverSuspendedAt = null }
+            : node.Status.Stop;
 
     /// <summary>A migration and the quorum of a clustered program come first: without them a clean stop saves nothing.</summary>
     private static bool IsDue(ClusterState state, Node node, ServiceTask task, DateTimeOffset now) =>

@@ -30,9 +30,10 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     internal DateTimeOffset? StopAt => cause switch
     {
         ReplacementCause.VolumeMoved => At(!RunsDuringCopy),
-        ReplacementCause.NodeSilent when successor is not null =>
+        ReplacementCause.NodeSilent or ReplacementCause.DiskFailed when successor is not null =>
             At(slot.MayTakeOver(successor, task) || successor.Status.State == TaskState.Complete),
         ReplacementCause.NodeSilent => RepresentsSlot ? null : Context.LostAt(task),
+        ReplacementCause.DiskFailed => At(!RepresentsSlot && !task.IsServing),
 
         // A rejected task failed during its preparation. It stays visible as the slot's task during the delay.
         ReplacementCause.Ended when task.Status.State == TaskState.Rejected && IsRestarted => task.UpdatedAt + RestartRule.Delay(task),
@@ -58,6 +59,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
             FailedReplacement is { } failed ? StartDeadline(failed) + PlacementTimeout : RetryAt ?? Now,
         ReplacementCause.NodeSilent when NeedsOtherNode =>
             Context.IsLost(task) ? Context.OtherNodeAvailableAt(task) : Context.LostAt(task),
+        ReplacementCause.DiskFailed when NeedsOtherNode => Context.OtherNodeAvailableAt(task),
         ReplacementCause.Ended when IsRestarted => StopAt,
         ReplacementCause.NodeDrained or ReplacementCause.Misplaced =>
             At(MayMove && successor is null && (LeavesAtOnce || FailedReplacement is null)),
@@ -66,7 +68,8 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     };
 
     /// <summary>The task is lost, and no other node is eligible for it.</summary>
-    internal bool WaitsForNodes => cause == ReplacementCause.NodeSilent && NeedsOtherNode && CreateAt is null;
+    internal bool WaitsForNodes =>
+        cause is ReplacementCause.NodeSilent or ReplacementCause.DiskFailed && NeedsOtherNode && CreateAt is null;
 
     private ServiceContext Context => slot.Context;
     private DateTimeOffset Now => Context.Now;
@@ -139,7 +142,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
             case ReplacementCause.NodeSilent when slot.KeepsAddresses(task):
                 // The lost task is given up for good before this one starts with its address.
                 return slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() };
-            case ReplacementCause.NodeSilent:
+            case ReplacementCause.NodeSilent or ReplacementCause.DiskFailed:
                 // A task that was not started yet may have waited for an older one to end.
                 var desired = task.DesiredState == TaskState.Ready ? TaskState.Ready : Context.FirstDesiredState;
                 return slot.CreateTask(desired, task) with { Replaces = link };

@@ -29,6 +29,9 @@ internal enum ReplacementCause
     /// <summary>Its node is drained, or shuts down.</summary>
     NodeDrained,
 
+    /// <summary>Its node's disk has failed. As on a silent node, the task keeps its slot until its replacement runs elsewhere.</summary>
+    DiskFailed,
+
     /// <summary>Its node is back or active again, but its replacement already serves.</summary>
     Superseded,
 

@@ -117,6 +117,7 @@ internal static class ReplacementPlan
         && slot.Context.Index.EvictingSlots.Count == 0 && !TaskVolumes.MustFollow(slot.Context.State, task)
         && (task.NodeId.Value is not { Length: > 0 }
             || (slot.Context.NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node
+                && node.Status.DataRootFailedAt is null
                 && !node.Evicts(slot.Context.State, task) && PlacementConstraint.AllHold(task.Spec.Placement, node)));
 
     private static bool Applies(ReplacementCause cause, Slot slot, ServiceTask task)
@@ -134,6 +135,7 @@ internal static class ReplacementPlan
             _ when TaskVolumes.MustFollow(context.State, task) => false,
             ReplacementCause.NodeSilent => !isGlobal && context.IsOnSilentNode(task),
             ReplacementCause.NodeDrained => context.IsOnDrainedNode(task),
+            ReplacementCause.DiskFailed => context.LeavesFailedDisk(task),
             ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true, Replaces.Target: null },
             ReplacementCause.Rebalanced => context.MayStay(task) && slot.ReplacementOf(task) is { Replaces.Target: not null },
             ReplacementCause.Unneeded =>

@@ -144,7 +144,25 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     /// <summary>The task has no reason to leave its node.</summary>
     internal bool MayStay(ServiceTask task) =>
-        !IsOnDrainedNode(task) && !IsOnSilentNode(task) && !IsMisplaced(task) && !TaskVolumes.MustFollow(state, task);
+        !IsOnDrainedNode(task) && !IsOnSilentNode(task) && !IsMisplaced(task) && !TaskVolumes.MustFollow(state, task)
+        && !LeavesFailedDisk(task);
+
+    /// <summary>Only a task without data leaves, and only if its replacement may run beside it: its node may never stop it.</summary>
+    internal bool LeavesFailedDisk(ServiceTask task)
+    {
+        if (NodeOf(task)?.Status is not { State: NodeState.Ready, DataRootFailedAt: not null })
+            return false;
+        if (task is not { Slot: > 0, JobIteration: null } || service.Migration is not null)
+            return false;
+        var hasData = TaskVolumes.WritesStorage(task.Spec) || LocalVolumes.Names(task.Spec).Any() || HasExclusiveVolume(task.Spec);
+        var keepsAddresses = KeptAddresses.AreUsedBy(service.Spec) || KeptAddresses.HasFixed(task.Spec);
+        return !hasData && !keepsAddresses && service.Spec.UpdateConfig?.Order != "stop-first";
+    }
+
+    /// <summary>Nothing waits for the end of such a task: it has no data, or is frozen because its data is on another node now.</summary>
+    internal bool IsLeftOnFailedDisk(ServiceTask task) =>
+        !task.IsLive && NodeOf(task) is { Status.State: NodeState.Ready, DiskFailedAt: not null }
+        && (LeavesFailedDisk(task) || TaskVolumes.Used(state, task).Any(volume => volume.Primary != task.NodeId));
 
     /// <summary>The task's node no longer satisfies its constraints. A global service's slot is removed instead.</summary>
     internal bool IsMisplaced(ServiceTask task) =>
@@ -160,11 +178,11 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(state, task))
         && (node.StopsAllTasks || !Migrations.Needs(state, task)) && TaskVolumes.FindRestartNode(state, task) != node.Id;
 
-    /// <summary>The time from which the task counts as lost with its node; null: the node is not down.</summary>
+    /// <summary>The time from which the task counts as lost with its node; null: the node still runs or stops it.</summary>
     internal DateTimeOffset? LostAt(ServiceTask task)
     {
         if (NodeOf(task) is not { Status.State: NodeState.Down } node)
-            return null;
+            return IsLeftOnFailedDisk(task) ? now : null;
         return TaskVolumes.IsFenced(state, task) ? now : NodeLoss.ReplacedAt(state, node) ?? now;
     }
 
@@ -211,7 +229,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         foreach (var node in state.Nodes.Values)
         {
             if (node is not { Status: { State: NodeState.Ready, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Drain }
-                || !PlacementConstraint.AllHold(placement, node))
+                || node.Status.DataRootFailedAt is not null || !PlacementConstraint.AllHold(placement, node))
                 continue;
 
             // A time ahead of the leader's is that of another manager, through which a client changed the node.

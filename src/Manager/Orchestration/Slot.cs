@@ -55,7 +55,7 @@ internal sealed class Slot
         && (!Service.Spec.Mode.IsGlobal || Context.State.Nodes.GetValueOrDefault(Id.Node) switch
         {
             null or { Status.State: NodeState.Down } or { Spec.Availability: NodeAvailability.Drain } => false,
-            { Status.ShutdownAt: not null } => false,
+            { Status: { ShutdownAt: not null } or { DataRootFailedAt: not null } } => false,
             { Spec.Availability: NodeAvailability.Pause } => Live.Any(t => t.OccupiesNode && Context.IsUpToDate(t)),
             _ => true,
         });

@@ -75,6 +75,6 @@ internal static class StartPlan
     /// not wait for it. One that has no node yet does, because it may get the same. One on the same node always waits.
     /// </summary>
     private static bool StillStops(ServiceContext context, ServiceTask task, NodeId next) =>
-        !task.IsLive && task.OccupiesNode && context.NodeOf(task) is { } node
+        !task.IsLive && task.OccupiesNode && context.NodeOf(task) is { } node && (next == node.Id || !context.IsLeftOnFailedDisk(task))
         && (node.Status.State != NodeState.Down || next == node.Id || (context.IsOnSilentNode(task) && next.Value is not { Length: > 0 }));
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
@@ -30,7 +31,8 @@ internal static class NodeProblems
             if (FindAbsence(node, view, now) is { } absence)
                 problems.Add(absence);
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
-                .Select(condition => WithLargestVolume(state, node, From(ProblemSubject.For(node), condition)));
+                .Select(condition => WithLargestVolume(state, node, From(ProblemSubject.For(node), condition)))
+                .Select(problem => WithPromotion(state, node, problem));
             if (node.Status.State == NodeState.Down)
                 unknown.UnionWith(conditions.Select(problem => problem.Key)
                     .Where(key => !key.StartsWith(ProblemSubject.Cluster, StringComparison.Ordinal)));
@@ -94,6 +96,21 @@ internal static class NodeProblems
         var arguments = problem.Arguments.ToDictionary(StringComparer.Ordinal);
         arguments["volume"] = biggest.Name;
         arguments["size"] = FormattableString.Invariant($"{size >> 20} MiB");
+        return problem with { Arguments = arguments };
+    }
+
+    /// <summary>Names a volume on a failed disk whose standby copy takes over only on request.</summary>
+    private static ClusterProblem WithPromotion(ClusterState state, Node node, ClusterProblem problem)
+    {
+        if (problem.Code != ConditionTypes.DiskFailed)
+            return problem;
+        var waiting = state.VolumeIndex.OnNode(node.Id).Select(name => state.Volumes[name])
+            .Where(volume => volume.Primary == node.Id && volume is { LeaseRevokedAt: null, Reset: null, Users.Count: > 0 })
+            .FirstOrDefault(volume => volume.IsOnFailedDisk(state) && FailoverRules.Candidates(state, volume).Any(NodeFit.TakesVolumes));
+        if (waiting is null)
+            return problem;
+        var arguments = problem.Arguments.ToDictionary(StringComparer.Ordinal);
+        arguments["volume"] = waiting.Name;
         return problem with { Arguments = arguments };
     }
 

@@ -51,14 +51,15 @@ internal sealed class ProblemCauses
 
     internal IEnumerable<ClusterProblem> WithCode(string code) => byCode[code];
 
-    /// <summary>The problem of a node that is away, or the notice of its restart.</summary>
-    internal ClusterProblem? FindAbsence(NodeId id) => OfNode(id, NodeDown.Code)
+    /// <summary>The problem of a node that is away or has a failed disk, or the notice of its restart.</summary>
+    internal ClusterProblem? FindAbsence(NodeId id) => OfNode(id, ConditionTypes.DiskFailed) ?? OfNode(id, NodeDown.Code)
         ?? (state.Nodes.TryGetValue(id, out var node) ? NodeProblems.FindRestart(node, now) : null);
 
     /// <summary>The problem by which the node runs nothing, or writes nothing.</summary>
     internal ClusterProblem? FindOutage(NodeId id) => OfNode(id, ConditionTypes.DiskFull) ?? FindAbsence(id);
 
-    private IEnumerable<ClusterProblem> ListAbsences() => WithCode(NodeDown.Code).Concat(WithCode(NodeRestarting.Code));
+    private IEnumerable<ClusterProblem> ListAbsences() =>
+        WithCode(NodeDown.Code).Concat(WithCode(NodeRestarting.Code)).Concat(WithCode(ConditionTypes.DiskFailed));
 
     private ClusterProblem? OfNode(NodeId id, string code) =>
         About(ProblemSubject.Node, id.Value).FirstOrDefault(problem => problem.Code == code);
@@ -67,11 +68,18 @@ internal sealed class ProblemCauses
     {
         ProblemSubject.Cluster when effect.Type == QuorumAtRisk && effect.Argument("lost") is null =>
             ListAbsences().FirstOrDefault(away => state.NodeIndex.Managers.ContainsKey(new(away.SubjectId))),
-        ProblemSubject.Node => FindForNode(effect, new(effect.SubjectId)),
+        ProblemSubject.Node => FindFailedDisk(effect) ?? FindForNode(effect, new(effect.SubjectId)),
         ProblemSubject.Volume when !effect.IsPast => FindForVolume(effect),
         ProblemSubject.Service or ProblemSubject.Route => services.FindCause(effect),
         _ => null,
     };
+
+    /// <summary>A manager that cannot write its journal stops, and so is unreachable.</summary>
+    private ClusterProblem? FindFailedDisk(ClusterProblem effect) => effect.Code is nameof(NodeDown) or ConditionTypes.ManagerDegraded
+        or ConditionTypes.RepeatedFailure or ConditionTypes.VolumeStuck or ConditionTypes.RegistryDown or ConditionTypes.BackupFailing
+        or ConditionTypes.CleanupBlocked or ConditionTypes.CertificateStale or ConditionTypes.ProxyFailing
+        ? OfNode(new(effect.SubjectId), ConditionTypes.DiskFailed)
+        : null;
 
     private ClusterProblem? FindForNode(ClusterProblem effect, NodeId node) => effect.Code switch
     {
@@ -95,6 +103,10 @@ internal sealed class ProblemCauses
             nameof(BackupFailed) or nameof(BackupOverdue) or nameof(VolumeCannotLeave) or nameof(VolumeStalled) =>
                 FindOutage(volume.Primary),
             nameof(StandbyStale) => FindOutage(new(effect.Argument("part")!)) ?? FindOutage(volume.Primary),
+            nameof(VolumeCannotFailOver) or nameof(VolumeMoveFailing) or nameof(VolumeNotInPlace) when volume.IsOnFailedDisk(state) =>
+                FindAbsence(volume.Primary),
+            nameof(VolumeDiverged) when effect.Argument("kept") is null => volume.FormerCopies.Where(copy => copy.KeptAs is null)
+                .Select(copy => OfNode(copy.Node, ConditionTypes.DiskFailed)).FirstOrDefault(one => one is not null),
             nameof(VolumeCannotFailOver) when !volume.HasLostData =>
                 volume.Standbys.Select(FindOutage).FirstOrDefault(one => one is not null),
             nameof(VolumeMoveFailing) when volume.Move is { } move => FindOutage(move.Target),

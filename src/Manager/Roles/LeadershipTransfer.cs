@@ -17,6 +17,7 @@ public sealed class LeadershipTransfer(NodeId self, IManagers managers, ControlC
     internal Action Announce { get; init; } = static () => { };
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan StepDownInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Hands over leadership and asks the leader to remove this manager from the Raft group. Failures are retried until the timeout: a
@@ -64,6 +65,19 @@ public sealed class LeadershipTransfer(NodeId self, IManagers managers, ControlC
         catch (Exception failure) when (failure is ManagersException or ClusterUnavailableException or OperationCanceledException)
         {
             log.StopsAsLeader(failure.Message);
+        }
+    }
+
+    /// <summary>Hands over leadership whenever this manager has it while its disk has failed. Runs until cancelled.</summary>
+    public async Task FollowDiskAsync(NodeConditions conditions, ICluster cluster, CancellationToken stop)
+    {
+        var work = new LoopWork("manager", time, log);
+        while (true)
+        {
+            await conditions.Changed.UntilAsync(() => conditions.Current.Any(StepDownPlan.ConcernsManager), stop);
+            if (StepDownPlan.HandsOver(cluster.Current, managers.View))
+                await work.TryAsync("giving up the leadership for a failed disk", () => managers.HandOverAsync(stop), stop);
+            await Task.Delay(StepDownInterval, time, stop);
         }
     }
 

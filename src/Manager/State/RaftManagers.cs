@@ -51,10 +51,11 @@ internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluste
     }
 
     /// <summary>
-    /// The manager is leaving, or another one cannot reach it. It gets the leadership only if there is no better candidate.
+    /// The manager is leaving, has a failed disk, or another one cannot reach it. It gets the leadership only if there is no better
+    /// candidate.
     /// </summary>
-    private static bool IsAway(ManagersView view, ManagerMember member) =>
-        member.Node is { } node && view.StatusOf(node) is { State: not MemberState.Reachable };
+    private bool IsAway(ManagersView view, ManagerMember member) => member.Node is { } node
+        && (view.StatusOf(node) is { State: not MemberState.Reachable } || StepDownPlan.HasFailedDisk(cluster.Current, node));
 
     private static async Task DoAsync(Func<Task> change)
     {

@@ -10,9 +10,14 @@ namespace Orchestrator.Manager.Volumes;
 /// <summary>Promotes the newest standby that <see cref="FailoverRules"/> admit, when the primary is lost, or has lost the data.</summary>
 internal static class FailoverPlan
 {
+    /// <summary>A loss is noted only when its revocation is committed: in a later turn, which has a later time.</summary>
+    private static readonly TimeSpan RevocationDelay = TimeSpan.FromMilliseconds(100);
+
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
     {
         var state = group.State;
+        if (group.Volumes.Max(volume => NotedFrom(state, volume)) is { } next && next > now)
+            return VolumeDecision.WaitFor(VolumeWaits.None, next);
         var noted = VolumeDecision.Edit(group.Volumes.Where(volume => FindLoss(state, volume, now) != volume.Loss)
             .Select(volume => volume with { Loss = FindLoss(state, volume, now) }));
         var first = group.Volumes.FirstOrDefault(v => v.Follows(state) && v.Reset is null && !v.IsReplaceable && IsLost(state, v));
@@ -36,13 +41,24 @@ internal static class FailoverPlan
     /// that is up. A new leader waits for a full lease, because the stored time is of another clock.
     /// </summary>
     internal static DateTimeOffset? FencedAt(ClusterState state, OwnedVolume volume) =>
-        volume.Loss is { } loss ? state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume)
-        : volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null
-        : DateTimeOffset.MinValue;
+        volume switch
+        {
+            { Loss: { } loss } => state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume),
+            { LeaseRevokedAt: not null } => null,
+            _ => volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null : DateTimeOffset.MinValue,
+        };
 
-    /// <summary>The time until which a primary that is silent may come back, and keep all its writes.</summary>
-    private static DateTimeOffset AwaitedUntil(ClusterState state, OwnedVolume volume) => NodeLoss.DownFor(
-        state, state.Nodes.GetValueOrDefault(volume.Primary), FailoverPolicy.After(volume) ?? NodeLoss.Timeout(state)) ?? default;
+    private static DateTimeOffset? NotedFrom(ClusterState state, OwnedVolume volume) =>
+        volume is { LeaseRevokedAt: { } revoked, Loss: null } ? state.CountedFrom(revoked) + RevocationDelay : null;
+
+    /// <summary>The time until which a primary that is silent, or its disk, may come back, and keep all its writes.</summary>
+    private static DateTimeOffset AwaitedUntil(ClusterState state, OwnedVolume volume)
+    {
+        var after = FailoverPolicy.After(volume) ?? NodeLoss.Timeout(state);
+        return volume.LeaseRevokedAt is { } revoked
+            ? state.CountedFrom(revoked) + after - FailoverPolicy.DiskTimeout
+            : NodeLoss.DownFor(state, state.Nodes.GetValueOrDefault(volume.Primary), after) ?? default;
+    }
 
     private static bool IsLost(ClusterState state, OwnedVolume volume) => volume.PrimaryIfUp(state) is null || volume.HasLostData;
 
@@ -53,7 +69,7 @@ internal static class FailoverPlan
     /// <summary>The state in which the leader notices the loss is committed, and no manager grants a lease in such a state.</summary>
     private static PrimaryLoss? FindLoss(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
-        if (volume.Standbys.Count == 0 || volume.PrimaryIfUp(state) is not null)
+        if (volume is { Standbys.Count: 0, LeaseRevokedAt: null } || volume.PrimaryIfUp(state) is not null)
             return null;
         var since = state.Nodes.GetValueOrDefault(volume.Primary)?.Status.SilentSince;
         return volume.Loss is { } known && known.SilentSince == since ? known : new() { NoticedAt = now, SilentSince = since };

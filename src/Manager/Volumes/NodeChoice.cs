@@ -34,8 +34,9 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// <summary>As <see cref="CanKeep"/>, but tasks that have their node need no capacity.</summary>
     internal bool NeedsNoMove(NodeId id) => HasUnplaced ? CanKeep(id) : AllowsStay(id);
 
-    /// <summary>Whether the tasks can stay on a node that has their data. They wait for one that is paused.</summary>
-    internal bool CanKeep(NodeId id) => AllowsStay(id) && (State.Nodes[id].Spec.Availability == NodeAvailability.Pause || HasCapacity(id));
+    /// <summary>Whether the tasks can stay on a node that has their data. They wait for one that is paused, or cannot send it.</summary>
+    internal bool CanKeep(NodeId id) => AllowsStay(id)
+        && (State.Nodes[id] is { Spec.Availability: NodeAvailability.Pause } or { DiskFailedAt: not null } || HasCapacity(id));
 
     /// <summary>Whether a task may restart on the node of its data while that is copied away. A drain allows it.</summary>
     internal bool CanRestartOn(NodeId id) => State.Nodes.GetValueOrDefault(id) is

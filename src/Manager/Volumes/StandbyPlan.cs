@@ -79,5 +79,6 @@ internal static class StandbyPlan
     private static bool Fits(VolumeGroup group, Node node) => node.Spec.Availability != NodeAvailability.Drain
         && ClusterCapabilities.VolumeRoles.IsSupportedBy(node) && group.MayKeepCopies(node);
 
-    private static DateTimeOffset? ReplacedAt(VolumeGroup group, Node node) => NodeLoss.DownFor(group.State, node, ReplacementDelay);
+    private static DateTimeOffset? ReplacedAt(VolumeGroup group, Node node) =>
+        NodeLoss.DownFor(group.State, node, ReplacementDelay) ?? node.DiskFailedAt + ReplacementDelay;
 }

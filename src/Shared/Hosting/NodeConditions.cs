@@ -23,13 +23,16 @@ public sealed class NodeConditions(TimeProvider time)
     }
 
     /// <summary>Raises one condition, or clears it if <paramref name="message"/> is null.</summary>
-    public void Set(string type, string subject, string? message) =>
-        Replace(type, old => old.Subject == subject, message is null ? [] : [(subject, message)]);
+    /// <param name="since">The start of a fault that was noticed late; null: now.</param>
+    public void Set(string type, string subject, string? message, DateTimeOffset? since = null) =>
+        Replace(type, old => old.Subject == subject, message is null ? [] : [(subject, message)], since);
 
     /// <summary>Replaces all conditions of a type.</summary>
-    public void SetAll(string type, IEnumerable<(string Subject, string Message)> faults) => Replace(type, _ => true, [.. faults]);
+    public void SetAll(string type, IEnumerable<(string Subject, string Message)> faults) =>
+        Replace(type, _ => true, [.. faults], since: null);
 
-    private void Replace(string type, Func<NodeCondition, bool> isReplaced, (string Subject, string Message)[] faults)
+    private void Replace(
+        string type, Func<NodeCondition, bool> isReplaced, (string Subject, string Message)[] faults, DateTimeOffset? since)
     {
         lock (guard)
         {
@@ -39,7 +42,7 @@ public sealed class NodeConditions(TimeProvider time)
                 Type = type,
                 Subject = fault.Subject,
                 Message = fault.Message,
-                Since = before.FirstOrDefault(old => old.Type == type && old.Subject == fault.Subject)?.Since ?? time.GetUtcNow(),
+                Since = before.FirstOrDefault(old => old.Type == type && old.Subject == fault.Subject)?.Since ?? since ?? time.GetUtcNow(),
             });
             current =
             [

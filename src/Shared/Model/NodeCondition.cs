@@ -19,6 +19,15 @@ public sealed record NodeCondition
     public bool IsConflictAt(PortConfig port) => Type == ConditionTypes.PortConflict
         && Subject == (string.IsNullOrEmpty(port.HostIp) ? "" : port.HostIp + ":")
             + FormattableString.Invariant($"{port.PublishedPort}/{port.Protocol}");
+
+    /// <summary>Whether it says that the disk with one of the <see cref="DiskUses"/> has failed.</summary>
+    public bool IsFailureOf(string use) => Type == ConditionTypes.DiskFailed && Subject.Contains(use, StringComparison.Ordinal);
+}
+
+/// <summary>The things that a node keeps on a disk. Usually one disk has them all.</summary>
+public static class DiskUses
+{
+    public const string DataRoot = "data-root", Volumes = "volumes", Journal = "journal";
 }
 
 /// <summary>The types of <see cref="NodeCondition"/>.</summary>
@@ -50,6 +59,9 @@ public static class ConditionTypes
 
     /// <summary>Such a file system is so full that writes fail.</summary>
     public const string DiskFull = "DiskFull";
+
+    /// <summary>A disk of the node hangs, is read-only, or has I/O errors. The subject lists its <see cref="DiskUses"/>.</summary>
+    public const string DiskFailed = "DiskFailed";
 
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
@@ -128,5 +140,5 @@ public static class ConditionTypes
 
     /// <summary>Whether a new task is likely to fail, or to be cut off, on a node with this condition. Such nodes come last.</summary>
     public static bool ImpairsTasks(string type) =>
-        type is DiskPressure or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing or BehindNat;
+        type is DiskPressure or DiskFailed or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing or BehindNat;
 }

@@ -209,6 +209,12 @@ public sealed record NodeStatus
     /// <summary>Null if the node has never returned from a shutdown. Not in Docker's API.</summary>
     public ShutdownPeriod? LastShutdown { get; init; }
 
+    /// <summary>The time from which the data root has taken no writes, by the node's clock; null: it does. Not in Docker's API.</summary>
+    public DateTimeOffset? DataRootFailedAt { get; init; }
+
+    /// <summary>The same for the disk of the volumes, which is usually that of the data root.</summary>
+    public DateTimeOffset? VolumeDiskFailedAt { get; init; }
+
     /// <summary>The faults that the node reported last. Not in Docker's API, and not reported by nodes before release 0.11.0.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }

@@ -37,6 +37,9 @@ internal sealed class NodeAgent(
     private bool isAlone = true;
     private NodePayloads payloads = NodePayloads.None;
 
+    /// <summary>The work for the last message. On a hung disk it outlasts its session, so that the next one reports the disk.</summary>
+    private Task applyingTasks = Task.CompletedTask;
+
     /// <summary>Runs until cancelled; the containers keep running afterwards.</summary>
     internal async Task RunAsync(CancellationToken stop)
     {
@@ -74,6 +77,7 @@ internal sealed class NodeAgent(
         finally
         {
             ends.Cancel();
+            await applyingTasks.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await Task.WhenAll(workers.DisposeAsync().AsTask(), services.Routes.Settled)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             conditions.Clear();
@@ -129,6 +133,8 @@ internal sealed class NodeAgent(
                 {
                     await BeginSessionAsync(batch[0], stop);
                     sending = heartbeats.SendAsync(batch[0], request, session);
+                    await Task.WhenAny(applyingTasks).WaitAsync(session.Token); // if it has failed, the complete set repeats it
+                    payloads = NodePayloads.None;
                 }
 
                 foreach (var message in batch)
@@ -142,7 +148,8 @@ internal sealed class NodeAgent(
                 if (batch.Any(message => !message.Partial))
                 {
                     var merged = batch.Where(message => !message.Partial).Aggregate(AssignmentBacklog.Merge);
-                    await ApplyAsync(merged, heartbeats, services, stop);
+                    await ApplyRecordsAsync(merged, heartbeats, stop);
+                    await (applyingTasks = ApplyAsync(merged, heartbeats, services, stop)).WaitAsync(session.Token);
                     attached?.OnApplied(merged.Sequence);
                 }
             }
@@ -172,14 +179,10 @@ internal sealed class NodeAgent(
         conditions.SessionOpened();
         await reporter.UseSessionAsync(first.SessionId, stop);
         attached?.Begin(first.SessionId);
-        payloads = NodePayloads.None; // a session begins with the complete set
     }
 
-    /// <summary>
-    /// The order matters: tunnels and networks come before the tasks that use them, names and backends before the stops, so that no client
-    /// is sent to a task that is stopping (moby#30321).
-    /// </summary>
-    private async Task ApplyAsync(Assignments assignments, HeartbeatSender heartbeats, TaskRunnerServices services, CancellationToken stop)
+    /// <summary>The part of a message that touches no disk.</summary>
+    private async Task ApplyRecordsAsync(Assignments assignments, HeartbeatSender heartbeats, CancellationToken stop)
     {
         while (ended.TryDequeue(out var gone))
         {
@@ -193,6 +196,15 @@ internal sealed class NodeAgent(
         executor.UsePayloads(payloads);
         options.ClusterVolumes?.Use(assignments);
         load.Follow(assignments);
+    }
+
+    /// <summary>
+    /// The order matters: tunnels and networks come before the tasks that use them, names and backends before the stops, so that no client
+    /// is sent to a task that is stopping (moby#30321).
+    /// </summary>
+    private async Task ApplyAsync(Assignments assignments, HeartbeatSender heartbeats, TaskRunnerServices services, CancellationToken stop)
+    {
+        await Task.Yield(); // a step may block its thread
         if (assignments.Complete)
         {
             await reporter.ResyncAsync(assignments.Tasks, stop);

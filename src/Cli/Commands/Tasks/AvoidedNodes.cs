@@ -32,6 +32,7 @@ internal static class AvoidedNodes
             select $"{Name(byId[penalty.NodeId])} comes last for {row.Name} for {time}: {tasks} could not start there";
         var conditions =
             from node in nodes
+            where node.Status.DataRootFailedAt is null
             let types = node.Status.Conditions.Select(c => c.Type).Where(ConditionTypes.ImpairsTasks).Distinct().ToList()
             where types.Count > 0 && scheduled.Exists(row => PlacementConstraint.AllHold(row.Task.Spec.Placement, node))
             orderby Name(node)

@@ -84,6 +84,8 @@ internal static class NodeSteps
             var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
             var hasNumbers = draft.Has(ClusterCapabilities.NodeNumbers);
             var status = new NodeStatus { State = NodeState.Ready, Addr = address, Conditions = conditions };
+            if (draft.Has(ClusterCapabilities.FailedDisks))
+                status = WithFailedDisks(status);
             var next = node with
             {
                 BoundAddr = hasNumbers ? command.BoundAddress : null,
@@ -138,7 +140,7 @@ internal static class NodeSteps
                 Status = node.Status with
                 {
                     State = NodeState.Down, Message = "the node left the swarm", SilentSince = null, Conditions = [],
-                    ShutdownAt = null, Stop = null,
+                    ShutdownAt = null, Stop = null, DataRootFailedAt = null, VolumeDiskFailedAt = null,
                 },
             });
         AttachmentSteps.DetachAll(draft, command.Id);
@@ -174,6 +176,13 @@ internal static class NodeSteps
             }
         }
     }
+
+    /// <summary>Decisions read these fields and not the conditions, which an older manager stores too.</summary>
+    private static NodeStatus WithFailedDisks(NodeStatus status) => status with
+    {
+        DataRootFailedAt = status.Conditions.FirstOrDefault(condition => condition.IsFailureOf(DiskUses.DataRoot))?.Since,
+        VolumeDiskFailedAt = status.Conditions.FirstOrDefault(condition => condition.IsFailureOf(DiskUses.Volumes))?.Since,
+    };
 
     private static NodeStatus WithStop(NodeStatus next, NodeStatus before, PlannedStop? stop, DateTimeOffset now) =>
         stop?.Stage >= StopStage.Handover

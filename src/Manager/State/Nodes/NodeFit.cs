@@ -21,7 +21,8 @@ internal static class NodeFit
     }
 
     /// <summary>Whether the node is up, takes new tasks, and can receive a volume.</summary>
-    internal static bool TakesVolumes(Node node) => node.TakesTasks && ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
+    internal static bool TakesVolumes(Node node) =>
+        node is { TakesTasks: true, DiskFailedAt: null } && ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
 
     private static bool Same(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 }

@@ -24,7 +24,8 @@ internal static class PublicAddresses
 
     /// <summary>Whether it is known that the node's proxy does not serve, or will not for long.</summary>
     internal static bool IsOut(ClusterState state, Node node) =>
-        node.Status is { State: NodeState.Down } or { Stop.Stage: >= StopStage.Handover } || !ProxyNodes.Includes(state, node)
+        node.Status is { State: NodeState.Down } or { Stop.Stage: >= StopStage.Handover } or { DataRootFailedAt: not null }
+        || !ProxyNodes.Includes(state, node)
         || node.Status.Conditions.Any(condition =>
             condition is { Type: ConditionTypes.ProxyFailing, Subject: not (ProxySubjects.Routes or ProxySubjects.Upgrade) });
 

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -7,8 +8,8 @@ namespace Orchestrator.Manager.Volumes.Dispatch;
 
 /// <summary>
 /// Grants the leases of <see cref="Shared.Protocol.HeartbeatReply.VolumeLease"/>. A failover waits for a full lease after a committed state
-/// has shown the primary as down. So a lease counts from the last time at which this manager's state is known to have been the newest, and
-/// a leader that is cut off or deposed grants ever shorter ones.
+/// has shown the primary as down, or its lease as revoked. So a lease counts from the last time at which this manager's state is known to
+/// have been the newest, and a leader that is cut off or deposed grants ever shorter ones.
 /// </summary>
 internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
 {
@@ -57,10 +58,7 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
             confirmed = confirmedAt;
         var state = cluster.Current;
         var volumes = state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).ToList();
-
-        // The node may not have read yet that its epoch has passed, and a lease would thaw the containers of that epoch.
-        if (volumes.Exists(volume => volume.Primary != node
-            && volume.FormerCopies.Any(copy => copy.Node == node && copy is { Kind: FormerCopyKind.Diverged, KeptAs: null })))
+        if (volumes.Exists(volume => volume.Fences(node)))
             return (TimeSpan.Zero, MaxPeriod);
 
         // One lease covers all volumes of the node. Those with a longer one get the rest from their standbys.

@@ -57,6 +57,7 @@ internal static class EpochAdoption
         return left with
         {
             Epoch = known.Epoch, Primary = known.Primary, Origin = known.Origin, Move = null, Reset = null, Loss = null,
+            LeaseRevokedAt = null,
             Standbys = [.. known.Standbys.Distinct().Where(node => node != known.Primary && state.Nodes.ContainsKey(node))],
             FormerCopies =
                 [.. left.FormerCopies.Where(c => c.Kind != FormerCopyKind.Replica && !(c.Node == known.Primary && left.IsLeftInPlace(c)))],

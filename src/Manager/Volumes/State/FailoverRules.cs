@@ -88,11 +88,14 @@ internal static class FailoverRules
             && new VolumeGroup(state, volume).Writers.Users.Any(user => user.ServiceId == versions.Key)
         select versions.First()).FirstOrDefault();
 
-    /// <summary>The age of a copy is the span of the writes that it lacks, so it stops growing when the primary falls silent.</summary>
+    /// <summary>
+    /// The age of a copy is the span of the writes that it lacks, so it stops growing when the primary falls silent, or when the volume's
+    /// disk fails.
+    /// </summary>
     private static string? FindPolicyBlocker(ClusterState state, OwnedVolume volume, NodeId standby, DateTimeOffset now)
     {
         var status = state.Nodes.GetValueOrDefault(volume.Primary)?.Status;
-        var isDown = volume.PrimaryIfUp(state) is null;
+        var isDown = volume.PrimaryIfUp(state) is null || volume.IsOnFailedDisk(state);
         if (isDown && (status?.ShutdownAt is not null || volume.KnownStops.Contains(new(standby, volume.Primary))))
             return "the node was shut down, and may have writes that no copy has";
         if (isDown && status?.Message == NodeLoss.Unheard && volume.KnownStops.Contains(new(standby, standby)))
@@ -106,6 +109,8 @@ internal static class FailoverRules
         if (FailoverPolicy.MaxAge(volume) is not { } maxAge)
             return isDown || volume.HasLostData ? $"the failover of volume {volume.Name} is manual" : null;
         var lastWrite = isDown ? status?.SilentSince ?? volume.Loss?.NoticedAt ?? now : now;
+        if (volume.NodePath is null && status?.VolumeDiskFailedAt is { } failed && (failed < lastWrite || status.SilentSince is null))
+            lastWrite = failed;
         return volume.CopyOn(standby)!.SnapshotTime is { } instant && lastWrite - instant > maxAge
             ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is of {ProblemType.Time(instant)}, "
                 + FormattableString.Invariant($"which is older than failover.max_age ({maxAge.TotalSeconds:0}s) allows")

@@ -85,7 +85,7 @@ internal static class VolumeEdits
         {
             Epoch = volume.Epoch + 1, Primary = primary, Origin = origin with { WasUnwritten = isAfterLoss && volume.IsUnwritten },
             Files = volume.Files is { } files ? files with { IsDeploy = false } : null,
-            Reset = null, Loss = null,
+            Reset = null, Loss = null, LeaseRevokedAt = null,
             FormerCopies =
                 [.. next.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node) && !(c.Node == primary && next.IsLeftInPlace(c)))],
             Status = new()

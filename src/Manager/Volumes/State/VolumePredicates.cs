@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -40,9 +41,20 @@ internal static class VolumePredicates
         /// <summary>Its users' tasks run nowhere but with its data.</summary>
         internal bool PinsTasks(ClusterState state) => volume.IsChanging || volume.Follows(state);
 
-        /// <summary>Null if the node is down or was removed.</summary>
-        internal Node? PrimaryIfUp(ClusterState state) =>
-            state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: not NodeState.Down } node ? node : null;
+        /// <summary>Null if the node is down or was removed, or if its lease is revoked.</summary>
+        internal Node? PrimaryIfUp(ClusterState state) => volume.LeaseRevokedAt is null
+            && state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: not NodeState.Down } node ? node : null;
+
+        /// <summary>The primary is up, and its disk takes no writes.</summary>
+        internal bool IsOnFailedDisk(ClusterState state) =>
+            state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: NodeState.Ready, DiskFailedAt: not null };
+
+        /// <summary>
+        /// The node's containers with the volume have to stay frozen. A former primary may not have read yet that its epoch has passed.
+        /// </summary>
+        internal bool Fences(NodeId node) => volume.Primary == node
+            ? volume.LeaseRevokedAt is not null
+            : volume.FormerCopies.Any(copy => copy.Node == node && copy is { Kind: FormerCopyKind.Diverged, KeptAs: null });
 
         /// <summary>The primary is up, and has the epoch's data.</summary>
         internal bool HasLivePrimary(ClusterState state) => volume.IsActive && volume.PrimaryIfUp(state) is not null;

@@ -57,6 +57,10 @@ internal static class VolumeSteps
         var stored = draft.State.Volumes.GetValueOrDefault(planned.Name);
         if (stored?.Revision != planned.Revision)
             return false;
+
+        // Only an edit gives a revoked lease back, and that changes the revision.
+        if (stored?.LeaseRevokedAt is not null)
+            return true;
         return stored?.Loss is not { } loss || planned.Epoch == stored.Epoch || !draft.Nodes.TryGetValue(stored.Primary, out var node)
             || (node.Status.State == NodeState.Down && node.Status.SilentSince == loss.SilentSince);
     }

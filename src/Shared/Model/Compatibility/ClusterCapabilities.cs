@@ -61,6 +61,12 @@ public static partial class ClusterCapabilities
         IsUsedBy = spec => spec.Name.Length > ServiceSpecValidation.MaxNameLength && Dialect.IsCompose(spec.Labels),
     });
 
+    /// <summary>An older manager stores the node's condition, and decides nothing by it.</summary>
+    public static ClusterCapability FailedDisks { get; } = Add(new("a failover from a failed disk", Release14, Managers)
+    {
+        StoredProperties = ["Status.DataRootFailedAt", "Status.VolumeDiskFailedAt", "LeaseRevokedAt"],
+    });
+
     /// <summary>An older manager would write such data as absent, which means the stored data.</summary>
     public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 

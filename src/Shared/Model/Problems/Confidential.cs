@@ -85,7 +85,7 @@ public static class Confidential
         or ConditionTypes.TunnelDown or ConditionTypes.EncryptionFailing or ConditionTypes.BehindNat or ConditionTypes.FirewallBlocks
         or ConditionTypes.AddressNotLocal or ConditionTypes.ManagerUnreachable or ConditionTypes.AppArmorFailed
         or ConditionTypes.CertificateStale or ConditionTypes.UserPortClosed or ConditionTypes.RecordsUnreadable
-        or ConditionTypes.CdiSpecInvalid or ConditionTypes.NotificationFailing or ConditionTypes.DiskFull);
+        or ConditionTypes.CdiSpecInvalid or ConditionTypes.NotificationFailing or ConditionTypes.DiskFull or ConditionTypes.DiskFailed);
 
     /// <summary>A driver that fails repeats its options, and a restore that fails its repository.</summary>
     public static bool IsErrorOf(ServiceTask task) => task.Status.Err is { Length: > 0 } && SlotJudge.CauseOf(task.Status).Code switch

@@ -7,7 +7,8 @@ namespace Orchestrator.Shared.Model.Problems;
 public static partial class ProblemTypes
 {
     private const string Title = "[title!volume {name}]{title}";
-    private const string OnLostNode = Title + " is on node {node}, which [removed?was removed][removed!is down]";
+    private const string OnLostNode =
+        Title + " is on node {node}, which [removed?was removed][removed!is down][disk? for this volume, because its disk has failed]";
 
     private const string BringBack = "[rejoin?join its host again and run \"orch volume move {name} NODE\" with the id of the new node]"
         + "[rejoin!bring the node back]";

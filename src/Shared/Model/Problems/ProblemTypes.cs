@@ -98,6 +98,15 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.CleanupBlocked, "cannot free its disk"),
         Condition(ConditionTypes.ClockSkew, "has a wrong clock"),
         Condition(ConditionTypes.CsiPluginDown, "has a CSI plugin that does not respond"),
+        Add(
+            new(Critical, "node {name} has a failed disk", "{error}")
+            {
+                Advice = "read the kernel's log on the host (dmesg). Repair its file system or replace its disk, and restart the host. "
+                    + "The node takes tasks again when the disk works[volume?. Volume {volume} does not fail over by itself: "
+                    + "\"orch volume promote {volume}\" goes on from its standby copy, without the last writes]",
+                Command = "orch node ps {name}", Remedies = "node",
+            },
+            ConditionTypes.DiskFailed),
         Disk(ConditionTypes.DiskFull, "has a full disk"),
         Disk(ConditionTypes.DiskPressure, "is running out of disk space"),
         Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain"),

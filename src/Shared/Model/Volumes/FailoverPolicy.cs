@@ -13,6 +13,9 @@ public static class FailoverPolicy
     /// </summary>
     public static readonly TimeSpan MaxLease = LongWaits.FromSeconds(15);
 
+    /// <summary>A disk that holds a write for this long has failed.</summary>
+    public static readonly TimeSpan DiskTimeout = LongWaits.FromSeconds(30);
+
     /// <summary>The range of <c>after</c>. Below it, the lease would not outlast an election.</summary>
     internal static readonly TimeSpan MinAfter = TimeSpan.FromSeconds(10), MaxAfter = TimeSpan.FromHours(1);
 

@@ -44,6 +44,9 @@ public sealed record OwnedVolume
     public VolumeRestore? Restore { get; init; }
     public PrimaryLoss? Loss { get; init; }
 
+    /// <summary>Set while a primary that is up gets no lease, because its disk has failed and another node is to take over.</summary>
+    public DateTimeOffset? LeaseRevokedAt { get; init; }
+
     /// <summary>Null: leases have the length <see cref="FailoverPolicy.MaxLease"/>.</summary>
     public ShortLease? ShortLease { get; init; }
 
@@ -179,7 +182,7 @@ public sealed record VolumeReset
     public VolumeBackupPolicy? From { get; init; }
 }
 
-/// <summary>The leader's note that the primary of a volume with standbys is down. No lease is given to the primary after it.</summary>
+/// <summary>The leader's note that a primary with standbys is down, or that its lease is revoked. It gets no lease after that.</summary>
 public sealed record PrimaryLoss
 {
     public required DateTimeOffset NoticedAt { get; init; }

@@ -16,6 +16,7 @@ internal static class ReceivePlan
         _ when role?.Record.Id != request.Id || role is null => "it has no role in this volume",
         _ when role.Record.Epoch != request.Epoch => $"its record is of epoch {role.Record.Epoch}, not {request.Epoch}",
         _ when role.Record.Primary != caller => $"node {caller} is not the volume's primary",
+        { Record.LeaseRevokedAt: not null } when request.Lease > TimeSpan.Zero => "the leader has revoked the primary's lease",
         { IsStandby: true } => request.Lease > MaxLease ? "the lease is too long" : null,
         { IsTarget: true } when request.Lease is null => null,
         _ => "it is not a standby of this volume",

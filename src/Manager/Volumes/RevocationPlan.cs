@@ -1,0 +1,44 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes;
+
+/// <summary>
+/// Revokes the lease of a primary whose disk has failed, for as long as another node is to take over. The primary then counts as lost for
+/// that volume. A volume with nowhere to go keeps its lease, so its tasks serve what they can.
+/// </summary>
+internal static class RevocationPlan
+{
+    internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now) => VolumeDecision.Edit(group.Volumes
+        .Where(volume => MustRevoke(group, volume, now) != volume.LeaseRevokedAt.HasValue)
+        .Select(volume => volume with { LeaseRevokedAt = volume.LeaseRevokedAt is null ? now : null, Loss = null }));
+
+    private static bool MustRevoke(VolumeGroup group, OwnedVolume volume, DateTimeOffset now)
+    {
+        if (!volume.IsOnFailedDisk(group.State))
+            return false;
+
+        // The shim of such a node may have no leases, and would freeze nothing.
+        if (group.State.Nodes[volume.Primary].Status.Stop?.FailoverSuspendedAt is not null)
+            return false;
+        if (!volume.IsReplaceable)
+            return Leaves(group, volume, now);
+
+        // A volume without data begins again where the data of its group goes.
+        return UnwrittenVolumeRules.HasFailedOver(group, volume)
+            || group.Volumes.Any(other => other.Primary == volume.Primary && !other.IsReplaceable && Leaves(group, other, now));
+    }
+
+    /// <summary>A standby's copy shows that the primary's containers depend on a lease.</summary>
+    private static bool Leaves(VolumeGroup group, OwnedVolume volume, DateTimeOffset now)
+    {
+        var state = group.State;
+        if (volume.Reset is { } reset)
+            return reset.Node != volume.Primary && volume.Standbys.Any(node => volume.CopyOn(node) is not null);
+        if (!volume.Follows(state) || group.Live.Count == 0)
+            return false;
+        var unit = FailoverRules.Unit(group, volume);
+        return FailoverRules.Candidates(state, volume).Any(node => FailoverRules.FindBlocker(state, unit, node, now) is null);
+    }
+}
