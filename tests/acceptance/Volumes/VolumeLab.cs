@@ -20,9 +20,12 @@ internal sealed class VolumeLab(LabCluster lab) : IAsyncDisposable
     internal LabCluster Hosts => lab;
 
     /// <param name="labels">Of the volume, such as <c>orch.copies=1</c>.</param>
-    internal static async Task<VolumeLab> UpAsync(params string[] labels)
+    internal static Task<VolumeLab> UpAsync(params string[] labels) => UpWithAsync([], labels);
+
+    /// <param name="flags">Further flags of <c>orch lab up</c>.</param>
+    internal static async Task<VolumeLab> UpWithAsync(string[] flags, params string[] labels)
     {
-        var made = new VolumeLab(await LabCluster.UpAsync(3, "--managers", "1"));
+        var made = new VolumeLab(await LabCluster.UpAsync(3, ["--managers", "1", .. flags]));
         try
         {
             await made.OrchAsync(

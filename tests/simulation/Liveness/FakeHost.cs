@@ -68,6 +68,9 @@ internal sealed class FakeHost : ITaskExecutor
     /// <summary>Called before a container starts.</summary>
     internal Func<TaskAssignment, Task> Mounting { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Awaited by the steps that write to the disk.</summary>
+    internal Func<CancellationToken, Task> Disk { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>Called when a container has ended in any way.</summary>
     internal Action<TaskId> OnEnd { get; set; } = _ => { };
 
@@ -217,7 +220,7 @@ internal sealed class FakeHost : ITaskExecutor
             ? throw new InvalidOperationException("a container runs that the agent does not know")
             : Task.CompletedTask;
 
-    public Task PruneNetworksAsync(CancellationToken stop) => Task.CompletedTask;
+    public Task PruneNetworksAsync(CancellationToken stop) => Disk(stop);
 
     private async Task AskRegistryAsync(TaskPullRequest request, CancellationToken stop)
     {
@@ -228,7 +231,11 @@ internal sealed class FakeHost : ITaskExecutor
         Images.Add(request.Image);
     }
 
-    private Task PauseAsync(int max, CancellationToken stop) => Task.Delay(TimeSpan.FromMilliseconds(1 + random.Below(max)), time, stop);
+    private async Task PauseAsync(int max, CancellationToken stop)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(1 + random.Below(max)), time, stop);
+        await Disk(stop);
+    }
 
     private void Record(string what, TaskId task) => History.Add((time.GetUtcNow(), what, task));
 }

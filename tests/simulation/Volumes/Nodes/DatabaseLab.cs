@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 
 /// <summary>
 /// A manager and three <see cref="SimulatedNode"/>s with a database that appends each write to its two volumes. Every write checks that
-/// there is one writer, and that the volumes are of one instant.
+/// there is one writer, and that the volumes are of one instant. A task that waits for its disk counts as a writer unless it is frozen.
 /// </summary>
 internal sealed class DatabaseLab : ILogger, IDisposable
 {
@@ -157,7 +157,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
             throw broken;
         Assert.True(MayFork || Nodes.Sum(node => node.Writers) <= 1, "two tasks write");
         Assert.False(IsFaultless && !MayFreeze && Nodes.Exists(node => node.IsFrozen), "a planned step has frozen the task");
-        foreach (var node in Nodes.Where(node => node.Writers > 0 && !IsIdle))
+        foreach (var node in Nodes.Where(node => node.Writers > 0 && node.Device.Works && !IsIdle))
         {
             var rows = SimulatedNode.Volumes.Select(volume => Rows.Read(node.DataOf(volume))).Distinct().ToList();
             Assert.True(rows.Count == 1, $"the volumes on {node.Id} are of different instants");

@@ -105,7 +105,7 @@ public sealed class DatabaseTests
 
     private void Maintain(DatabaseLab db, SimulatedNode node)
     {
-        RunOne(db, node, [.. Planned(db, node), ("restore the swarm", () => db.Lab.Restore(backup))]);
+        RunOne(db, node, [.. Planned(db, node), ("restore the swarm", () => db.Lab.Restore(backup)), ("stall", () => Stall(db, node))]);
         db.Lab.RunFor(TimeSpan.FromSeconds(1 + db.Random.Below(node.HasDaemon ? 10 : 70)));
         Heal(db);
         db.Rest();
@@ -119,6 +119,7 @@ public sealed class DatabaseTests
             ("power off", node.PowerOff), ("kill the daemon", node.KillDaemon), ("roll the disk back", () => db.RollBackDisk(node)),
             ("snapshot the disk", () => db.SnapshotDisk(node)), ("cut from the manager", () => db.Lab.CutNode(node.Number)),
             ("cut from the workers", () => db.Isolated.Add(node.Id)), ("heal", () => Heal(db)), ("promote", () => Promote(db, node.Id)),
+            ("hang the disk", node.Device.Hang), ("make the disk read-only", node.Device.TurnReadOnly), ("stall", () => Stall(db, node)),
             ("change failover.after", () => db.SetFailoverAfter(db.Random.Chance(50) ? null : $"{10 + db.Random.Below(12)}s")),
             ("restore the swarm", () =>
             {
@@ -143,6 +144,13 @@ public sealed class DatabaseTests
         run();
     }
 
+    private static void Stall(DatabaseLab db, SimulatedNode node)
+    {
+        node.Device.Hang();
+        db.Lab.RunFor(TimeSpan.FromSeconds(1 + db.Random.Below(25)));
+        db.Lab.Act(node.Device.Repair);
+    }
+
     /// <summary>As the manual says, the operator first switches off a primary whose failover is suspended.</summary>
     private static void Promote(DatabaseLab db, NodeId node)
     {
@@ -164,6 +172,7 @@ public sealed class DatabaseTests
     {
         db.Isolated.Clear();
         db.Lab.Heal();
+        db.Nodes.ForEach(node => db.Lab.Act(node.Device.Repair));
         db.Nodes.FindAll(node => !node.HasDaemon).ForEach(node => node.Start());
     }
 }

@@ -5,13 +5,14 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 
 /// <summary>Copies a volume of one file into a real replica, without threads. The real engine has its own tests of crashes.</summary>
-internal sealed class SimulatedCopyEngine(TimeProvider time) : ICopyEngine
+internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) : ICopyEngine
 {
     private readonly Dictionary<Replica, Copy> prepared = [];
 
     public async Task<CopyResult> SendAsync(
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop)
     {
+        await disk.WriteAsync(stop);
         var frozen = request.Kind == CopyKind.Snapshot ? await request.Freeze!(stop) : null;
         var instant = frozen?.SnapshotTime ?? request.StoppedAt ?? time.GetUtcNow();
         var copy = new Copy(
@@ -35,6 +36,7 @@ internal sealed class SimulatedCopyEngine(TimeProvider time) : ICopyEngine
         var length = await stream.ReadAsync(buffer, stop);
         if (length == 0 || JsonSerializer.Deserialize<Copy>(buffer.AsSpan(0, length)) is not { } copy || !admits(copy.Mark))
             throw new ReplicationException("the copy has ended, or is not admitted");
+        await disk.WriteAsync(stop);
         prepared[replica] = copy;
         await (commit?.Invoke() ?? CommitAsync([replica]));
         await stream.WriteAsync(new byte[1], stop);

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Daemon.Conditions;
 using Orchestrator.Runtime.Client;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Liveness;
@@ -28,7 +30,7 @@ internal sealed class SimulatedNode : IContainerAccess
     {
         (this.lab, Number, Disk, this.connect, this.log) = (lab, number, root, connect, log);
         (host, shim) = (lab.Join(number), new(lab.Time));
-        host.Mounting = MountAsync;
+        (host.Mounting, host.Disk) = (MountAsync, Device.UntilAwakeAsync);
         host.OnEnd = task => _ = ReleaseAsync(task.Value);
         Start();
     }
@@ -38,6 +40,8 @@ internal sealed class SimulatedNode : IContainerAccess
     internal NodeId Id => LivenessLab.Id(Number);
 
     internal string Disk { get; }
+
+    internal FailingDisk Device { get; } = new();
 
     internal bool HasDaemon => !ends.IsCancellationRequested;
 
@@ -66,15 +70,21 @@ internal sealed class SimulatedNode : IContainerAccess
         var suspension = new LeaseSuspension(SuspensionFile, lease => new FreezerShimClient(shim).TrySetLeaseAsync(lease, default));
         var agent = new VolumeAgent(new(
             store, this, new(shim) { Suspension = suspension }, new(lab.Time), $"{Disk}/state", new(Disk, lab.Time), shim.BootTime,
-            lab.Time, log) { Engine = new SimulatedCopyEngine(lab.Time) });
+            lab.Time, log) { Engine = new SimulatedCopyEngine(lab.Time, Device) });
         agent.Recover(new($"{Disk}/corrupt", log));
         var stop = new StopSequence(new(agent, suspension, shim.BootTime), new(lab.Time, log));
         ends = new();
+        var (conditions, token) = (new NodeConditions(lab.Time), ends.Token);
+        var monitor = new DiskMonitor(new(Id.Value, $"{DiskUses.DataRoot},{DiskUses.Volumes}"), conditions, new(lab.Time, log))
+        {
+            Check = _ => Device.CheckAsync(token), IsAwaited = () => false, OnStall = () => null,
+        };
         var running = lab.AgentOf(Number, host, plain => plain with
         {
             Address = $"{plain.Address}:2377", Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks",
+            Conditions = conditions,
         }).RunAsync(ends.Token);
-        daemon = new(store, agent, stop, running);
+        daemon = new(store, agent, stop, Task.WhenAll(running, monitor.RunAsync(token)));
     });
 
     /// <summary>The containers and the shim stay.</summary>
@@ -94,6 +104,7 @@ internal sealed class SimulatedNode : IContainerAccess
     {
         KillDaemon();
         lab.Act(() => host.Running.ToList().ForEach(task => host.Exit(task, 137)));
+        lab.Act(Device.Repair);
         File.Delete(SuspensionFile);
         shim = new(lab.Time);
     }
@@ -109,7 +120,7 @@ internal sealed class SimulatedNode : IContainerAccess
     {
         await daemon.Stop.HandOverForShutdownAsync(default);
         await daemon.Stop.StopTasksAsync(default);
-        Assert.Empty(host.Running);
+        Assert.True(host.Running.Count == 0 || !Device.Works, "a task has outlasted the shutdown");
     }
 
     public ContainerSnapshot? TryFind(string id) => null;
@@ -117,11 +128,11 @@ internal sealed class SimulatedNode : IContainerAccess
     public Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, Func<Stream, Task>? readOutput, CancellationToken stop) =>
         throw new NotSupportedException();
 
-    public Task KillAsync(string id, CancellationToken stop)
+    public async Task KillAsync(string id, CancellationToken stop)
     {
+        await Device.UntilAwakeAsync(stop);
         if (host.Running.Contains(new(id)))
             host.Exit(new(id), 137);
-        return Task.CompletedTask;
     }
 
     private Task ReleaseAsync(string container) => daemon.Store.ReleaseAsync(Volumes, container);

@@ -31,6 +31,17 @@ public sealed class ConditionTests
     }
 
     [Fact]
+    public void The_end_of_a_failed_disk_is_stored_at_once_after_any_number_of_entries()
+    {
+        NodeCondition[] failed = [new() { Type = ConditionTypes.DiskFailed }];
+        var throttle = new ConditionThrottle([Port]);
+        for (var entry = 0; entry < ConditionThrottle.Burst; entry++)
+            throttle.Take([], Seconds(0));
+        Assert.Null(throttle.Take([], Seconds(0)));
+        Assert.Equal([Port], throttle.Take(failed, Seconds(0)));
+    }
+
+    [Fact]
     public void A_number_is_stored_only_when_it_has_stopped_wobbling()
     {
         var throttle = new ConditionThrottle([Skew]);

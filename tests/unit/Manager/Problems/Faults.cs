@@ -67,6 +67,11 @@ internal static class Faults
             scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskPressure, Subject = "/data", Message = "the disk is full" });
             return () => scene.Register(2);
         }),
+        ["a hung disk"] = new(["DiskFailed host-2"], null, scene =>
+        {
+            scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskFailed, Subject = "data-root", Message = "the disk hangs" });
+            return () => scene.Register(2);
+        }),
         ["a port that is held on every node"] = new(["PortConflict host-1"], PortsBlocked, scene =>
         {
             scene.Create(Scene.Publishing(Scene.Spec("web"), Port));

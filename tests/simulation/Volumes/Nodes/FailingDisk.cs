@@ -1,0 +1,37 @@
+using Orchestrator.Shared.Hosting;
+
+namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
+
+/// <summary>The faults of a node's disk. They reach its probe, its containers, its copies and the steps of its agent.</summary>
+internal sealed class FailingDisk
+{
+    private readonly AsyncSignal repaired = new();
+    private bool hangs;
+    private bool isReadOnly;
+
+    internal bool Works => !hangs && !isReadOnly;
+
+    internal void Hang() => hangs = true;
+
+    internal void TurnReadOnly() => isReadOnly = true;
+
+    internal void Repair()
+    {
+        (hangs, isReadOnly) = (false, false);
+        repaired.NotifyAll();
+    }
+
+    internal Task UntilAwakeAsync(CancellationToken stop) => hangs ? repaired.UntilAsync(() => !hangs, stop) : Task.CompletedTask;
+
+    internal async Task WriteAsync(CancellationToken stop)
+    {
+        if (await CheckAsync(stop) is { } fault)
+            throw new IOException(fault);
+    }
+
+    internal async Task<string?> CheckAsync(CancellationToken stop)
+    {
+        await UntilAwakeAsync(stop);
+        return isReadOnly ? "the disk is read-only" : null;
+    }
+}
