@@ -235,6 +235,9 @@ public sealed partial class ManagerHost : IAsyncDisposable
     /// <summary>The receivers of alerts that do not take this manager's notifications, by id.</summary>
     public IEnumerable<(string Subject, string Message)> FailingReceivers => deliveries.Failures.Concat(heartbeat.Failures);
 
+    /// <summary>Grows each time that another manager proves that this one has gone back in time.</summary>
+    public int Regressions => raft.Status.Regressions;
+
     /// <summary>The reason why writes wait for the journal's server; null: they do not.</summary>
     public string? JournalProblem => options.Outage.Reason;
 

@@ -32,10 +32,11 @@ public sealed class ClusterTests
     [InlineData(5, 200)]
     public void Committed_entries_survive_every_fault_reads_are_linearizable_and_a_healed_cluster_agrees(int voters, int seeds)
     {
-        var (elections, commits, reads) = (0, 0, 0);
+        var (elections, commits, reads, regressions) = (0, 0, 0, 0);
         foreach (var cluster in Runs(voters, 0, seeds))
         {
             elections += cluster.Checker.Elections;
+            regressions += cluster.Regressions;
             commits += cluster.Checker.Commits;
             reads += cluster.Reads;
         }
@@ -44,6 +45,7 @@ public sealed class ClusterTests
         Assert.True(
             !Seeds.IncludeDefault || (elections > seeds && commits > seeds * 5 && reads > seeds * 5),
             $"{elections} elections, {commits} commits, {reads} reads");
+        Assert.True(!Seeds.IncludeDefault || voters == 1 || regressions > seeds / 10, $"{regressions} voters went back");
     }
 
     [Fact]

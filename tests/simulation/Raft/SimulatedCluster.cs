@@ -19,6 +19,9 @@ internal sealed class SimulatedCluster
     private readonly List<string>? script;
     private readonly HashSet<PeerId> stalled = [];
 
+    /// <summary>The voter that was last put back to an image of its disk, and the term and the log that its leader had then.</summary>
+    private (SimulatedVoter Voter, ulong Term, LogEnd End)? restored;
+
     /// <param name="script">Records every step, for debugging a failing seed.</param>
     /// <param name="spares">Nodes that are no members at first; with any, members change all the time.</param>
     internal SimulatedCluster(ulong seed, int size, int spares = 0, List<string>? script = null)
@@ -55,7 +58,7 @@ internal sealed class SimulatedCluster
                         Complete(voter);
                     break;
                 case < 940:
-                    Propose(voter);
+                    ProposeOrGoBack(voter);
                     break;
                 case < 966:
                     Do(voter, "reads", voter.AskRead);
@@ -67,7 +70,8 @@ internal sealed class SimulatedCluster
                     Do(voter, "takes a snapshot", voter.TakeSnapshot);
                     break;
                 case < 980:
-                    Do(voter, "crashes", voter.Crash);
+                    if (voter != CatchingUp) // it would know what it has forgotten only from the next heartbeat
+                        Do(voter, "crashes", voter.Crash);
                     break;
                 case < 984:
                     Record($"{voter.Id} is cut off");
@@ -94,6 +98,40 @@ internal sealed class SimulatedCluster
                     break;
             }
         }
+    }
+
+    /// <summary>The voters that a heartbeat has found to lack what they had acknowledged.</summary>
+    internal int Regressions { get; private set; }
+
+    private SimulatedVoter? CatchingUp => restored is var (voter, term, end)
+        && !(voter.Disk.HardState.Term >= term && voter.Core.Log.End.Covers(end) && !voter.Disk.Busy) ? voter : null;
+
+    private void ProposeOrGoBack(SimulatedVoter voter)
+    {
+        if (changes || random.Chance(85))
+            Propose(voter);
+        else if (random.Chance(25))
+            Do(voter, "gets an image of its disk", () => voter.DiskImage = voter.Disk.Copy());
+        else
+            GoBack(voter);
+    }
+
+    /// <summary>Within the guarantee of docs/design/state.md: one voter at a time, which hears the leader first.</summary>
+    private void GoBack(SimulatedVoter voter)
+    {
+        var term = voters.Max(v => v.Core.Term);
+        var leader = Array.Find(voters, v => v != voter && v.Core.HasAppliedOwnTerm && v.Core.Term == term);
+        if (leader is null || CatchingUp is not null || leader.Core.Followers[voter.Id].Acknowledged > leader.Core.Log.Stable)
+            return;
+        var sent = wire.Count;
+        Do(leader, "ticks", () => leader.Core.Tick());
+        if (wire.Skip(sent).FirstOrDefault(m => m.Kind == MessageKind.Heartbeat && m.To == voter.Id) is not { } heartbeat)
+            return;
+        wire.RemoveAll(m => m.From == voter.Id);
+        restored = (voter, term, leader.Core.Log.End);
+        Do(voter, "boots from the image of its disk", voter.BootFromImage);
+        Do(voter, $"hears {Text(heartbeat)}", () => voter.Core.Step(heartbeat));
+        Regressions += voter.Core.Regressions;
     }
 
     private void Break(SimulatedVoter voter)

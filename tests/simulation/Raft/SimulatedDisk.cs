@@ -54,6 +54,14 @@ internal sealed class SimulatedDisk
         return ticket;
     }
 
+    /// <summary>A disk with what is durable on this one.</summary>
+    internal SimulatedDisk Copy()
+    {
+        var copy = new SimulatedDisk { HardState = HardState, Snapshot = Snapshot, SnapshotData = SnapshotData };
+        copy.entries.AddRange(entries);
+        return copy;
+    }
+
     /// <summary>Power fails: of the writes under way, as many as given still reach the disk.</summary>
     internal void Crash(int survivors)
     {

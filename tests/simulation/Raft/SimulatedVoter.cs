@@ -14,6 +14,7 @@ internal sealed class SimulatedVoter
     private readonly PeerId[] voters;
     private readonly SeededRandom random;
     private readonly SafetyChecker checker;
+    private bool hasGoneBack;
 
     internal SimulatedVoter(PeerId id, PeerId[] voters, SeededRandom random, SafetyChecker checker)
     {
@@ -48,7 +49,10 @@ internal sealed class SimulatedVoter
 
     internal RaftCore Core { get; private set; }
 
-    internal SimulatedDisk Disk { get; } = new();
+    internal SimulatedDisk Disk { get; private set; } = new();
+
+    /// <summary>A snapshot of the whole disk, as a hosting provider makes it.</summary>
+    internal SimulatedDisk DiskImage { get; set; } = new();
 
     internal ulong State { get; private set; }
 
@@ -56,6 +60,7 @@ internal sealed class SimulatedVoter
     internal List<Message> ProcessReady()
     {
         List<Message> outgoing = [];
+        Assert.True(Core.Regressions == 0 || hasGoneBack, $"{Id} is taken for a voter that has gone back");
         while (Core.HasReady)
         {
             var ready = Core.TakeReady();
@@ -136,6 +141,12 @@ internal sealed class SimulatedVoter
         BinaryPrimitives.WriteUInt64LittleEndian(data, State);
         Disk.SaveSnapshot(
             new(applied, Core.Log.TermAt(applied)!.Value, Core.Log.MembershipAt(applied)), data, applied > 5 ? applied - 5 : 0);
+    }
+
+    internal void BootFromImage()
+    {
+        (Disk, hasGoneBack) = (DiskImage.Copy(), true);
+        Crash();
     }
 
     internal void Crash()

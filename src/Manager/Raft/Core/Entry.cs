@@ -35,6 +35,13 @@ internal enum EntryKind : byte
 /// <summary>One entry of the Raft log.</summary>
 internal readonly record struct Entry(ulong Index, ulong Term, EntryKind Kind, ReadOnlyMemory<byte> Data);
 
+/// <summary>The end of a log.</summary>
+internal readonly record struct LogEnd(ulong Index, ulong Term)
+{
+    /// <summary>"At least as up to date" as of the paper's section 5.4.1.</summary>
+    internal bool Covers(LogEnd other) => Term > other.Term || (Term == other.Term && Index >= other.Index);
+}
+
 /// <summary>
 /// The state that must be on disk before a vote or an acknowledgement leaves this node (paper, figure 2, "persistent state").
 /// </summary>

@@ -18,7 +18,11 @@ public enum MessageKind : byte
     /// Accepted: LogIndex is the last index known to match. Rejected: LogIndex is the refused one, Hint where to try next.
     /// </summary>
     AppendReply = 6,
+
+    /// <summary>(LogIndex, LogTerm) is the last entry that the follower has acknowledged. Releases before 0.14.0 name none.</summary>
     Heartbeat = 7,
+
+    /// <summary>(LogIndex, LogTerm) is the follower's last entry. Rejected: it lacks the heartbeat's entry, whose index is Hint.</summary>
     HeartbeatReply = 8,
 
     /// <summary>

@@ -33,6 +33,9 @@ internal sealed class Progress
 
     internal ulong Match { get; private set; }
 
+    /// <summary>The highest <see cref="Match"/> of this term. It is above the present one while the follower lacks what it had.</summary>
+    internal ulong Acknowledged { get; private set; }
+
     internal ulong Next { get; private set; }
 
     internal ProgressState State { get; private set; }
@@ -84,6 +87,7 @@ internal sealed class Progress
         var moved = index > Match;
         if (moved)
             Match = index;
+        Acknowledged = Math.Max(Acknowledged, index);
         Next = Math.Max(Next, index + 1);
         if (State == ProgressState.Probe || (State == ProgressState.Snapshot && Match >= Sending!.Index))
             Replicate();
@@ -93,6 +97,12 @@ internal sealed class Progress
     /// <summary>The follower rejected the append after <paramref name="refused"/>. Returns false if that append is outdated.</summary>
     internal bool Refused(ulong refused, ulong tryAfter)
     {
+        if (Match < Acknowledged && refused <= Match && State != ProgressState.Snapshot)
+        {
+            Restart(Math.Min(refused, tryAfter + 1)); // it may have gone back a second time
+            return true;
+        }
+
         if (State == ProgressState.Replicate)
         {
             if (refused <= Match)
@@ -105,6 +115,13 @@ internal sealed class Progress
             return false;
         Probe(Math.Max(Math.Min(refused, tryAfter + 1), Match + 1));
         return true;
+    }
+
+    /// <summary>The follower has lost entries that it acknowledged, so none of its entries counts until it confirms them again.</summary>
+    internal void Restart(ulong next)
+    {
+        (Match, CaughtUp) = (0, false);
+        Probe(Math.Max(next, 1));
     }
 
     internal void Probe() => Probe(Match + 1);

@@ -11,11 +11,22 @@ internal sealed partial class RaftCore
     private int timeout;
 
     /// <summary>
+    /// The end that this voter's log had before its disk or its memory went back in time. Until the log is there again, the voter votes as
+    /// if it were, and does not campaign. It is not stored: the leader repeats it in every heartbeat.
+    /// </summary>
+    private LogEnd forgotten;
+
+    /// <summary>Grows with each proof that this voter has gone back in time.</summary>
+    internal int Regressions { get; private set; }
+
+    private bool HasForgotten => !log.End.Covers(forgotten);
+
+    /// <summary>
     /// A voter that is being removed may campaign until its removal is committed: its log may be the only one that is complete enough to
     /// win the votes of the others (thesis, section 4.2.2). It does not count itself then.
     /// </summary>
-    private bool MayCampaign =>
-        Membership.IsVoter(Self) || (log.MembershipIndex > log.Commit && log.MembershipAt(log.MembershipIndex - 1).IsVoter(Self));
+    private bool MayCampaign => !HasForgotten
+        && (Membership.IsVoter(Self) || (log.MembershipIndex > log.Commit && log.MembershipAt(log.MembershipIndex - 1).IsVoter(Self)));
 
     /// <summary>Starts an election at once: the only voter has nobody to wait for.</summary>
     internal void CampaignNow()
@@ -34,6 +45,14 @@ internal sealed partial class RaftCore
             return;
         Follow(PeerId.None);
         hasLostLeader = true;
+    }
+
+    private void NoteForgotten(LogEnd end)
+    {
+        if (forgotten.Covers(end))
+            return;
+        forgotten = end;
+        Regressions++;
     }
 
     private void Campaign(bool transfer)
@@ -103,8 +122,9 @@ internal sealed partial class RaftCore
     private void OnVoteRequest(Message m)
     {
         var pre = m.Kind == MessageKind.PreVote;
-        var free = vote == m.From || (vote.IsNone && Leader.IsNone) || (pre && m.Term > Term);
-        var granted = free && log.IsUpToDate(m.LogIndex, m.LogTerm);
+        var free = vote == m.From || vote.IsNone || (pre && m.Term > Term);
+        var candidate = new LogEnd(m.LogIndex, m.LogTerm);
+        var granted = free && candidate.Covers(log.End) && candidate.Covers(forgotten);
         if (granted && !pre)
         {
             vote = m.From;
@@ -153,6 +173,10 @@ internal sealed partial class RaftCore
             throw new InvalidOperationException($"two leaders, {Self} and {m.From}, in term {Term}");
         if (Role != Role.Follower || Leader != m.From)
             BecomeFollower(Term, m.From);
+
+        // This voter may have elected that leader and forgotten it. A second vote would give the term a second leader.
+        if (vote.IsNone)
+            vote = m.From;
         electionElapsed = 0;
     }
 

@@ -136,6 +136,18 @@ internal sealed partial class RaftCore
     {
         if (Role != Role.Leader || replication.Heard(m.From) is not { } follower)
             return;
+        if (m.LogTerm == Term && m.LogIndex > log.Last)
+        {
+            // Only this leader can have written that entry, so it was resumed from a snapshot of its memory. What it has appended since
+            // has the indexes and the term of other entries.
+            NoteForgotten(new(m.LogIndex, m.LogTerm));
+            log.DropUncommitted();
+            BecomeFollower(Term, PeerId.None);
+            return;
+        }
+
+        if (m.Reject && m.Hint == follower.Match)
+            follower.Restart(Math.Min(m.LogIndex, log.Last) + 1);
         follower.FreeInflightSlot();
         replication.CatchUp(follower);
         if (rounds.Confirm(m.From, m.Context))

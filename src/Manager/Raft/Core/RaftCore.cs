@@ -166,6 +166,8 @@ internal sealed partial class RaftCore
         if (broadcastDue && Role == Role.Leader)
             replication.Broadcast();
         broadcastDue = false;
+        if (!HasForgotten)
+            forgotten = default;
         ForwardReads();
         AssertInvariants();
         var hardState = new HardState(Term, vote, log.Commit);
@@ -212,8 +214,16 @@ internal sealed partial class RaftCore
     private void OnHeartbeat(Message m)
     {
         Silent = m.Silent;
-        log.CommitTo(Math.Min(m.Commit, log.Last));
-        Send(new() { Kind = MessageKind.HeartbeatReply, To = m.From, Context = m.Context });
+        var lacksEntry = m.LogIndex > log.Commit && !log.Matches(m.LogIndex, m.LogTerm);
+        if (lacksEntry)
+            NoteForgotten(new(m.LogIndex, m.LogTerm));
+        else
+            log.CommitTo(Math.Min(m.Commit, log.Last));
+        Send(new()
+        {
+            Kind = MessageKind.HeartbeatReply, To = m.From, Context = m.Context, LogIndex = log.Last, LogTerm = log.LastTerm,
+            Reject = lacksEntry, Hint = lacksEntry ? m.LogIndex : 0,
+        });
     }
 
     private void OnAppend(Message m)

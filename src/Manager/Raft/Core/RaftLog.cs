@@ -82,8 +82,7 @@ internal sealed class RaftLog
 
     internal bool Matches(ulong index, ulong term) => TermAt(index) == term;
 
-    /// <summary>"Up to date" as of the paper's section 5.4.1.</summary>
-    internal bool IsUpToDate(ulong lastIndex, ulong lastTerm) => lastTerm > LastTerm || (lastTerm == LastTerm && lastIndex >= Last);
+    internal LogEnd End => new(Last, LastTerm);
 
     internal void Append(Entry entry)
     {
@@ -111,6 +110,8 @@ internal sealed class RaftLog
             Append(entry);
         }
     }
+
+    internal void DropUncommitted() => Truncate(Commit + 1);
 
     internal bool CommitTo(ulong index)
     {

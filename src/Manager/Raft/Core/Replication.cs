@@ -100,13 +100,12 @@ internal sealed class Replication
         ImmutableArray<PeerId> silent = [.. followers.Where(f => IsSilent(f.Value)).Select(f => f.Key)];
         foreach (var (peer, follower) in followers)
         {
-            // Never beyond what the follower is known to have: the rest of its log may conflict.
-            outbox.Send(
-                new()
-                {
-                    Kind = MessageKind.Heartbeat, To = peer, Commit = Math.Min(follower.Match,
-                        log.Commit), Silent = silent, Context = round,
-                });
+            var heartbeat = new Message { Kind = MessageKind.Heartbeat, To = peer, Silent = silent, Context = round };
+
+            // The commit index covers only entries that the follower can verify: the rest of its log may conflict.
+            outbox.Send(log.TermAt(follower.Acknowledged) is { } term
+                ? heartbeat with { LogIndex = follower.Acknowledged, LogTerm = term, Commit = Math.Min(follower.Match, log.Commit) }
+                : heartbeat);
         }
 
         return silent;

@@ -26,4 +26,8 @@ internal static partial class NodeLog
     [LoggerMessage(7, LogLevel.Warning,
         "Dropped entry {Index} and {Later} later ones, which were never committed: with {Bytes} bytes it cannot be sent to other managers")]
     public static partial void DropsOversized(this ILogger log, ulong index, int bytes, int later);
+
+    [LoggerMessage(8, LogLevel.Warning,
+        "Manager {Self} has gone back in time: its log ends at entry {Last}, and lacks entries that it has acknowledged. It catches up")]
+    public static partial void HasForgotten(this ILogger log, PeerId self, ulong last);
 }

@@ -239,6 +239,12 @@ internal sealed class RaftLoop
     {
         callers.KeepProposalsOf(core.Role == Role.Leader ? core.Term : null);
         links.Publish();
+        if (raftStatus.Regressions != core.Regressions)
+        {
+            raftStatus.Regressions = core.Regressions;
+            dependencies.Log.HasForgotten(core.Self, core.Log.Last);
+        }
+
         raftStatus.Log = new(core.Log.Last, core.Log.Commit, machine.Applied, core.Log.Bytes);
         var before = raftStatus.Leadership.Current;
         var isUpToDate = core.HasAppliedOwnTerm && !machine.IsRestoring && core.Log.TermAt(machine.Applied) == core.Term;

@@ -6,6 +6,7 @@ namespace Orchestrator.Manager.Raft.Node;
 internal sealed class RaftStatus
 {
     private volatile LogProgress log = new(0, 0, 0, 0);
+    private int regressions;
 
     internal LatestValue<LeadershipStatus> Leadership { get; } = new(LeadershipStatus.Unknown);
 
@@ -16,6 +17,9 @@ internal sealed class RaftStatus
 
     /// <summary>The time until entries that were proposed here are applied.</summary>
     internal Histogram Proposals { get; } = new();
+
+    /// <summary>See <see cref="Core.RaftCore.Regressions"/>.</summary>
+    internal int Regressions { get => Volatile.Read(ref regressions); set => Volatile.Write(ref regressions, value); }
 
     /// <summary>The last, committed and applied indexes. They are replaced together.</summary>
     internal LogProgress Log { get => log; set => log = value; }

@@ -43,5 +43,12 @@ internal sealed class ScriptDisk(IReadOnlyList<PeerId> voters)
         entries.RemoveAll(e => e.Index < meta.Index);
     }
 
+    internal ScriptDisk Copy()
+    {
+        var copy = new ScriptDisk(voters) { HardState = HardState, Snapshot = Snapshot };
+        copy.entries.AddRange(entries);
+        return copy;
+    }
+
     internal void Crash() => Writes.Clear();
 }

@@ -11,12 +11,14 @@ namespace Orchestrator.Tests.Unit.Manager.Raft;
 /// <c>drop FROM TO</c>; <c>settle</c> (persist and deliver until quiet); <c>snapshot N</c>; <c>transfer N TO</c>; <c>state</c>.
 /// <c>read N</c>; <c>forget N</c> (its leader); <c>unreachable N PEER</c>; <c>restart N</c> (with what its disk has);
 /// <c>cut N</c> (what is on the wire from and to N is lost from now on) and <c>heal N</c>;
+/// <c>image N</c> (of its disk) and <c>revert N</c> (it restarts with that);
 /// <c>spare N</c> (one that joins); <c>members N 1,2,3 [learners 4]</c>. Below each line stands, after "> ", what it caused.
 /// </summary>
 internal sealed class ScriptRunner
 {
     private readonly SortedDictionary<ulong, RaftCore> cores = [];
     private readonly Dictionary<ulong, ScriptDisk> disks = [];
+    private readonly Dictionary<ulong, ScriptDisk> images = [];
     private RaftOptions options = new();
     private readonly List<Message> wire = [];
     private readonly HashSet<ulong> cut = [];
@@ -28,11 +30,23 @@ internal sealed class ScriptRunner
         foreach (var line in script.Split('\n').Where(l => l.Length > 0 && !l.StartsWith('>')))
         {
             runner.transcript.Append(line).Append('\n');
-            if (!line.StartsWith('#'))
+            if (!line.StartsWith('#') && !runner.TryUseImage(line.Split(' ')))
                 runner.Obey(line.Split(' ', 3));
         }
 
         return runner.transcript.ToString();
+    }
+
+    private bool TryUseImage(string[] words)
+    {
+        if (words is not [("image" or "revert") and var verb, var number])
+            return false;
+        var n = ulong.Parse(number, CultureInfo.InvariantCulture);
+        if (verb == "image")
+            images[n] = disks[n].Copy();
+        else
+            Boot(n, disks[n] = images[n].Copy());
+        return true;
     }
 
     private void Obey(string[] words)
