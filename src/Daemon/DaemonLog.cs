@@ -125,4 +125,8 @@ internal static partial class DaemonLog
 
     [LoggerMessage(72, LogLevel.Critical, "The data root {Root} was replaced, as by a mount. Exiting at once")]
     public static partial void DataRootReplaced(this ILogger log, string root);
+
+    [LoggerMessage(95, LogLevel.Error,
+        "This host is a clone of node {Node}, and takes no part in the swarm: run \"orch swarm leave --force\", and join it as a new node")]
+    public static partial void IsClone(this ILogger log, string node);
 }

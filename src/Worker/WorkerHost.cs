@@ -235,9 +235,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
         CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
     };
 
-    /// <summary>Runs the node's agent until cancelled. The containers keep running.</summary>
+    /// <summary>Runs the node's agent until cancelled; the containers keep running. Returns if the host is a refused clone.</summary>
     public async Task RunAgentAsync(
-        IDispatcher dispatcher, NodeId node, NodeImages images, VolumePeerConnect peers, IApiForwarding proxy, CancellationToken stop)
+        IDispatcher dispatcher, BootRecord boot, NodeImages images, VolumePeerConnect peers, IApiForwarding proxy, CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
         var taskImages = CreateTaskImages(log, images.PullAsync);
@@ -247,7 +247,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             dispatcher, Executor(log, taskImages),
             new AgentOptions
             {
-                Node = node,
+                Node = boot.Node, Boot = boot,
                 Description = await DescribeAsync(),
                 PathMtu = networks.PathMtu,
                 UsedRanges = UsedRangesAsync,

@@ -17,6 +17,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock guard = new();
+    private int regressions;
 
     internal async Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop)
     {
@@ -26,6 +27,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
             work.Try("checking the daemon's parts", CheckParts);
             work.Try("checking the disks", CheckDisks);
             work.Try("checking for unreadable records", CheckRecords);
+            CheckRegressions(time.GetUtcNow());
             await Task.Delay(PollInterval, time, stop);
         }
     }
@@ -96,6 +98,15 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
             DiskPressurePlan.Evaluate($"{what} {path}", (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes), before));
         conditions.Set(
             ConditionTypes.DiskFull, path, DiskPressurePlan.FindFull($"{what} {path}", usage.AvailableBytes, (usage.Inodes, usage.AvailableInodes)));
+    }
+
+    private void CheckRegressions(DateTimeOffset now)
+    {
+        var count = membership.Node?.Manager.Host?.Regressions ?? 0;
+        if (count > regressions)
+            WentBackNotice.Raise(conditions);
+        regressions = count;
+        WentBackNotice.Expire(conditions, now);
     }
 
     private void CheckRecords()

@@ -26,6 +26,9 @@ internal sealed class NodeFiles
 
     internal NodeCredentialsFile Credentials { get; }
 
+    /// <summary>An empty file that keeps a refused clone from competing with its original again, as after a power cut of both.</summary>
+    internal string CloneMarker => Path.Combine(Identity.Directory, "refused");
+
     internal bool HasJournal => ManagerHost.Exists(dataRoot);
 
     /// <summary>Draws a new member number for an empty journal.</summary>
@@ -59,6 +62,14 @@ internal sealed class NodeFiles
             return;
         if (ManagerHost.EraseJournal(dataRoot, server) is { } left)
             log.JournalNotRemoved(left);
+        DropJournalFiles();
+    }
+
+    /// <summary>Removes the journal's files, and leaves its rows on a server.</summary>
+    internal void DropJournalFiles()
+    {
+        if (!HasJournal)
+            return;
         Directory.Delete(ManagerHost.JournalDirectory(dataRoot), recursive: true);
         FileOps.SyncDirectory(dataRoot);
     }

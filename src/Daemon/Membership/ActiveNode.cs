@@ -17,6 +17,7 @@ using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
+using Orchestrator.Worker.Agent;
 
 namespace Orchestrator.Daemon.Membership;
 
@@ -49,6 +50,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         log = parts.Log;
         loops = new(parts.Time, log, SwarmParts.Jitter);
         Identity = new(files.Identity, identity);
+        Boot = HostBoot.Open(files, Identity, parts.Options.ExecRoot);
         Credentials = new(credentials);
         Engines = new(new(Credentials, parts.Time), leaving.Token);
         Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time);
@@ -70,6 +72,11 @@ internal sealed class ActiveNode : IAsyncDisposable
     internal IdentityHolder Identity { get; }
 
     internal CredentialHolder Credentials { get; }
+
+    internal BootRecord Boot { get; }
+
+    /// <summary>Called when the leader has refused this host as a clone. It must not wait for this member's end.</summary>
+    internal required Action<ActiveNode> Refused { get; init; }
 
     /// <summary>The client for other nodes' containers.</summary>
     internal RemoteEngineClient Engines { get; }
@@ -121,10 +128,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
         parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
-        loops.Start("agent",
-            token => parts.Worker.RunAgentAsync(
-                Managers.Dispatcher, own.NodeId, Manager.Images, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
-            LoopFailurePolicy.Restart);
+        loops.Start("agent", RunAgentAsync, LoopFailurePolicy.Restart);
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
@@ -170,6 +174,12 @@ internal sealed class ActiveNode : IAsyncDisposable
     {
         if (Managers.Others.Count == 0)
             return;
+        if (Boot.HasMoved)
+        {
+            log.LeaveNotReported("no leader has accepted this host's new address, so the node may still run elsewhere");
+            return;
+        }
+
         try
         {
             if (Manager.Host is { } manager)
@@ -206,6 +216,14 @@ internal sealed class ActiveNode : IAsyncDisposable
         authority.Dispose();
         Managers.Dispose();
         leaving.Dispose();
+    }
+
+    private async Task RunAgentAsync(CancellationToken stop)
+    {
+        await parts.Worker.RunAgentAsync(
+            Managers.Dispatcher, Boot, Manager.Images, Managers.ToVolumePeerAsync, parts.RouteProxy, stop);
+        Refused(this);
+        await Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, stop);
     }
 
     /// <summary>Takes the node's part of a session's message: root certificates, removed nodes, role and managers.</summary>

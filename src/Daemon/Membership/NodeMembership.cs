@@ -18,7 +18,7 @@ internal sealed class NodeMembership
     /// <summary>Null while this node is in no cluster. Already set while the node is still joining or creating one.</summary>
     internal ActiveNode? Node { get => member; set => member = value; }
 
-    /// <summary>The reason why the stored membership cannot be read, with the remedy; null if it can be read.</summary>
+    /// <summary>The reason why the stored membership cannot be read or used, with the remedy; null if it can.</summary>
     internal string? Damage { get => damage; set => damage = value; }
 
     /// <summary>The manager on this node, if the API may use it.</summary>

@@ -52,6 +52,8 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// <summary>Faults when a loop fails that the daemon cannot do without. Does not complete otherwise.</summary>
     internal Task Failed => failed.Task;
 
+    private CloneGuard Clones => LazyInitializer.EnsureInitialized(ref field, () => new(parts, files, membership, changeLock));
+
     private ApiException AlreadyMember => new(
         503, membership.Damage ?? "This node is already part of a swarm. Use \"orch swarm leave\" (or \"docker swarm leave\") to leave this swarm and join another one.");
 
@@ -94,6 +96,8 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         try
         {
             member.Identity.FollowAddresses(); // before the cluster port opens, which may listen on one of them
+            if (await Clones.TryEndAsync(member, stop))
+                return;
             if (!identity.Worker)
                 await member.Manager.ResumeAsync(stop);
             await member.OpenAsync(changeLock, failed, stop);
@@ -255,6 +259,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         {
             if (!force)
                 throw new ApiException(503, damage);
+            await Clones.ForgetAsync();
             await parts.RouteProxy.RemoveAsync();
             await parts.Worker.RemoveTasksAsync(CancellationToken.None);
             await parts.Worker.Images.ForgetRegistryAsync();
@@ -294,6 +299,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// <summary>Stops agent and manager. The tasks' containers keep running.</summary>
     public async ValueTask DisposeAsync()
     {
+        await Clones.DisposeAsync();
         if (membership.Node is { } member)
             await EndAsync(member);
     }
@@ -351,7 +357,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     }
 
     private ActiveNode Begin(NodeIdentity identity, NodeCredentials credentials) =>
-        membership.Node = new(parts, files, identity, credentials);
+        membership.Node = new(parts, files, identity, credentials) { Refused = Clones.Refuse };
 
     /// <summary>Ends the member in this process. Its files stay.</summary>
     private async Task EndAsync(ActiveNode member)

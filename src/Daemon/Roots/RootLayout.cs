@@ -20,6 +20,9 @@ internal sealed record RootLayout
     /// <summary>The socket on which the agent calls this node's manager, in the exec root.</summary>
     internal const string ClusterSocketName = "cluster.sock";
 
+    /// <summary>The file in the exec root that tells this boot of the host from others.</summary>
+    internal const string BootIdName = "boot-id";
+
     internal static RootLayout Data { get; } = new()
     {
         Flag = "--data-root",
@@ -48,7 +51,7 @@ internal sealed record RootLayout
         [
             "bridges", "build", "containers", "csi", "files", "forwarding", "netns", "plugins", "userns", "tunnel.key", "cluster.sock",
             "orch.sock", "registry.sock", "shim.sock", "shim.log", "shim.lock", "orch.pid", "proxy.log", "proxy.build", "wireguard",
-            "unfenced", "private.sock", "proxy.launch",
+            "unfenced", "private.sock", "proxy.launch", BootIdName,
         ],
         LegacyMarkers = ["shim.lock", "orch.pid"],
         LegacyFirstFiles = ["shim.log", "orch.sock"],

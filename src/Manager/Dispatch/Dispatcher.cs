@@ -110,7 +110,11 @@ internal sealed class Dispatcher : IDispatcher
         try
         {
             // Sent at once, so that the node can tell a busy leader from one that is gone.
-            yield return new() { SessionId = session.Id, Sequence = NodeFeed.OpeningSequence, Partial = true, Spread = Spread };
+            yield return new()
+            {
+                SessionId = session.Id, Sequence = NodeFeed.OpeningSequence, Partial = true, Spread = Spread,
+                StoredBoot = session.StoredBoot,
+            };
             // A manager that has lost the leadership without knowing it would send a set without the newest tasks, and the node would
             // remove those.
             await session.BeginAsync(() => leases.ConfirmAsync(session.Ended), stop);
@@ -143,6 +147,12 @@ internal sealed class Dispatcher : IDispatcher
 
     public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop)
     {
+        if (request.CloneBoot is { } clone)
+        {
+            sessions.HeardClone(request.NodeId, clone);
+            return Task.FromResult(new HeartbeatReply());
+        }
+
         var period = sessions.Period;
         if (sessions.Heard(request, period))
             registration.Changed();

@@ -56,6 +56,8 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         var (request, state) = (session.Request, cluster.Current);
         if (request.Conditions.Count > 0 && !StoresConditions(state))
             request = request with { Conditions = [] };
+        if (!ClusterCapabilities.NodeBoots.IsAvailable(state.NodeIndex.Managers.Values))
+            request = request with { Description = request.Description with { Boot = null } };
         if (IsStored(request, state.Nodes.GetValueOrDefault(request.NodeId)) && !LacksPath(state, request) && !HasOtherStop(state, request))
             return;
         var offered = request.Description with { TlsInfo = null };
@@ -86,6 +88,11 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
     internal static bool LacksVolumes(ClusterState state, SessionRequest request) => request.Description.Volumes is not null
         && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.Volumes: null }
         && ClusterCapabilities.VolumeInventory.IsAvailable(state.NodeIndex.Managers.Values);
+
+    /// <summary>The same for the node's boot.</summary>
+    internal static bool LacksBoot(ClusterState state, SessionRequest request) => request.Description.Boot is not null
+        && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.Boot: null }
+        && ClusterCapabilities.NodeBoots.IsAvailable(state.NodeIndex.Managers.Values);
 
     /// <summary>The same for the node's number and the other facts about its paths.</summary>
     internal static bool LacksPath(ClusterState state, SessionRequest request) => state.Nodes.GetValueOrDefault(request.NodeId) is { } node

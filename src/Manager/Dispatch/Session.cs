@@ -28,6 +28,15 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
     /// <summary>Protected by the session table's lock.</summary>
     internal ConditionThrottle Conditions { get; } = new(request.Conditions);
 
+    /// <summary>The conditions that the node itself has reported last. Protected by the session table's lock.</summary>
+    internal IReadOnlyList<NodeCondition> Reported { get; set; } = [];
+
+    /// <summary>The conditions that the leader has added to them. Protected by the session table's lock.</summary>
+    internal IReadOnlyList<NodeCondition> Clones { get; set; } = [];
+
+    /// <summary>See <see cref="Assignments.StoredBoot"/>.</summary>
+    internal NodeBoot? StoredBoot { get; init; }
+
     internal void SetDescription(NodeDescription now)
     {
         request = request with { Description = now };

@@ -14,12 +14,17 @@ namespace Orchestrator.Manager.Dispatch;
 /// <param name="leader">The leader's address, if this manager knows it. Agents that call another manager are sent there.</param>
 internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSource ids, TimeProvider time)
 {
+    /// <summary>A manager that leads this soon after its start may have shared a power cut with the nodes.</summary>
+    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(15);
+
     private readonly Lock guard = new();
+    private readonly Dictionary<NodeId, NodeClaim> claims = [];
     private readonly Dictionary<NodeId, Session> open = [];
     private readonly Heartbeats heartbeats = new();
     private readonly List<Session> described = [];
     private readonly long began = time.GetTimestamp();
     private CancellationToken? running;
+    private TimeSpan termBegan;
 
     /// <summary>The time on the clock of all deadlines.</summary>
     internal TimeSpan Now => time.GetElapsedTime(began);
@@ -78,7 +83,8 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             heartbeats.Begin(
                 nodes.Values.Where(n => n.Status.State != NodeState.Down).Select(n => n.Id), Now + Heartbeats.Grace(Period, nodes.Count));
             described.Clear();
-            running = term;
+            claims.Clear();
+            (running, termBegan) = (term, Now);
         }
     }
 
@@ -90,21 +96,39 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
     }
 
     /// <summary>Opens the node's session, which ends its earlier one.</summary>
+    /// <exception cref="RpcException">With <see cref="RpcStatus.AlreadyExists"/>: the caller is a clone of the node.</exception>
     internal Session Open(SessionRequest request, CancellationToken caller)
     {
         var node = request.NodeId;
-        request = request with { Conditions = ConditionLimits.Apply(request.Conditions) };
+        var reported = ConditionLimits.Apply(request.Conditions);
         lock (guard)
         {
             var term = running ?? throw NotLeading();
-            if (!cluster.Current.Nodes.ContainsKey(node))
-                throw new RpcException(RpcStatus.NotFound, $"node {node} is not a member of this cluster");
+            var stored = Require(node);
+            var verdict = Admit(stored, request.Description.Boot);
             if (open.Remove(node, out var older))
                 older.End();
-            var session = new Session(ids.Next(), request, CancellationTokenSource.CreateLinkedTokenSource(term, caller));
+            var clones = claims[node].ListClones(Now);
+            request = request with { Conditions = ConditionLimits.Apply(clones.Concat(reported)) };
+            var session = new Session(ids.Next(), request, CancellationTokenSource.CreateLinkedTokenSource(term, caller))
+            {
+                Reported = reported, Clones = clones,
+                StoredBoot = verdict == ClaimVerdict.Returned ? null : stored.Description?.Boot,
+            };
             open[node] = session;
             heartbeats.Heard(node, Now, Period);
             return session;
+        }
+    }
+
+    /// <summary>A clone that was refused still runs.</summary>
+    internal void HeardClone(NodeId node, NodeBoot clone)
+    {
+        lock (guard)
+        {
+            if (running is null)
+                throw NotLeading();
+            ClaimOf(Require(node)).AddClone(clone.Address, Now, time.GetUtcNow());
         }
     }
 
@@ -113,8 +137,10 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         lock (guard)
         {
             // Only silence marks a node as down, not the end of a stream: its agent opens another session at once.
-            if (open.TryGetValue(node, out var known) && known == session)
-                open.Remove(node);
+            if (!open.TryGetValue(node, out var known) || known != session)
+                return;
+            open.Remove(node);
+            claims.GetValueOrDefault(node)?.Closed(Now);
         }
     }
 
@@ -145,8 +171,14 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             if (heartbeat.Description is { } offered)
                 session.SetDescription(offered);
             session.SetStop(heartbeat.Stop);
-            if (conditions is not null)
-                session.Conditions.Report(conditions, Now);
+            if (claims.TryGetValue(heartbeat.NodeId, out var claim))
+                claim.Heard(session.Request.Description.Boot, Now);
+            var clones = claim?.ListClones(Now) ?? [];
+            if (conditions is not null || !clones.SequenceEqual(session.Clones))
+            {
+                (session.Reported, session.Clones) = (conditions ?? session.Reported, clones);
+                session.Conditions.Report(ConditionLimits.Apply(clones.Concat(session.Reported)), Now);
+            }
 
             // Compared at every heartbeat, so that conditions are also stored after a failed write, or when the last manager was upgraded.
             var state = cluster.Current;
@@ -154,7 +186,8 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
                 && session.Conditions.Take(node.Status.Conditions, Now) is { } due && NodeRegistrar.StoresConditions(state))
                 session.SetDescription(due);
             if (NodeRegistrar.LacksCsiPlugins(state, session.Request) || NodeRegistrar.LacksPath(state, session.Request)
-                || NodeRegistrar.LacksVolumes(state, session.Request) || NodeRegistrar.HasOtherStop(state, session.Request))
+                || NodeRegistrar.LacksVolumes(state, session.Request) || NodeRegistrar.HasOtherStop(state, session.Request)
+                || NodeRegistrar.LacksBoot(state, session.Request))
                 session.HasNewDescription = true;
             if (session.HasNewDescription && !wasListed)
                 described.Add(session);
@@ -215,4 +248,33 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             Trailers = RpcMetadata.Empty.With(DispatcherRpc.LeaderTrailer, address),
         }
         : new(RpcStatus.Unavailable, "this manager is not the leader, and does not know of one");
+
+    private Node Require(NodeId node) => cluster.Current.Nodes.GetValueOrDefault(node)
+        ?? throw new RpcException(RpcStatus.NotFound, $"node {node} is not a member of this cluster");
+
+    /// <summary>The host that the state names gets another period, in which it finds the new leader.</summary>
+    private NodeClaim ClaimOf(Node node)
+    {
+        var isAwaited = termBegan > StartTime && node.Status.State != NodeState.Down;
+        if (!claims.TryGetValue(node.Id, out var claim))
+            claims[node.Id] = claim = new(node, isAwaited ? termBegan + Period : null, Now);
+        return claim;
+    }
+
+    private ClaimVerdict Admit(Node node, NodeBoot? boot)
+    {
+        var claim = ClaimOf(node);
+        var stage = node.Status.ShutdownAt is null ? node.Status.Stop?.Stage ?? StopStage.None : StopStage.Tasks;
+        var verdict = claim.Judge(boot, open.ContainsKey(node.Id), stage, Now, Period);
+        if (verdict == ClaimVerdict.Contested)
+        {
+            heartbeats.Heard(node.Id, Now, Period); // one of the two hosts runs
+            throw new RpcException(RpcStatus.Unavailable, $"node {node.Id} may still run at {claim.Address}: waiting for its heartbeats");
+        }
+
+        if (verdict != ClaimVerdict.Clone)
+            return verdict;
+        claim.AddClone(boot!.Address, Now, time.GetUtcNow());
+        throw new RpcException(RpcStatus.AlreadyExists, $"node {node.Id} runs at {claim.Address}, and this host is a clone of it");
+    }
 }

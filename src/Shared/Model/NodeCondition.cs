@@ -54,6 +54,12 @@ public static class ConditionTypes
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 
+    /// <summary>A second host has the node's identity. The leader raises it, with that host's address as the subject.</summary>
+    public const string NodeCloned = "NodeCloned";
+
+    /// <summary>The node's disk or memory was put back to a snapshot.</summary>
+    public const string NodeWentBack = "NodeWentBack";
+
     /// <summary>The host has AppArmor, but the default profile cannot be loaded, so containers run unconfined.</summary>
     public const string AppArmorFailed = "AppArmorFailed";
 

@@ -158,6 +158,9 @@ public sealed record NodeDescription
     /// </summary>
     public long? HeapLimitBytes { get; init; }
 
+    /// <summary>Not in Docker's API, and not reported by nodes before release 0.14.0.</summary>
+    public NodeBoot? Boot { get; init; }
+
     /// <summary>The CSI plugins that can mount cluster volumes on the host. Not reported by nodes before release 0.11.0.</summary>
     [JsonPropertyName("CSIInfo")] public IReadOnlyList<NodeCsiInfo> CsiInfo { get; init => field = value ?? []; } = [];
 }

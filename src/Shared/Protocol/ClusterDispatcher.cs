@@ -178,7 +178,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
                     if (failure.Status is RpcStatus.Unauthenticated)
                         Drop(done.Peer.Address); // the node may have renewed its certificate since it opened the connection
                     if (failure.Status is RpcStatus.NotFound or RpcStatus.PermissionDenied or RpcStatus.Unauthenticated
-                        or RpcStatus.InvalidArgument)
+                        or RpcStatus.InvalidArgument or RpcStatus.AlreadyExists)
                         throw failure;
                     Refuse(done.Peer, failure.Detail, failure.Trailers[DispatcherRpc.LeaderTrailer]);
                 }

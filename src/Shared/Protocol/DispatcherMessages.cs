@@ -95,6 +95,8 @@ public sealed record Assignments : IWritesEmpty
     /// <summary>In the session's first message: see <see cref="HeartbeatReply.Spread"/>.</summary>
     [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan Spread { get; init; }
+    /// <summary>In the session's first message: the node's boot that the cluster has known until now, if any.</summary>
+    public NodeBoot? StoredBoot { get; init; }
     /// <summary>
     /// All managers of the cluster; null: unchanged. The node stores them, so that it finds another manager when this one is gone.
     /// </summary>
@@ -266,6 +268,9 @@ public sealed record HeartbeatRequest : IWritesEmpty
 
     /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
     public PlannedStop? Stop { get; init; }
+
+    /// <summary>The caller is a refused clone of the node, and has no session. Releases before 0.14.0 refuse the heartbeat.</summary>
+    public NodeBoot? CloneBoot { get; init; }
 
     /// <summary>An empty list of conditions says that all were cleared.</summary>
     bool IWritesEmpty.WritesEmpty(object collection) => true;

@@ -12,6 +12,12 @@ internal static partial class AgentLog
         2, LogLevel.Warning, "Lost the session with the manager: {Reason}; reconnecting in {Delay}. Running tasks are not affected")]
     public static partial void SessionBroke(this ILogger log, string reason, TimeSpan delay);
 
+    [LoggerMessage(80, LogLevel.Error, "The leader refuses this host, which stops its tasks: {Reason}")]
+    public static partial void RefusedAsClone(this ILogger log, string reason);
+
+    [LoggerMessage(81, LogLevel.Warning, "This node has gone back in time: the cluster knows a later state of its disk")]
+    public static partial void WentBack(this ILogger log);
+
     [LoggerMessage(3, LogLevel.Debug, "Task {Task} ({Name}) is {State}")]
     public static partial void TaskStateChanged(this ILogger log, TaskId task, string name, TaskState state);
 

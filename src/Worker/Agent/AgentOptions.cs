@@ -67,6 +67,9 @@ internal sealed record AgentOptions
 
     public string Address { get; init; } = "";
 
+    /// <summary>Null: the node is never taken for a clone, as one of an earlier release (most simulations).</summary>
+    public BootRecord? Boot { get; init; }
+
     /// <summary>The host's conditions, which the agent reports and adds to. Null: it reports none (the simulation).</summary>
     public NodeConditions? Conditions { get; init; }
 

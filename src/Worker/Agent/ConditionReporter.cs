@@ -64,6 +64,12 @@ internal sealed class ConditionReporter(NodeConditions? conditions, TimeProvider
         conditions?.Set(ConditionTypes.ManagerUnreachable, "", null);
     }
 
+    internal void WentBack()
+    {
+        if (conditions is not null)
+            WentBackNotice.Raise(conditions);
+    }
+
     internal void SessionFailed(string reason)
     {
         lostAt ??= time.GetTimestamp();

@@ -69,6 +69,8 @@ internal sealed class HeartbeatSender(
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
                 options.Volumes?.Agent.EndHeartbeat(leaseBegan, reply);
+                if (now.Boot is { } boot)
+                    options.Boot?.Accept(boot);
                 (known, reported) = (now, current);
                 Load.UseSession(SendNow, reply.Spread);
                 conditions.CompareClocks(sent, reply.Time);

@@ -4,9 +4,11 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Agent.Tasks;
+using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -37,8 +39,21 @@ internal sealed class NodeAgent(
     private bool isAlone = true;
     private NodePayloads payloads = NodePayloads.None;
 
-    /// <summary>Runs until cancelled; the containers keep running afterwards.</summary>
+    /// <summary>
+    /// Runs until cancelled; the containers keep running afterwards. It returns only if the leader has refused this host as a clone, and
+    /// has then removed them.
+    /// </summary>
     internal async Task RunAsync(CancellationToken stop)
+    {
+        await RunUntilRefusedAsync(stop);
+        await work.UntilDoneAsync("removing a clone's tasks", () => executor.RemoveStraysAsync(new HashSet<TaskId>(), stop), stop);
+
+        // A clone with the node's memory has its keys too, and would attract its encrypted traffic.
+        if (tunnels.Newest is { } table)
+            await tunnels.TryApplyAsync(new() { Port = table.Port }, stop);
+    }
+
+    private async Task RunUntilRefusedAsync(CancellationToken stop)
     {
         using var slots = new SemaphoreSlim(options.MaxParallel);
         var unreadable = options.Unreadable ?? new CorruptRecordStore(CorruptRecordStore.FolderOf(options.RecordsRoot ?? ""), log);
@@ -61,7 +76,13 @@ internal sealed class NodeAgent(
         if (attached is not null)
             Start("attaching containers to the cluster's networks", token => attached.RunAsync(dispatcher, options.Node, token));
         if (options.Volumes is var (volumes, connect))
-            Start("running volumes", token => volumes.RunAsync(dispatcher, options.Node, connect, token));
+            Start("running volumes", token => volumes.RunAsync(dispatcher, options.Node, UnlessMoved(connect), token));
+        if (options.Boot is { } boot)
+        {
+            work.Try("storing the node's generation", boot.Advance); // before the first session, whose registration then has it
+            Start("storing the node's generation", token => boot.RunAsync(time, token));
+        }
+
         try
         {
             var found = records.Load();
@@ -83,6 +104,15 @@ internal sealed class NodeAgent(
             _ = workers.Start(name, token => work.UntilDoneAsync(name, () => run(token), token));
     }
 
+    /// <summary>A standby cannot tell a clone's copy from that of the primary.</summary>
+    private VolumePeerConnect UnlessMoved(VolumePeerConnect connect) => (node, address, stop) =>
+    {
+        options.Boot?.Refresh();
+        return options.Boot is { HasMoved: true }
+            ? Task.FromException<Stream>(new IOException("this node has a new address, which no leader has accepted yet"))
+            : connect(node, address, stop);
+    };
+
     private async Task HoldSessionsAsync(TaskRunnerServices services, CancellationToken stop)
     {
         var attempt = 0;
@@ -94,6 +124,11 @@ internal sealed class NodeAgent(
                 var applied = await HoldSessionAsync(services, stop);
                 attempt = applied ? 0 : attempt;
                 reason = "the manager closed it";
+            }
+            catch (RpcException refusal) when (refusal.Status == RpcStatus.AlreadyExists)
+            {
+                log.RefusedAsClone(refusal.Detail);
+                return;
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -117,6 +152,7 @@ internal sealed class NodeAgent(
         ulong? last = null;
         try
         {
+            options.Boot?.Refresh();
             var request = new SessionRequest
             {
                 NodeId = options.Node, Description = describer.Current, Address = options.Address, Conditions = conditions.Current,
@@ -127,7 +163,7 @@ internal sealed class NodeAgent(
             {
                 if (sending is null)
                 {
-                    await BeginSessionAsync(batch[0], stop);
+                    await BeginSessionAsync(request, batch[0], stop);
                     sending = heartbeats.SendAsync(batch[0], request, session);
                 }
 
@@ -164,12 +200,18 @@ internal sealed class NodeAgent(
         return sending is not null;
     }
 
-    private async Task BeginSessionAsync(Assignments first, CancellationToken stop)
+    private async Task BeginSessionAsync(SessionRequest request, Assignments first, CancellationToken stop)
     {
         if (!first.Complete && !first.Partial)
             throw new InvalidOperationException("the first message of the session does not contain all assignments");
         log.SessionOpen(first.SessionId);
         conditions.SessionOpened();
+        if (request.Description.Boot is { } boot && options.Boot?.Open(boot, first.StoredBoot) == true)
+        {
+            log.WentBack();
+            conditions.WentBack();
+        }
+
         await reporter.UseSessionAsync(first.SessionId, stop);
         attached?.Begin(first.SessionId);
         payloads = NodePayloads.None; // a session begins with the complete set

@@ -25,6 +25,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
         {
             if (options.PathMtu is { Value: var mtu } && mtu != known.TunnelMtu)
                 known = known with { TunnelMtu = mtu };
+            if (options.Boot is { Current: var boot } && !ReferenceEquals(boot, known.Boot))
+                known = known with { Boot = boot };
             if (options.VolumeInventory is { Current: var volumes } && !ReferenceEquals(volumes, known.Volumes))
                 known = known with { Volumes = volumes };
             if (options.Labels?.Invoke() is { } labels && !Same(labels, known.Engine.Labels))

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Acceptance.Volumes;
 public sealed class StandbyTrustTests
 {
     [Fact]
-    public async Task A_standby_keeps_its_later_writes_from_a_primary_whose_volume_went_back_and_not_from_one_that_restarted()
+    public async Task A_standby_takes_over_from_a_primary_whose_volume_went_back_and_not_from_one_that_restarted()
     {
         await using var lab = await VolumeLab.UpAsync("orch.copies=1", "orch.every=1s");
         var task = await lab.RunningAsync();
@@ -20,11 +20,11 @@ public sealed class StandbyTrustTests
         await RestartAsync($"rm -r {folder} && cp -a {image.At("data")} {folder}");
 
         var kept = await lab.UntilAsync("the kept copy", v => v.FormerCopies is [{ Kind: FormerCopyKind.Diverged, KeptAs: not null }]);
-        Assert.Contains(kept.Problems, problem => problem.Contains($"node {standby} has other data", StringComparison.Ordinal));
-        await lab.CopiedAsync();
-        Assert.Equal("later", await lab.ReadAsync(standby, "data.diverged-1", "row"));
+        Assert.Contains(kept.Problems, problem => problem.Contains($"node {task.Host} has other data", StringComparison.Ordinal));
+        Assert.Equal(standby, (await lab.RunningAsync(epoch: 2)).Host);
+        Assert.Equal("later", await lab.ReadAsync(standby, "data", "row"));
 
-        // With the manager, so that nothing fails over.
+        // With the manager, so that the node is not lost.
         async Task RestartAsync(string script)
         {
             await lab.Hosts.PowerOffAsync(VolumeLab.Manager, task.Host);

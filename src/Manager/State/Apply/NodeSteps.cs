@@ -78,6 +78,7 @@ internal static class NodeSteps
                 Volumes = draft.Has(ClusterCapabilities.VolumeInventory) ? command.Description.Volumes : null,
                 TunnelMtu = draft.Has(ClusterCapabilities.PathMtus) ? command.Description.TunnelMtu : null,
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
+                Boot = draft.Has(ClusterCapabilities.NodeBoots) ? command.Description.Boot : null,
                 CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
             };
             (node, description) = WireGuardSteps.Register(draft, node, description);

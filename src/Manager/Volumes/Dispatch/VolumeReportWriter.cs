@@ -23,17 +23,21 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
            let known = VolumeIncidents.AreStored(state) ? report : report with { StoppedNodes = null }
-           let limited = VolumeReports.Limit(volume, ForAllManagers(state, WithoutWrites(state, known)))
+           let limited = VolumeReports.Limit(volume, ForAllManagers(state, WithoutRelease14(state, known)))
            where VolumeReports.Merge(state, volume, node, limited) is not { } merged
                || !StateJson.Same(volume, merged, StateJson.OwnedVolume)
            select new NodeVolumeReport(node, limited),
     ];
 
-    /// <summary>A manager of release 0.13.0 would drop the member.</summary>
-    private static VolumeReport WithoutWrites(ClusterState state, VolumeReport report) =>
-        report.Status is { } status && !VolumeFilesPlan.IsAvailable(state)
-            ? report with { Status = status with { IsWritten = null } }
-            : report;
+    /// <summary>A manager of release 0.13.0 would drop these members.</summary>
+    private static VolumeReport WithoutRelease14(ClusterState state, VolumeReport report)
+    {
+        if (report.Status is not { } status)
+            return report;
+        var wentBack = status.WentBack && ClusterCapabilities.NodeBoots.IsAvailable(state.NodeIndex.Managers.Values);
+        var isWritten = VolumeFilesPlan.IsAvailable(state) ? status.IsWritten : null;
+        return report with { Status = status with { IsWritten = isWritten, WentBack = wentBack } };
+    }
 
     /// <summary>Leaves out the members that a manager of release 0.11.0 would drop.</summary>
     private static VolumeReport ForAllManagers(ClusterState state, VolumeReport report) =>

@@ -54,7 +54,9 @@ internal static class FailoverRules
             return $"node {name} has no copy of volume {missing.Name} yet, which its tasks use too";
         if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.SnapshotTime).Count() > 1 && ShareSnapshots(state, unit[0], standby))
             return $"the copies of {string.Join(" and ", unit.Select(volume => volume.Name))} on node {name} are of different instants";
-        return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, now)).FirstOrDefault(blocker => blocker is not null);
+        var wentBack = unit.Exists(volume => volume.Status.WentBack);
+        return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, wentBack, now))
+            .FirstOrDefault(blocker => blocker is not null);
     }
 
     /// <summary>The tasks could not start, and a primary that returns would have lost writes for nothing.</summary>
@@ -89,7 +91,7 @@ internal static class FailoverRules
         select versions.First()).FirstOrDefault();
 
     /// <summary>The age of a copy is the span of the writes that it lacks, so it stops growing when the primary falls silent.</summary>
-    private static string? FindPolicyBlocker(ClusterState state, OwnedVolume volume, NodeId standby, DateTimeOffset now)
+    private static string? FindPolicyBlocker(ClusterState state, OwnedVolume volume, NodeId standby, bool wentBack, DateTimeOffset now)
     {
         var status = state.Nodes.GetValueOrDefault(volume.Primary)?.Status;
         var isDown = volume.PrimaryIfUp(state) is null;
@@ -105,6 +107,8 @@ internal static class FailoverRules
             return "a daemon was stopped on purpose, so the node's tasks may still run: switch that host off before a promotion";
         if (FailoverPolicy.MaxAge(volume) is not { } maxAge)
             return isDown || volume.HasLostData ? $"the failover of volume {volume.Name} is manual" : null;
+        if (wentBack)
+            return null; // the primary's own data is older still
         var lastWrite = isDown ? status?.SilentSince ?? volume.Loss?.NoticedAt ?? now : now;
         return volume.CopyOn(standby)!.SnapshotTime is { } instant && lastWrite - instant > maxAge
             ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is of {ProblemType.Time(instant)}, "

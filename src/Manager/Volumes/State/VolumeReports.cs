@@ -90,13 +90,15 @@ internal static class VolumeReports
     };
 
     /// <summary>
-    /// Only an active primary makes copies. The record knows which ones of older epochs still belong to the volume's history.
+    /// Only an active primary makes copies, and one that has gone back names those that it has found. The record knows which ones of older
+    /// epochs still belong to the volume's history.
     /// </summary>
     private static StandbyStatus? MergeStandby(OwnedVolume volume, NodeId node, VolumeStatus reported)
     {
         var stored = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
+        var knowsCopies = reported.ActiveEpoch == volume.Epoch || reported.WentBack;
         return reported.Standbys.FirstOrDefault(standby => standby.Node == node) is not { } status ? stored
-            : reported.ActiveEpoch == volume.Epoch && (status.Epoch == 0 || status.Epoch == volume.Epoch) ? status
+            : knowsCopies && (status.Epoch == 0 || status.Epoch == volume.Epoch) ? status
             : (stored ?? new() { Node = node }) with { Error = status.Error };
     }
 

@@ -61,6 +61,12 @@ public static partial class ClusterCapabilities
         IsUsedBy = spec => spec.Name.Length > ServiceSpecValidation.MaxNameLength && Dialect.IsCompose(spec.Labels),
     });
 
+    /// <summary>Without it, a new leader does not know a node's host, and a newer copy takes over only within its maximum age.</summary>
+    public static ClusterCapability NodeBoots { get; } = Add(new("noticing a node that went back in time", Release14, Managers)
+    {
+        StoredProperties = ["Description.Boot", "Status.WentBack"],
+    });
+
     /// <summary>An older manager would write such data as absent, which means the stored data.</summary>
     public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 

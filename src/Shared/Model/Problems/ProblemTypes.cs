@@ -107,6 +107,8 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work"),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain"),
+        Condition(ConditionTypes.NodeCloned, "has a clone"),
+        Condition(ConditionTypes.NodeWentBack, "has gone back in time"),
         Condition(ConditionTypes.NotificationFailing, "cannot send alerts"),
         Condition(ConditionTypes.PluginDown, "cannot start a plugin"),
         Condition(ConditionTypes.PortConflict, "cannot open a published port", "ports"),

@@ -35,6 +35,9 @@ public sealed record VolumeStatus
     /// <summary>The last time that a replica differed from what its node had received.</summary>
     public ReplicaRepair? Repair { get; init; }
 
+    /// <summary>The primary's data has gone back in time, and a standby has a newer copy. The volume is not active then.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool WentBack { get; init; }
+
     /// <summary>The reason why the primary cannot put the data in place, with what to do.</summary>
     public string? Error { get; init; }
 }

@@ -18,6 +18,12 @@ internal sealed partial class TaskRunner
     /// <summary>If an owned volume is not ready, returns without a new state when something has changed.</summary>
     private async Task BeginStartingAsync(CancellationToken stop)
     {
+        if (services.Options.Boot is { HasMoved: true } boot)
+        {
+            await UntilAcceptedAsync(boot, stop);
+            return;
+        }
+
         if (services.Options.Volumes?.Agent is not { } volumes || volumes.WaitReason(assignment) is not { } reason)
         {
             await ReportAsync(TaskState.Starting, "starting", stop);
@@ -34,6 +40,15 @@ internal sealed partial class TaskRunner
 
         // A bare delay that is cancelled would complete the wait on the thread pool.
         async Task DelayAsync(TimeSpan delay) => await Task.Delay(delay, services.Time, ends.Token);
+    }
+
+    /// <summary>A clone has the records of tasks that the node was about to start.</summary>
+    private async Task UntilAcceptedAsync(BootRecord boot, CancellationToken stop)
+    {
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var ended = await Task.WhenAny(boot.Accepted.UntilAsync(() => !boot.HasMoved, ends.Token), NextMessageAsync(ends.Token));
+        ends.Cancel();
+        await ended;
     }
 
     /// <summary>Returns whether this host has the image; if not, the task was rejected or has to stop.</summary>

@@ -13,11 +13,15 @@ internal sealed class ActiveVolume(
 {
     private static readonly TimeSpan NotifyTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>It passes while the node opens its session and prepares the task, so a standby that is down delays nothing.</summary>
+    private static readonly TimeSpan CompareTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Lock guard = new();
     private readonly VolumeRole first = volume.Stored!;
     private readonly CopyTracking tracking = new(volume);
     private volatile VolumeStatus observed = new();
     private volatile bool isSealed;
+    private volatile bool isComparing = volume.RecoveredEpoch == local.Owner!.Epoch;
 
     internal VolumeContext Context => volume;
 
@@ -30,6 +34,9 @@ internal sealed class ActiveVolume(
 
     /// <summary>The results of the jobs. A member that is null or missing here is reported as the record has it.</summary>
     internal VolumeStatus Observed => observed;
+
+    /// <summary>The daemon has found the data on its disk, and a standby may yet reply that it has a newer copy.</summary>
+    internal bool IsComparing => isComparing;
 
     /// <summary>A final copy is under way, so no container may start, even if the move has been cancelled.</summary>
     internal bool IsSealed
@@ -66,6 +73,7 @@ internal sealed class ActiveVolume(
 
     /// <summary>Runs the jobs until cancelled.</summary>
     internal Task RunAsync(CancellationToken stop) => Task.WhenAll(
+        CompareAsync(stop),
         FollowAsync("renewing a lease", role => role.NeedsLease ? "" : null, token => lease.RunAsync(first, connect, token), stop),
         FollowAsync("tracking a volume's writes", CopyTracking.KeyOf, tracking.RunAsync, stop),
         FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
@@ -103,9 +111,17 @@ internal sealed class ActiveVolume(
         if (kind == CopyKind.Snapshot)
             await lease.PrepareCopyAsync(role, node, connect, stop);
         var request = History.RequestFor(node, role.Record) with { Commit = commit, IsStopping = IsStopping };
-        var (stream, _) = await VolumePeers.CallAsync(connect, role, node, request, stop);
-        History.Accept(node);
-        return stream;
+        try
+        {
+            var (stream, _) = await VolumePeers.CallAsync(connect, role, node, request, stop);
+            History.Accept(node);
+            return stream;
+        }
+        catch (NewerCopyException refusal)
+        {
+            volume.AddFound(refusal.Copy);
+            throw;
+        }
     }
 
     /// <summary>Tells a standby of this node's stop, if there is one.</summary>
@@ -133,6 +149,15 @@ internal sealed class ActiveVolume(
             change(status.Standbys.FirstOrDefault(standby => standby.Node == node) ?? new() { Node = node }),
         ],
     });
+
+    private async Task CompareAsync(CancellationToken stop)
+    {
+        if (!isComparing)
+            return;
+        await volume.Changed.UntilAsync(() => History.IsAcceptedBy(Role.Record.Standbys), CompareTimeout, volume.Services.Time, stop);
+        isComparing = false;
+        volume.Services.Admissions.NotifyAll();
+    }
 
     private VolumePeerRequest Notification()
     {

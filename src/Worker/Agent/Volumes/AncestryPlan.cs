@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
 
@@ -20,6 +21,27 @@ internal static class AncestryPlan
         var bounds = request.Ancestors.Where(ancestor => ancestor.Epoch == replica.Epoch && (ancestor.Node ?? node) == node).ToList();
         return bounds.Exists(bound => bound.Node is null) && bounds.TrueForAll(bound => Covers(bound, replica));
     }
+
+    /// <summary>The standbys' copies with writes that the primary's data lacks. While there is one, the data takes no writes.</summary>
+    /// <param name="found">Copies that standbys have named themselves. Managers that have gone back too do not know them.</param>
+    internal static List<StandbyStatus> FindNewer(VolumeRole? role, VolumeOwner? owner, VolumeState state, IEnumerable<StandbyStatus> found)
+    {
+        if (role is not { IsPrimary: true, Record: var record } || owner is null || !owner.IsOf(record))
+            return [];
+        return [.. found.Concat(record.Status.Standbys).Where(copy => record.Standbys.Contains(copy.Node) && IsNewer(copy, owner, state))];
+    }
+
+    /// <summary>A copy of the data's epoch that this data has not sent.</summary>
+    internal static bool IsUnsent(StandbyStatus copy, VolumeOwner owner, VolumeState state) => copy.Epoch == owner.Epoch
+        && copy.Sequence > (state.MaxUnrecordedSequence ?? state.MaxSequence)
+        && !owner.Sent.Any(sent => sent.Node == copy.Node && sent.Sequence >= copy.Sequence);
+
+    /// <summary>The replica, if it is a later instant than the primary has sent, and the primary would give way to it.</summary>
+    internal static StandbyStatus? FindRefusing(VolumePeerRequest request, NodeId node, CopyMark? replica) =>
+        request is { GivesWay: true, LastSent: { } sent } && replica is { Kind: CopyKind.Snapshot }
+        && (replica.VolumeId, replica.Epoch) == (request.Id, request.Epoch) && replica.Sequence > sent.Sequence
+            ? new() { Node = node, Epoch = replica.Epoch, Sequence = replica.Sequence, SnapshotTime = replica.SnapshotTime }
+            : null;
 
     /// <summary>A sequence number that comes again. It is the only sign that a primary of 0.11.0 has gone back in time.</summary>
     internal static bool Repeats(CopyMark copy, CopyMark? replica) =>
@@ -53,6 +75,15 @@ internal static class AncestryPlan
             SnapshotTime = next.SnapshotTime > last.SnapshotTime ? next.SnapshotTime : last.SnapshotTime,
         }),
     ];
+
+    /// <summary>A copy of an earlier epoch is newer if the standby that took over had gone back in time.</summary>
+    private static bool IsNewer(StandbyStatus copy, VolumeOwner owner, VolumeState state)
+    {
+        if (copy.Epoch < owner.Epoch)
+            return owner.Ancestors.Any(origin => origin.Node is null && origin.Epoch == copy.Epoch && origin.Sequence < copy.Sequence);
+        var isRecorded = !owner.IsReclaimed || owner.Sent.Any(sent => sent.Node == copy.Node);
+        return isRecorded && IsUnsent(copy, owner, state);
+    }
 
     /// <summary>Two histories can reach the same number, but not at the same time. A copy ahead is recorded before it has a time.</summary>
     private static bool Covers(VolumeAncestor bound, CopyMark replica) =>

@@ -13,11 +13,17 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
     /// <summary>The number of sequence numbers that one write to the disk reserves.</summary>
     private const ulong SequenceBlock = 1000;
 
+    /// <summary>After so long without a standby, the data has writes that count for more than those of a newer copy there.</summary>
+    private static readonly TimeSpan MaxUnreached = TimeSpan.FromMinutes(1);
+
     private readonly Lock guard = new();
     private readonly DateTimeOffset startedAt = volume.Services.Time.GetUtcNow();
 
     /// <summary>The nodes that have accepted this data since the daemon's start.</summary>
     private readonly HashSet<NodeId> accepted = [];
+
+    /// <summary>By node id: the time of the first request since the node last accepted one.</summary>
+    private readonly Dictionary<string, long> askedSince = new(StringComparer.Ordinal);
 
     private ulong sequence = first.Sent.Aggregate(volume.State.Current.MaxSequence, (max, sent) => Math.Max(max, sent.Sequence));
 
@@ -28,10 +34,12 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
         var unrecorded = new VolumeAncestor(record.Epoch, state.MaxUnrecordedSequence ?? state.MaxSequence, startedAt);
         lock (guard)
         {
+            askedSince.TryAdd(node.Value, volume.Services.Time.GetTimestamp());
             var unknown = record.Standbys.Where(other => other != node && !accepted.Contains(other));
             return new(volume.Name, record.Id, record.Epoch)
             {
                 LastSent = AncestryPlan.LastSent(owner.Sent, unrecorded, node),
+                GivesWay = !owner.IsReclaimed && volume.Services.Time.GetElapsedTime(askedSince[node.Value]) < MaxUnreached,
                 Ancestors = [.. owner.Ancestors, .. unknown.Select(other => AncestryPlan.LastSent(owner.Sent, unrecorded, other))],
             };
         }
@@ -41,7 +49,19 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
     internal void Accept(NodeId node)
     {
         lock (guard)
-            accepted.Add(node);
+        {
+            askedSince.Remove(node.Value);
+            if (!accepted.Add(node))
+                return;
+        }
+
+        volume.Changed.NotifyAll();
+    }
+
+    internal bool IsAcceptedBy(IReadOnlyList<NodeId> nodes)
+    {
+        lock (guard)
+            return nodes.All(accepted.Contains);
     }
 
     internal ulong NextSequence()

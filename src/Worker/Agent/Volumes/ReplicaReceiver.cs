@@ -91,7 +91,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
             {
                 if (await PrepareAsync(request, ends) is { } refusal)
                 {
-                    await VolumePeers.WriteAsync(stream, new VolumePeerReply(refusal), ends);
+                    await VolumePeers.WriteAsync(stream, refusal, ends);
                     return;
                 }
 
@@ -158,15 +158,18 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         }
     }
 
-    /// <summary>Returns the reason why the node cannot receive a copy; null: it is ready.</summary>
-    private async Task<string?> PrepareAsync(VolumePeerRequest request, CancellationToken stop)
+    /// <summary>Returns the reply of a node that does not receive the copy; null: it is ready.</summary>
+    private async Task<VolumePeerReply?> PrepareAsync(VolumePeerRequest request, CancellationToken stop)
     {
         if (volume.Newest is { IsTarget: true, Record.Move.IsStopping: false }
             && await volume.Containers.DescribeManualWriterAsync(stop) is { } writer)
-            return writer;
+            return new(writer);
         try
         {
             await ReplicaSeed.RunAsync(volume, request, stop);
+            if (volume.Stored is { IsStandby: true } role
+                && AncestryPlan.FindRefusing(request, role.Node, volume.Folder.Replica.Mark) is { } newer)
+                return new("it has a newer copy") { Newer = newer };
             if (volume.Folder.Replica.Mark is { } mark && !AncestryPlan.Supersedes(request, volume.Stored!.Node, mark))
                 await KeepReplicaAsync();
             if (!volume.State.Current.Ancestors.SequenceEqual(request.Ancestors))
@@ -175,7 +178,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or VolumeException)
         {
-            return e.Message;
+            return new(e.Message);
         }
     }
 }

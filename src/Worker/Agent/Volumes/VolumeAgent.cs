@@ -64,6 +64,7 @@ public sealed class VolumeAgent
             {
                 runner.Context.State.Load();
                 runner.Context.Newest = runner.Context.Stored = runner.Context.State.Current.Role;
+                runner.Context.RecoveredEpoch = runner.Context.State.Current.ActiveEpoch;
                 runner.Receiver.Recover();
                 Add(runner);
             }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -6,6 +7,8 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// <summary>The state that the loop of one owned volume shares with its jobs and with the calls of other nodes. Thread-safe.</summary>
 internal sealed class VolumeContext(string name, VolumeServices services)
 {
+    private readonly Lock guard = new();
+    private volatile IReadOnlyList<StandbyStatus> found = [];
     private volatile VolumeRole? newest;
     private volatile VolumeRole? stored;
     private long version;
@@ -31,7 +34,12 @@ internal sealed class VolumeContext(string name, VolumeServices services)
         get => newest;
         set
         {
-            newest = value;
+            lock (guard)
+            {
+                found = value?.HasEpochOf(newest) == true ? [.. found.Where(copy => value.Record.Standbys.Contains(copy.Node))] : [];
+                newest = value;
+            }
+
             Wake();
         }
     }
@@ -47,6 +55,9 @@ internal sealed class VolumeContext(string name, VolumeServices services)
         }
     }
 
+    /// <summary>The epoch that was active on this node when the daemon started; 0: none.</summary>
+    internal ulong RecoveredEpoch { get; set; }
+
     /// <summary>Set when the node's tasks have stopped for its shutdown: the standbys get a copy at once.</summary>
     internal DateTimeOffset? LastCopyAfter { get; set; }
 
@@ -56,6 +67,19 @@ internal sealed class VolumeContext(string name, VolumeServices services)
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
+
+    /// <summary>A standby has refused this data for the sake of its own copy.</summary>
+    internal void AddFound(StandbyStatus copy)
+    {
+        lock (guard)
+            found = [.. found.Where(other => other.Node != copy.Node), copy];
+        Wake();
+    }
+
+    /// <inheritdoc cref="AncestryPlan.FindNewer"/>
+    /// <param name="owner">Read after the role: a copy is noted beside the data before the leader can know of it.</param>
+    internal List<StandbyStatus> FindNewer(VolumeRole? role, VolumeOwner? owner) =>
+        AncestryPlan.FindNewer(role, owner, State.Current, found);
 
     /// <summary>Makes the volume's loop plan and report again.</summary>
     internal void Wake()

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -18,6 +19,9 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
 
     /// <summary>The newest copy of this epoch that the node can have got from the primary's data. Null: the primary is of 0.11.0.</summary>
     public VolumeAncestor? LastSent { get; init; }
+
+    /// <summary>A standby with a later copy than <see cref="LastSent"/> refuses. Otherwise it keeps that copy as diverged.</summary>
+    public bool GivesWay { get; init; }
 
     /// <summary>Null: the copy is committed alone, as a node of 0.11.0 always does.</summary>
     public GroupCommitRequest? Commit { get; init; }
@@ -39,8 +43,17 @@ internal sealed record GroupCommitRequest(string Id, int Volumes);
 /// <param name="Refusal">Null: the lease is granted, or the node is ready for the copy.</param>
 internal sealed record VolumePeerReply(string? Refusal)
 {
+    /// <summary>The copy for whose sake the standby refuses: see <see cref="VolumePeerRequest.GivesWay"/>.</summary>
+    public StandbyStatus? Newer { get; init; }
+
     /// <summary>The volumes whose unchanged copy the node has, without known damage. 0.12.0 names none.</summary>
     public IReadOnlyList<string> Confirmed { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>A standby has refused a copy, because it has a newer one.</summary>
+internal sealed class NewerCopyException(StandbyStatus copy) : IOException("the other node has a newer copy")
+{
+    internal StandbyStatus Copy => copy;
 }
 
 /// <summary>The messages between the volume agents of two nodes: JSON after its length.</summary>
@@ -59,6 +72,8 @@ internal static class VolumePeers
         {
             await WriteAsync(stream, request, stop);
             var reply = await ReadAsync<VolumePeerReply>(stream, stop);
+            if (reply.Newer is { } newer)
+                throw new NewerCopyException(newer with { Node = node });
             return reply.Refusal is { } refusal ? throw new IOException($"the other node refuses: {refusal}") : (stream, reply);
         }
         catch

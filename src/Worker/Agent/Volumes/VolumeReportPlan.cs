@@ -40,7 +40,14 @@ internal static class VolumeReportPlan
 
     private static VolumeStatus? Status(VolumeFacts facts, OwnedVolume record, string? error, VolumeStatus observed)
     {
-        var known = record.Status;
+        var known = record.Status with { WentBack = facts.WentBack };
+        if (facts.WentBack)
+        {
+            // The record's copies come first. They are of one instant in a group, whose other volumes may not have been refused.
+            var standbys = known.Standbys.Where(copy => copy.Epoch > 0).Concat(facts.NewerCopies).DistinctBy(copy => copy.Node);
+            return known with { ActiveEpoch = 0, Move = null, Error = error, Standbys = [.. standbys] };
+        }
+
         if (!facts.IsActive)
             return error is null ? null : known with { ActiveEpoch = facts.IsMissing ? 0 : known.ActiveEpoch, Move = null, Error = error };
         var owner = facts.Local!.Volume.Owner!;
@@ -65,13 +72,9 @@ internal static class VolumeReportPlan
         };
     }
 
-    /// <summary>A copy that this data has not sent is of another history: the disk has gone back in time.</summary>
+    /// <summary>A copy that this data has not sent may be of another history.</summary>
     private static StandbyStatus? WithoutFork(VolumeFacts facts, StandbyStatus? known) =>
-        known is not null && facts.Local!.Volume.Owner is { } owner && known.Epoch == owner.Epoch
-        && known.Sequence > (facts.State.MaxUnrecordedSequence ?? facts.State.MaxSequence)
-        && !owner.Sent.Any(sent => sent.Node == known.Node && sent.Sequence >= known.Sequence)
-            ? new() { Node = known.Node }
-            : known;
+        known is not null && AncestryPlan.IsUnsent(known, facts.Local!.Volume.Owner!, facts.State) ? new() { Node = known.Node } : known;
 
     /// <summary>A standby keeps its last instant when the next copy fails.</summary>
     private static StandbyStatus? Standby(StandbyStatus? observed, StandbyStatus? known) =>

@@ -41,10 +41,13 @@ internal sealed class VolumeRunner : IVolumeGuard
 
     internal ReplicaReceiver Receiver { get; }
 
-    public string? Refusal =>
-        volume.Newest is not { } role ? null
-        : IsSealed(role) ? VolumeStepPlan.Moving(role.Record)
-        : VolumeStepPlan.Refusal(role, volume.State.Current, Local);
+    public string? Refusal => volume.Newest switch
+    {
+        null => null,
+        var role when IsSealed(role) => VolumeStepPlan.Moving(role.Record),
+        var role when WentBack(role) => $"the data of {role.Record.Title} has gone back in time, and a standby has a newer copy",
+        var role => VolumeStepPlan.Refusal(role, volume.State.Current, Local),
+    };
 
     public bool IsInUse => volume.Newest is { IsPrimary: true, Record: { Users.Count: > 0 } or { Move: not null } };
 
@@ -67,6 +70,11 @@ internal sealed class VolumeRunner : IVolumeGuard
             return Refusal ?? (isUser && role.IsStandby ? $"volume {volume.Name} is on another node" : null);
         }
 
+        // The task fails at its mount. While it waited, it would count as a writer and hold up the failover.
+        if (WentBack(role))
+            return null;
+        if (role.NeedsLease && jobs is { Volume.IsComparing: true })
+            return $"the data of volume {volume.Name} is being compared with its standby copies";
         return Refusal ?? (Local?.Owner?.IsOf(role.Record) != true ? $"the data of volume {volume.Name} is not in place yet"
             : role.NeedsLease && !lease.IsHeldFor(role) ? $"this node has no lease for volume {volume.Name}"
             : null);
@@ -134,6 +142,8 @@ internal sealed class VolumeRunner : IVolumeGuard
         }
     }
 
+    private bool WentBack(VolumeRole role) => role.NeedsLease && volume.FindNewer(role, Local?.Owner).Count > 0;
+
     /// <summary>A final move that was taken back still counts until that is on the disk, and until its copy has ended.</summary>
     private bool IsSealed(VolumeRole role) => jobs is { Volume.IsSealed: true }
         || (volume.Stored is { IsPrimary: true, Record.Move.IsFinal: true } stored && role.HasEpochOf(stored));
@@ -179,6 +189,8 @@ internal sealed class VolumeRunner : IVolumeGuard
     /// <summary>Only a primary has a status. Another node's error becomes its condition.</summary>
     private void Report(VolumeFacts facts, VolumeStep step)
     {
+        if (facts.WentBack)
+            WentBackNotice.Raise(services.Conditions);
         var error = facts.Role is { IsPrimary: true } ? null : step.Error;
         services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, error is null ? null : $"volume {volume.Name}: {error}");
         if (ReferenceEquals(facts.Role, volume.Newest))

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
@@ -128,10 +129,15 @@ internal sealed record VolumeFacts
     /// <summary>The reason why the download that the record wants has failed.</summary>
     public string? DownloadError { get; init; }
 
+    /// <summary>See <see cref="AncestryPlan.FindNewer"/>.</summary>
+    public IReadOnlyList<StandbyStatus> NewerCopies { get; init; } = [];
+
+    internal bool WentBack => NewerCopies.Count > 0;
+
     internal bool IsDownloaded => State.Download is { } done && done.Key == RestoreDownloader.KeyOf(Role);
 
     /// <summary>The node is the primary, and has the epoch's data in place.</summary>
-    internal bool IsActive => Role is { IsPrimary: true } role && Local?.Volume.Owner?.IsOf(role.Record) == true;
+    internal bool IsActive => Role is { IsPrimary: true } role && Local?.Volume.Owner?.IsOf(role.Record) == true && !WentBack;
 
     /// <summary>The node is the primary, and the epoch's data was in place but is not any more.</summary>
     internal bool IsMissing =>

@@ -15,13 +15,18 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
     private readonly OwnedVolumeFolder folder = volume.Folder;
 
     /// <summary>The facts without those of the replica and the staged data.</summary>
-    internal async Task<VolumeFacts> ObserveAsync(VolumeRole? role, CancellationToken stop) => new()
+    internal async Task<VolumeFacts> ObserveAsync(VolumeRole? role, CancellationToken stop)
     {
-        Name = volume.Name, Role = role, Local = await store.InspectAsync(volume.Name, stop), State = volume.State.Current,
-        Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored), IsFresh = services.Reporter.HasSession,
-        Kept = store.KeptCopiesOf(volume.Name), Granted = receiver.Granted, HoldsLease = lease.IsHeld,
-        CannotFreeze = lease.Problem is not null, DownloadError = downloader.ErrorOf(role), IsStopping = services.IsStopping,
-    };
+        var local = await store.InspectAsync(volume.Name, stop);
+        return new()
+        {
+            Name = volume.Name, Role = role, Local = local, State = volume.State.Current,
+            Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored), IsFresh = services.Reporter.HasSession,
+            Kept = store.KeptCopiesOf(volume.Name), Granted = receiver.Granted, HoldsLease = lease.IsHeld,
+            CannotFreeze = lease.Problem is not null, DownloadError = downloader.ErrorOf(role), IsStopping = services.IsStopping,
+            NewerCopies = volume.FindNewer(role, local?.Volume.Owner),
+        };
+    }
 
     /// <summary>The caller has the receiver's lock.</summary>
     internal VolumeFacts WithReplica(VolumeFacts facts) => facts with
@@ -43,7 +48,8 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 break;
             case VolumeStepKind.Claim:
                 var record = facts.Role!.Record;
-                await store.ClaimAsync(new() { Name = volume.Name, Labels = LabelsOf(record) }, new(record.Id, record.Epoch));
+                var owner = new VolumeOwner(record.Id, record.Epoch) { IsReclaimed = record.IsActive };
+                await store.ClaimAsync(new() { Name = volume.Name, Labels = LabelsOf(record) }, owner);
                 break;
             case VolumeStepKind.StageReplica:
                 await StageReplicaAsync(facts, facts.Replica!, stop);

@@ -18,7 +18,7 @@ internal static class VolumeStepPlan
     internal static VolumeStep Next(VolumeFacts facts)
     {
         // First, because it needs no free space.
-        if (facts.Local is { Volume.Owner: { } owner, Mounted.Count: > 0 } && MustKill(facts, owner))
+        if (facts.Local is { Volume.Owner: { } owner, Mounted.Count: > 0 } && (facts.WentBack || MustKill(facts, owner)))
             return new(VolumeStepKind.KillContainers);
         if (facts.Role is not null && !facts.IsStored)
             return new(VolumeStepKind.StoreRecord);
@@ -64,6 +64,10 @@ internal static class VolumeStepPlan
 
     internal static string Moving(OwnedVolume record) => $"{record.Title} is moving to another node";
 
+    private static string Outdated(VolumeRole role) =>
+        "its data there has gone back in time, and takes no writes while a standby has a newer copy. That copy takes over when its node "
+        + $"is ready. 'orch volume promote {role.Record.Name} --from {role.Node}:{role.Record.Name}' goes on with the old data instead";
+
     private static bool IsAwaited(VolumeFacts facts, StoredVolume staged) =>
         facts is { IsActive: false, Role.IsPrimary: true }
         && (staged.Owner?.IsOf(facts.Role.Record) ?? (staged.Name != facts.Name && staged.Name == facts.Role.Record.Origin.Copy));
@@ -88,6 +92,8 @@ internal static class VolumeStepPlan
     {
         if (facts.IsRemoved)
             return new(VolumeStepKind.Wait);
+        if (facts.WentBack)
+            return new(VolumeStepKind.Wait) { Error = Outdated(facts.Role!) };
 
         // Managers of release 0.11.0 do not adopt a later epoch when their state has been restored from a backup.
         if (facts.Local?.Volume.Owner is { } newer && newer.Id == record.Id && newer.Epoch > record.Epoch)

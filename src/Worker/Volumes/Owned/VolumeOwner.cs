@@ -21,6 +21,9 @@ internal sealed record VolumeOwner(string Id, ulong Epoch)
     /// <summary>For each node, the last copy of this data that it was sent.</summary>
     public IReadOnlyList<VolumeAncestor> Sent { get; init => field = value ?? []; } = [];
 
+    /// <summary>The epoch was active before the data got this mark, so <see cref="Sent"/> lacks the copies until then.</summary>
+    public bool IsReclaimed { get; init; }
+
     /// <summary>See <see cref="VolumeStatus.Damage"/>.</summary>
     public string? Damage { get; init; }
 

@@ -10,16 +10,21 @@ namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 
 /// <summary>
 /// A manager and three <see cref="SimulatedNode"/>s with a database that appends each write to its two volumes. Every write checks that
-/// there is one writer, and that the volumes are of one instant.
+/// there is one writer, that the volumes are of one instant, and that the cluster knows no newer copy.
 /// </summary>
 internal sealed class DatabaseLab : ILogger, IDisposable
 {
+    internal const string CloneAddress = "10.0.0.99";
+
     private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(700);
 
     /// <summary>In memory if possible, because the nodes sync every change.</summary>
     private readonly string root = Path.Combine(Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"orch-{Guid.NewGuid():N}");
     private readonly HashSet<string> acknowledged = [];
+    private readonly List<(int Number, ulong Epoch)> primaryWrites = [];
     private readonly ServiceId service;
+    private SimulatedNode? clone;
+    private bool hasRolledBack;
     private Exception? broken;
     private int writes;
 
@@ -108,11 +113,29 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     /// <summary>The writes that only this disk had are not orch's loss.</summary>
     internal void RollBackDisk(SimulatedNode node)
     {
+        RollBackDiskAndWait(node);
+        node.Start();
+    }
+
+    /// <summary>The same, but the node stays off.</summary>
+    internal void RollBackDiskAndWait(SimulatedNode node)
+    {
+        hasRolledBack = true;
         node.PowerOff();
         CheckDisks();
         Replace(node.Disk, $"{root}/snapshots/{node.Number}");
         acknowledged.IntersectWith(Stored);
-        node.Start();
+    }
+
+    /// <summary>Boots the snapshot of the node's disk beside the node. Every write checks that it runs no task and calls no node.</summary>
+    internal SimulatedNode BootClone(SimulatedNode node)
+    {
+        clone?.PowerOff();
+        Replace($"{root}/clone", $"{root}/snapshots/{node.Number}");
+        return clone = new(Lab, node.Number, $"{root}/clone", Refuse, this, CloneAddress);
+
+        Task<Stream> Refuse(NodeId to, string address, CancellationToken stop) =>
+            throw (broken = new InvalidOperationException($"the clone calls {to}"));
     }
 
     public void Dispose() => Directory.Delete(root, recursive: true);
@@ -156,6 +179,8 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         if (broken is not null)
             throw broken;
         Assert.True(MayFork || Nodes.Sum(node => node.Writers) <= 1, "two tasks write");
+        Assert.False(clone is { Writers: > 0 }, "the clone runs a task");
+        Assert.False(!MayFork && !hasRolledBack && Nodes.Exists(node => node.WentBack), "a node is taken for one that has gone back");
         Assert.False(IsFaultless && !MayFreeze && Nodes.Exists(node => node.IsFrozen), "a planned step has frozen the task");
         foreach (var node in Nodes.Where(node => node.Writers > 0 && !IsIdle))
         {
@@ -163,12 +188,22 @@ internal sealed class DatabaseLab : ILogger, IDisposable
             Assert.True(rows.Count == 1, $"the volumes on {node.Id} are of different instants");
             Assert.False(IsFaultless && rows[0].AsSpan().Count(' ') != writes, $"the task on {node.Id} lacks a write");
             WriteTimes[++writes] = Lab.Now;
+            if (!MayFork && Lab.State.Volumes.GetValueOrDefault("data") is { } record && record.Primary == node.Id)
+                CheckNoNewerCopy(record, rows[0]);
             foreach (var volume in SimulatedNode.Volumes)
             {
                 Rows.Write(node.DataOf(volume), $"{rows[0]}{writes} ");
                 acknowledged.Add($"{volume} {writes}");
             }
         }
+    }
+
+    private void CheckNoNewerCopy(OwnedVolume record, string rows)
+    {
+        var copied = record.Status.Standbys.Where(copy => copy.Epoch == record.Epoch).Max(copy => copy.SnapshotTime);
+        var (last, _) = primaryWrites.FindLast(write => write.Epoch == record.Epoch && WriteTimes[write.Number] < copied);
+        Assert.True(last == 0 || rows.Split(' ').Contains($"{last}"), $"the task lacks write {last}, which a standby is known to have");
+        primaryWrites.Add((writes, record.Epoch));
     }
 
     private async Task<Stream> ConnectAsync(NodeId from, NodeId to, CancellationToken stop)

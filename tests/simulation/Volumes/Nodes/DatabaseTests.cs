@@ -25,24 +25,19 @@ public sealed class DatabaseTests
     [Fact]
     public void The_same_seed_gives_the_same_history() => Assert.Equal(Simulate(7, Disturb), Simulate(7, Disturb));
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_standby_that_was_replaced_in_its_absence_keeps_its_copy_only_if_the_primary_has_gone_back(bool goesBack)
+    [Fact]
+    public void A_standby_that_was_replaced_in_its_absence_deletes_its_copy()
     {
         using var db = new DatabaseLab(1, copies: 1) { IsFaultless = false };
         db.Rest();
-        db.SnapshotDisk(db.Primary);
         db.Lab.RunFor(TimeSpan.FromSeconds(33));
         var standby = db.Nodes.Single(node => node.Id == db.Volume.Standbys[0]);
         standby.PowerOff();
-        if (goesBack)
-            db.RollBackDisk(db.Primary);
         db.Lab.Until(_ => !db.Volume.Standbys.Contains(standby.Id), TimeSpan.FromMinutes(6), "the standby is replaced");
         standby.Start();
         db.Lab.RunFor(TimeSpan.FromSeconds(30));
         db.CheckDisks();
-        Assert.Equal(goesBack ? "data.diverged-1" : null, db.Volume.FormerCopies.SingleOrDefault()?.KeptAs);
+        Assert.Empty(db.Volume.FormerCopies);
     }
 
     [Theory]
@@ -133,8 +128,17 @@ public sealed class DatabaseTests
     private (string, Action)[] Planned(DatabaseLab db, SimulatedNode node) =>
     [
         ("shut down", node.ShutDown), ("stop the daemon", node.StopDaemon), ("back up the swarm", () => backup = db.Lab.State),
-        ("move", () => db.Lab.Do(now => new MoveVolume("data", node.Id, 0) { At = now })),
+        ("move", () => db.Lab.Do(now => new MoveVolume("data", node.Id, 0) { At = now })), ("clone", () => Clone(db, node)),
     ];
+
+    /// <summary>The node has to send heartbeats, or its snapshot would replace it.</summary>
+    private static void Clone(DatabaseLab db, SimulatedNode node)
+    {
+        Heal(db);
+        db.Lab.RunFor(TimeSpan.FromSeconds(15));
+        var clone = db.BootClone(node);
+        db.Lab.Until(_ => clone.IsRefused, TimeSpan.FromSeconds(20), "the clone is refused");
+    }
 
     private static void RunOne(DatabaseLab db, SimulatedNode node, (string Name, Action Run)[] operations)
     {

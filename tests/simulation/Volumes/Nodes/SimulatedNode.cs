@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime.Client;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Liveness;
+using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Engine.Containers;
@@ -23,9 +25,12 @@ internal sealed class SimulatedNode : IContainerAccess
     private CancellationTokenSource ends = new();
     private SimulatedShim shim;
     private Daemon daemon = null!;
+    private DateTimeOffset bootedAt;
 
-    internal SimulatedNode(LivenessLab lab, int number, string root, VolumePeerConnect connect, ILogger log)
+    /// <param name="address">Null: that of its number.</param>
+    internal SimulatedNode(LivenessLab lab, int number, string root, VolumePeerConnect connect, ILogger log, string? address = null)
     {
+        (Address, bootedAt) = (address ?? $"10.0.0.{number}", lab.Now);
         (this.lab, Number, Disk, this.connect, this.log) = (lab, number, root, connect, log);
         (host, shim) = (lab.Join(number), new(lab.Time));
         host.Mounting = MountAsync;
@@ -38,6 +43,14 @@ internal sealed class SimulatedNode : IContainerAccess
     internal NodeId Id => LivenessLab.Id(Number);
 
     internal string Disk { get; }
+
+    internal string Address { get; set; }
+
+    /// <summary>The leader has refused this host as a clone.</summary>
+    internal bool IsRefused => daemon.Running.IsCompletedSuccessfully;
+
+    /// <summary>The daemon has noticed that the node has gone back in time.</summary>
+    internal bool WentBack => daemon.Agent.Services.Conditions.Current.Any(condition => condition.Type == ConditionTypes.NodeWentBack);
 
     internal bool HasDaemon => !ends.IsCancellationRequested;
 
@@ -64,15 +77,18 @@ internal sealed class SimulatedNode : IContainerAccess
         });
         store.Recover([.. host.Running.Select(task => new RecoveredVolumeUser(task.Value, Running: true, Volumes))]);
         var suspension = new LeaseSuspension(SuspensionFile, lease => new FreezerShimClient(shim).TrySetLeaseAsync(lease, default));
+        var conditions = new NodeConditions(lab.Time);
         var agent = new VolumeAgent(new(
-            store, this, new(shim) { Suspension = suspension }, new(lab.Time), $"{Disk}/state", new(Disk, lab.Time), shim.BootTime,
+            store, this, new(shim) { Suspension = suspension }, conditions, $"{Disk}/state", new(Disk, lab.Time), shim.BootTime,
             lab.Time, log) { Engine = new SimulatedCopyEngine(lab.Time) });
         agent.Recover(new($"{Disk}/corrupt", log));
         var stop = new StopSequence(new(agent, suspension, shim.BootTime), new(lab.Time, log));
+        Directory.CreateDirectory(Disk);
         ends = new();
         var running = lab.AgentOf(Number, host, plain => plain with
         {
-            Address = $"{plain.Address}:2377", Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks",
+            Address = $"{Address}:2377", Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks", Conditions = conditions,
+            Boot = new(Id, $"{Disk}/generation", $"{bootedAt.Ticks}", () => Address),
         }).RunAsync(ends.Token);
         daemon = new(store, agent, stop, running);
     });
@@ -95,7 +111,7 @@ internal sealed class SimulatedNode : IContainerAccess
         KillDaemon();
         lab.Act(() => host.Running.ToList().ForEach(task => host.Exit(task, 137)));
         File.Delete(SuspensionFile);
-        shim = new(lab.Time);
+        (shim, bootedAt) = (new(lab.Time), lab.Now);
     }
 
     internal void ShutDown()

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
@@ -50,6 +51,43 @@ public sealed class AncestryPlanTests
         Assert.True(AncestryPlan.Supersedes(request, Standby, Mark(5, 50)));
         Assert.False(AncestryPlan.Supersedes(request, Standby, Mark(6, 60)));
         Assert.True(AncestryPlan.Supersedes(request, Other, Mark(6, 60)));
+    }
+
+    [Theory]
+    [InlineData(2, 5, false)]
+    [InlineData(2, 6, true)]
+    [InlineData(1, 40, false)]
+    [InlineData(1, 41, true)]
+    public void A_copy_is_newer_if_the_data_has_neither_sent_it_nor_descends_from_it(ulong epoch, ulong sequence, bool isNewer)
+    {
+        var owner = new VolumeOwner("id", 2) { Ancestors = [new(1, 40, At(1))], Sent = [Sent(Standby, 5, 50) with { Epoch = 2 }] };
+        Assert.Equal(isNewer, HasNewer(owner, new() { Node = Standby, Epoch = epoch, Sequence = sequence }));
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Data_that_was_claimed_again_is_not_expected_to_know_its_copies(bool isReclaimed, bool isNewer) =>
+        Assert.Equal(isNewer, HasNewer(new("id", 2) { IsReclaimed = isReclaimed }, new() { Node = Standby, Epoch = 2, Sequence = 9 }));
+
+    [Theory]
+    [InlineData(true, 6, true)]
+    [InlineData(true, 5, false)]
+    [InlineData(false, 6, false)]
+    public void A_standby_refuses_for_the_sake_of_a_later_copy_only_a_primary_that_gives_way(bool givesWay, ulong sequence, bool refuses)
+    {
+        var request = new VolumePeerRequest("data", "id", 1) { LastSent = Sent(Standby, 5, 50), GivesWay = givesWay };
+        Assert.Equal(refuses, AncestryPlan.FindRefusing(request, Standby, Mark(sequence, 60)) is not null);
+    }
+
+    private static bool HasNewer(VolumeOwner owner, StandbyStatus copy)
+    {
+        var record = new OwnedVolume
+        {
+            Name = "data", Id = "id", Epoch = 2, Primary = Other, Origin = new() { Kind = VolumeOriginKind.Failover }, Standbys = [Standby],
+            Status = new() { Standbys = [copy] },
+        };
+        return AncestryPlan.FindNewer(new(Other, new() { Volume = record }), owner, new(), []).Count > 0;
     }
 
     private static bool Supersedes(IReadOnlyList<VolumeAncestor> sent, CopyMark replica, ulong unrecorded = 0) => AncestryPlan.Supersedes(
