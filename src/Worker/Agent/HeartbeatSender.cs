@@ -71,6 +71,8 @@ internal sealed class HeartbeatSender(
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
                 options.Volumes?.Agent.EndHeartbeat(leaseBegan, reply);
+                if (now.Boot is { } boot)
+                    options.Boot?.Accept(boot);
                 (known, reported, capacity) = (now, current, heartbeat.Capacity ?? capacity);
                 Load.UseSession(SendNow, reply.Spread);
                 conditions.CompareClocks(sent, reply.Time);

@@ -6,6 +6,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Liveness;
+using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Engine.Containers;
@@ -25,9 +26,12 @@ internal sealed class SimulatedNode : IContainerAccess
     private CancellationTokenSource ends = new();
     private SimulatedShim shim;
     private Daemon daemon = null!;
+    private DateTimeOffset bootedAt;
 
-    internal SimulatedNode(LivenessLab lab, int number, string root, VolumePeerConnect connect, ILogger log)
+    /// <param name="address">Null: that of its number.</param>
+    internal SimulatedNode(LivenessLab lab, int number, string root, VolumePeerConnect connect, ILogger log, string? address = null)
     {
+        (Address, bootedAt) = (address ?? $"10.0.0.{number}", lab.Now);
         (this.lab, Number, Disk, this.connect, this.log) = (lab, number, root, connect, log);
         (host, shim) = (lab.Join(number), new(lab.Time));
         (host.Mounting, host.Disk) = (MountAsync, Device.UntilAwakeAsync);
@@ -42,6 +46,14 @@ internal sealed class SimulatedNode : IContainerAccess
     internal string Disk { get; }
 
     internal FailingDisk Device { get; } = new();
+
+    internal string Address { get; set; }
+
+    /// <summary>The leader has refused this host as a clone.</summary>
+    internal bool IsRefused => daemon.AgentRun.IsCompletedSuccessfully;
+
+    /// <summary>The daemon has noticed that the node has gone back in time.</summary>
+    internal bool WentBack => daemon.Agent.Services.Conditions.Current.Any(condition => condition.Type == ConditionTypes.NodeWentBack);
 
     internal bool HasDaemon => !ends.IsCancellationRequested;
 
@@ -68,23 +80,25 @@ internal sealed class SimulatedNode : IContainerAccess
         });
         store.Recover([.. host.Running.Select(task => new RecoveredVolumeUser(task.Value, Running: true, Volumes))]);
         var suspension = new LeaseSuspension(SuspensionFile, lease => new FreezerShimClient(shim).TrySetLeaseAsync(lease, default));
+        var conditions = new NodeConditions(lab.Time);
         var agent = new VolumeAgent(new(
-            store, this, new(shim) { Suspension = suspension }, new(lab.Time), $"{Disk}/state", new(Disk, lab.Time), shim.BootTime,
+            store, this, new(shim) { Suspension = suspension }, conditions, $"{Disk}/state", new(Disk, lab.Time), shim.BootTime,
             lab.Time, log) { Engine = new SimulatedCopyEngine(lab.Time, Device) });
         agent.Recover(new($"{Disk}/corrupt", log));
         var stop = new StopSequence(new(agent, suspension, shim.BootTime), new(lab.Time, log));
+        Directory.CreateDirectory(Disk);
         ends = new();
-        var (conditions, token) = (new NodeConditions(lab.Time), ends.Token);
+        var token = ends.Token;
         var monitor = new DiskMonitor(new(Id.Value, $"{DiskUses.DataRoot},{DiskUses.Volumes}"), conditions, new(lab.Time, log))
         {
             Check = _ => Device.CheckAsync(token), IsAwaited = () => false, OnStall = () => null,
         };
         var running = lab.AgentOf(Number, host, plain => plain with
         {
-            Address = $"{plain.Address}:2377", Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks",
-            Conditions = conditions,
+            Address = $"{Address}:2377", Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks", Conditions = conditions,
+            Boot = new(Id, $"{Disk}/generation", $"{bootedAt.Ticks}", () => Address),
         }).RunAsync(ends.Token);
-        daemon = new(store, agent, stop, Task.WhenAll(running, monitor.RunAsync(token)));
+        daemon = new(store, agent, stop, running, Task.WhenAll(running, monitor.RunAsync(token)));
     });
 
     /// <summary>The containers and the shim stay.</summary>
@@ -106,7 +120,7 @@ internal sealed class SimulatedNode : IContainerAccess
         lab.Act(() => host.Running.ToList().ForEach(task => host.Exit(task, 137)));
         lab.Act(Device.Repair);
         File.Delete(SuspensionFile);
-        shim = new(lab.Time);
+        (shim, bootedAt) = (new(lab.Time), lab.Now);
     }
 
     internal void ShutDown()
@@ -154,5 +168,5 @@ internal sealed class SimulatedNode : IContainerAccess
         }
     }
 
-    private sealed record Daemon(VolumeStore Store, VolumeAgent Agent, StopSequence Stop, Task Running);
+    private sealed record Daemon(VolumeStore Store, VolumeAgent Agent, StopSequence Stop, Task AgentRun, Task Running);
 }
