@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Client;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -12,6 +13,7 @@ using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.OneOffs;
 using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Cleanup;
 using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Engine.Containers;
@@ -19,6 +21,7 @@ using Orchestrator.Worker.Engine.Containers.AppArmor;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Logs.Archive;
 using Orchestrator.Worker.Engine.Containers.Paths;
+using Orchestrator.Worker.Engine.Disk;
 using Orchestrator.Worker.Engine.Events;
 using Orchestrator.Worker.Engine.ManagedPlugins;
 using Orchestrator.Worker.Images;
@@ -67,10 +70,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
         Unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), logs.CreateLogger<CorruptRecordStore>());
         agentRoot = Path.Combine(options.DataRoot, "agent");
         epoch = new EndpointEpoch(agentRoot);
+        Reserve = new(options.DataRoot, Path.Combine(agentRoot, "reserve"));
         Volumes = new VolumeStore(new VolumeStoreOptions
         {
             Root = Path.Combine(options.DataRoot, "volumes"), Time = options.Time, Log = logs.CreateLogger<VolumeStore>(),
             OnEvent = e => events.Publish("volume", e.Action, e.Name, e.Attributes), Plugins = plugins,
+            Space = images.Content.Space, Reserve = Reserve,
         });
         attached = new AttachedContainers(() => Containers!.Snapshots(), options.Time, logs.CreateLogger<AttachedContainers>())
         {
@@ -122,7 +127,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
         clusterVolumes = new(options, Containers, services, Plugins);
         Stop = new(new(OwnedVolumes, suspension, BootTimer.Now), new(options.Time, logs.CreateLogger<NodeAgent>()));
         Id = EngineId.LoadOrCreate(options.DataRoot);
-        BuildRunner = new BuildStepRunner(services, Path.Combine(options.ExecRoot, "build"));
+        BuildSteps = new(
+            new BuildStepRunner(services, Path.Combine(options.ExecRoot, "build")), runtime, images.Content.Space, options.Time);
         TaskLogs = new HostTaskLogs(Containers, LogArchive, events);
         ArchivedLogs = new HostArchivedLogs(LogArchive, Containers.Snapshots, services.Root);
         loops = new LoopSupervisor(options.Time, logs.CreateLogger<LoopSupervisor>(), Jitter)
@@ -148,7 +154,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Null until the agent has started.</summary>
     public OneOffRunner? OneOffs { get; private set; }
 
-    public IBuildRunner BuildRunner { get; }
+    public IBuildRunner BuildRunner => BuildSteps;
     public AppArmorHost AppArmor { get; }
     public CdiRegistry Cdi { get; }
 
@@ -173,6 +179,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>The settings in force.</summary>
     public EngineSettings Settings => settings;
+
+    internal GuardedBuildRunner BuildSteps { get; }
+    internal RecordReserve Reserve { get; }
 
     /// <summary>Faults when a loop that owns state has failed. Does not complete otherwise.</summary>
     public Task Failed => loops.Failed;
@@ -345,7 +354,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private ContainerTaskExecutor Executor(ILogger log, TaskImages images) => new(Containers, networks, images, epoch, log)
     {
-        NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts,
+        NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts, Reserve = Reserve,
         Configure = network => HostNetworkList.Configure(network, options.DataRoot, Unreadable),
     };
 
@@ -377,21 +386,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
         loops.Start("host network", networks.WatchAsync, LoopFailurePolicy.Restart);
         loops.Start("host firewall", networks.Firewall.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, LoopFailurePolicy.Restart);
-        loops.Start("build cache", TrimBuildCacheAsync, LoopFailurePolicy.Restart);
+        var cache = new BuildCacheCleanup(this, options.Time, logs.CreateLogger<WorkerHost>());
+        loops.Start("build cache", cache.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("idle memory", token =>
             IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.DaemonBurst, options.Time, token), LoopFailurePolicy.Restart);
         await Containers.ResumeAsync();
         await EndOneOffsAsync(stop); // their clients were connected to the last daemon
-    }
-
-    private Task TrimBuildCacheAsync(CancellationToken stop)
-    {
-        var log = logs.CreateLogger<WorkerHost>();
-        return Builds.Trimming.RunAsync(new("build cache", options.Time, log), async () =>
-        {
-            if (settings.BuildCache is { } limits && await Builds.TrimBuildCacheAsync(limits, stop) is > 0 and var freed)
-                log.BuildCacheTrimmed(freed);
-        }, stop);
     }
 
     internal static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);

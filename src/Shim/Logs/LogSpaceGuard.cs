@@ -1,6 +1,7 @@
 using System.Buffers;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Disks;
 
 namespace Orchestrator.Shim.Logs;
 
@@ -11,8 +12,6 @@ namespace Orchestrator.Shim.Logs;
 /// <param name="readDisk">Reads the file system of the log.</param>
 internal sealed class LogSpaceGuard(LogTarget target, TimeProvider time, Func<FileSystemUsage> readDisk)
 {
-    /// <summary>A disk is low with less than a tenth free, and a large one with less than this.</summary>
-    private const long MaxReserve = 10L << 30;
     private const int SharesOfFreeSpace = 16;
     private const long MinShare = 32 << 10, MaxStride = 1 << 20;
 
@@ -32,7 +31,9 @@ internal sealed class LogSpaceGuard(LogTarget target, TimeProvider time, Func<Fi
             return null;
         var disk = readDisk();
         var share = Math.Max(disk.AvailableBytes / SharesOfFreeSpace, MinShare);
-        var isLow = disk.AvailableBytes < Math.Min(disk.Bytes / 10, MaxReserve);
+
+        // A log that stayed at the floor would leave no space for pulls and builds.
+        var isLow = DiskFloor.BytesAbove(disk) < DiskFloor.Bytes(disk);
         (writtenWhileLow, uncheckedBytes) = (isLow ? writtenWhileLow + uncheckedBytes : 0, 0);
         stride = Math.Clamp(share / SharesOfFreeSpace, MinShare, MaxStride);
         if (writtenWhileLow < share)

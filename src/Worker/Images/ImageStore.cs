@@ -102,6 +102,13 @@ public sealed class ImageStore : IImageLayers, IDisposable
         await ReleaseOneAsync(holderId, stop);
     }
 
+    /// <summary>Releases all images of an ended task's container. That does not count as their use.</summary>
+    internal void ReleaseEnded(string containerId)
+    {
+        foreach (var held in content.Holders.All.Where(holder => holder.HolderId.Split('+')[0] == containerId).ToList())
+            content.Holders.Remove(held.HolderId);
+    }
+
     private ValueTask ReleaseOneAsync(string holderId, CancellationToken stop)
     {
         if (content.Holders.Find(holderId) is not { } held || !content.Holders.Remove(holderId))

@@ -14,15 +14,12 @@ internal static class VolumePruning
     internal static async Task<(IReadOnlyList<string> Removed, long Bytes)> PruneAsync(
         this VolumeStore store, bool named, VolumeFilter filter, Func<string, bool> isClaimed, CancellationToken stop)
     {
-        bool IsHeld(string name) =>
-            isClaimed(name) || store.Guards.GetValueOrDefault(name) is { IsInUse: true } || store.Find(name)?.Volume.Kept is not null;
-
-        var unused = VolumePrunePlan.Build(store.List(), named, filter).Where(name => !IsHeld(name)).ToList();
+        var unused = ListUnused(store, named, filter, isClaimed);
         var (removed, bytes) = (new List<string>(), 0L);
         foreach (var name in unused.Except(await FindNeededAsync(store, unused, stop), StringComparer.Ordinal))
         {
             var size = await store.SizeAsync(name, stop);
-            if (IsHeld(name) || !await store.RemoveUnusedAsync(name, stop))
+            if (IsHeld(store, name, isClaimed) || !await store.RemoveUnusedAsync(name, stop))
                 continue;
             removed.Add(name);
             bytes += size;
@@ -30,6 +27,27 @@ internal static class VolumePruning
 
         return (removed, bytes);
     }
+
+    /// <summary>The volumes that a prune of all, without filters, would remove.</summary>
+    internal static async Task<IReadOnlyCollection<string>> ListPrunableAsync(
+        this VolumeStore store, Func<string, bool> isClaimed, CancellationToken stop)
+    {
+        var unused = ListUnused(store, named: true, new(), isClaimed);
+        try
+        {
+            return [.. unused.Except(await FindNeededAsync(store, unused, stop), StringComparer.Ordinal)];
+        }
+        catch (VolumeException)
+        {
+            return []; // such a prune is refused
+        }
+    }
+
+    private static List<string> ListUnused(VolumeStore store, bool named, VolumeFilter filter, Func<string, bool> isClaimed) =>
+        [.. VolumePrunePlan.Build(store.List(), named, filter).Where(name => !IsHeld(store, name, isClaimed))];
+
+    private static bool IsHeld(VolumeStore store, string name, Func<string, bool> isClaimed) =>
+        isClaimed(name) || store.Guards.GetValueOrDefault(name) is { IsInUse: true } || store.Find(name)?.Volume.Kept is not null;
 
     private static async Task<IEnumerable<string>> FindNeededAsync(VolumeStore store, List<string> unused, CancellationToken stop)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
@@ -18,7 +19,10 @@ public sealed partial class VolumeStore
     public IReadOnlyList<string> UsedByServices =>
         [.. Guards.Where(owned => owned.Value.IsInUse).Select(owned => owned.Key).Order(StringComparer.Ordinal)];
 
-    internal MoveSources Sources => new(this, options.Root, options.Log);
+    internal MoveSources Sources => new(this, options.Root, options.Space, options.Log);
+
+    /// <inheritdoc cref="VolumeStoreOptions.Reserve"/>
+    internal RecordReserve? Reserve => options.Reserve;
 
     internal InternalCopies InternalCopies => new(this, options.Root);
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -25,6 +26,12 @@ public sealed record VolumeStoreOptions
 
     /// <summary>The plugins that can make volumes.</summary>
     internal PluginHost Plugins { get; init; } = PluginHost.None;
+
+    /// <summary>Null: copies do not wait for the clean-up.</summary>
+    internal SpaceRequests? Space { get; init; }
+
+    /// <summary>The space for the records of owned volumes on a full disk; null: there is none.</summary>
+    internal RecordReserve? Reserve { get; init; }
 }
 
 /// <summary>The volumes of this host and the containers that use them.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -34,6 +35,9 @@ internal sealed class ContainerTaskExecutor(
 
     internal required string NodeHostname { get; init; }
     internal CsiMounts? ClusterVolumes { get; init; }
+
+    /// <summary>Lets a task be created and started on a full disk.</summary>
+    internal RecordReserve? Reserve { get; init; }
 
     /// <summary>Gives a network the settings of this host's configuration-only network.</summary>
     internal Func<Shared.Model.Network, HostNetwork> Configure { get; init; } = NetworkTables.From;
@@ -131,6 +135,7 @@ internal sealed class ContainerTaskExecutor(
         var files = await FilesAsync(task, stop);
         try
         {
+            using var loan = Reserve?.Lend();
             await Required.CreateMissingAsync(task.Task, stop);
             await containers.CreateAsync(await WithImageVolumesAsync(task, request, stop), name, files, stop);
 
@@ -158,10 +163,12 @@ internal sealed class ContainerTaskExecutor(
             found = containers.TryFind(found.Container.Name) ?? found;
         }
 
-        var cleanStart = earlier ? null : await ReplicaFiles.InheritAsync(containers, task, found, stop);
+        string? cleanStart = null;
         if (!earlier)
         {
             await RestoreFilesAsync(task, stop);
+            using var loan = Reserve?.Lend();
+            cleanStart = await ReplicaFiles.InheritAsync(containers, task, found, stop);
             try
             {
                 await containers.StartAsync(found.Id, stop);

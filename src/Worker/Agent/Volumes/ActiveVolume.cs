@@ -57,7 +57,10 @@ internal sealed class ActiveVolume(
                 var (time, limits) = (volume.Services.Time, new CopyLimits());
                 return field ??= new(
                     DataFolder, volume.Folder.CreateWork(),
-                    new(freezer.FreezeAsync, time, limits) { Durations = tracking.Freezes, Writes = tracking.Writes }, time, limits);
+                    new(freezer.FreezeAsync, time, limits) { Durations = tracking.Freezes, Writes = tracking.Writes }, time, limits)
+                {
+                    Spare = volume.Folder.Spare,
+                };
             }
         }
     }
@@ -87,6 +90,8 @@ internal sealed class ActiveVolume(
     internal async Task<(CopyResult Result, GroupCopy Group)> CopyAsync(
         NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress, CancellationToken stop)
     {
+        // A move is the way off a full disk, and its sender writes a list of the files.
+        using var loan = Role.Record.Move?.Target == node ? volume.Services.Store.Reserve?.Lend() : null;
         while (true)
         {
             var part = new VolumeCopy(this, node, kind, bytesPerSecond, progress);

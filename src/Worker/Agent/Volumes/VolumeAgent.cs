@@ -47,6 +47,10 @@ public sealed class VolumeAgent
 
     internal IEnumerable<VolumeRunner> Runners => runners.Values;
 
+    /// <summary>False: a backup reads the base now, or the volume is not active on this node.</summary>
+    internal async Task<bool> TryDeleteBackupBaseAsync(string name) =>
+        runners.GetValueOrDefault(name)?.Active is { } active && await active.Sender.TryDeleteBaseAsync();
+
     /// <summary>
     /// Set when the host goes down. The source of a move then stays sealed under its name until the next daemon reads the new epoch: it
     /// would become a replica, and the shutdown would cut its first copy short.

@@ -14,7 +14,7 @@ internal sealed class VolumeContext(string name, VolumeServices services)
 
     internal VolumeServices Services => services;
 
-    internal VolumeStateFile State { get; } = new(services.StateRoot, name);
+    internal VolumeStateFile State { get; } = new(services.StateRoot, name, services.Store.Reserve);
 
     internal OwnedVolumeFolder Folder { get; } = services.Store.OwnedFolderOf(name);
 

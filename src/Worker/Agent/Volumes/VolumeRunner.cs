@@ -158,8 +158,10 @@ internal sealed class VolumeRunner : IVolumeGuard
             await FollowJobsAsync(facts, connect, stop);
             if (facts is { IsActive: true, IsStored: true } || step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
                 Report(facts, step);
-            if (step.Action is not (VolumeStepKind.None or VolumeStepKind.Wait))
-                await steps.DoAsync(step, facts, stop);
+            if (step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
+                return step;
+            using var loan = services.Store.Reserve?.Lend();
+            await steps.DoAsync(step, facts, stop);
             return step;
         }
         catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -61,7 +62,7 @@ internal sealed record CompletedMove(ulong Epoch, ulong Number, long TotalBytes)
 /// Keeps a <see cref="VolumeState"/> in <c>DATA-ROOT/agent/volumes/NAME</c>: beside the records of tasks, not on the disk of the volumes,
 /// whose loss it has to show. Thread-safe.
 /// </summary>
-internal sealed class VolumeStateFile(string root, string name)
+internal sealed class VolumeStateFile(string root, string name, RecordReserve? reserve = null)
 {
     /// <summary>Ends the name of a file that is being written. No volume's name has it.</summary>
     private const string Suffix = "~";
@@ -87,6 +88,7 @@ internal sealed class VolumeStateFile(string root, string name)
             var next = change(current);
             if (next == current)
                 return;
+            using var loan = reserve?.Lend();
             if (!Directory.Exists(root))
             {
                 Directory.CreateDirectory(root);

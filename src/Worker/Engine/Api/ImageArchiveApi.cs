@@ -65,7 +65,7 @@ internal sealed class ImageArchiveApi(EngineDependencies parts)
         var path = parts.Images.Content.Blobs.TemporaryPath("import");
         try
         {
-            await HttpDownload.FetchAsync(url, path, checksum: null, stop);
+            await HttpDownload.FetchAsync(url, path, checksum: null, parts.Images.Content.Space, stop);
             return File.OpenRead(path);
         }
         finally

@@ -21,7 +21,7 @@ internal sealed class Spool : IDisposable
         var spool = new Spool(blobs.TemporaryPath("spool"));
         try
         {
-            await FreeSpaceGuard.FillAsync(spool.Path, buffer => source.ReadAsync(buffer, stop), hash, stop);
+            await FreeSpaceGuard.FillAsync(spool.Path, blobs.Space, buffer => source.ReadAsync(buffer, stop), hash, stop);
             return await Task.Run(() => ExpandAsync(spool, blobs, what, stop), stop);
         }
         catch
@@ -44,7 +44,7 @@ internal sealed class Spool : IDisposable
         var expanded = new Spool(blobs.TemporaryPath("spool"));
         try
         {
-            await FreeSpaceGuard.FillAsync(expanded.Path, buffer => new(plain.Read(buffer.Span)), null, stop);
+            await FreeSpaceGuard.FillAsync(expanded.Path, blobs.Space, buffer => new(plain.Read(buffer.Span)), null, stop);
         }
         catch
         {

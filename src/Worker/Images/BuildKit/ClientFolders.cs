@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Orchestrator.Files;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Build;
@@ -20,6 +21,9 @@ internal sealed record FolderRequest(string Name, string? Title)
 
     /// <summary>A folder that may have some of the files already; null: a new one.</summary>
     public string? Into { get; init; }
+
+    /// <summary>Null: the transfer does not wait for the clean-up.</summary>
+    public SpaceRequests? Space { get; init; }
 }
 
 /// <summary>A copy of a client's folder.</summary>
@@ -61,7 +65,8 @@ internal sealed class ClientFolders(Func<string, CancellationToken, Task<ClientS
         if (!session.Has(SessionMethods.ReadFiles))
             throw ImageException.Invalid("the client offers no files");
         var into = folderRequest.Into ?? StageFolders.New(folder, "context");
-        var receiver = new FileReceiver(into, folder, folderRequest.Excluded.IsEmpty ? _ => false : folderRequest.Excluded.Excludes);
+        var receiver = new FileReceiver(
+            into, folder, folderRequest.Excluded.IsEmpty ? _ => false : folderRequest.Excluded.Excludes, folderRequest.Space);
         try
         {
             await receiver.RunAsync(

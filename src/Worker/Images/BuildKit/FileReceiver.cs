@@ -4,9 +4,11 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.BuildKit.Messages;
+using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.BuildKit;
@@ -18,7 +20,7 @@ namespace Orchestrator.Worker.Images.BuildKit;
 /// </summary>
 /// <param name="scratch">A folder for files that are not complete yet.</param>
 /// <param name="excludes">Returns whether a path is left out. The client is not asked for its content.</param>
-internal sealed class FileReceiver(string folder, string scratch, Func<string, bool> excludes)
+internal sealed class FileReceiver(string folder, string scratch, Func<string, bool> excludes, SpaceRequests? space = null)
 {
     private const int BetweenReports = 4 << 20; // bytes
 
@@ -27,6 +29,7 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
     private readonly Channel<Packet> requests = Channel.CreateUnbounded<Packet>(new() { SingleReader = true });
     private readonly Dictionary<uint, IncomingFile> incoming = [];
     private readonly List<TarEntry> links = [];
+    private readonly FreeSpaceGuard spaceGuard = new(folder, space);
 
     /// <summary>For excluded files with several names: the first name that is included.</summary>
     private readonly Dictionary<string, string> linkSubstitutes = new(StringComparer.Ordinal);
@@ -204,9 +207,11 @@ internal sealed class FileReceiver(string folder, string scratch, Func<string, b
             throw ImageException.Bad($"the client sent a part of file {packet.Id}, which was not asked for");
         if (!packet.Data.IsEmpty)
         {
+            spaceGuard.Demand(packet.Data.Length);
             file.Add(packet.Data.Span);
             return;
         }
+        spaceGuard.Demand(file.Entry.Size + DiskFloor.EntryBytes);
         unpacker.Apply(file.Entry, file.Read());
         file.Dispose();
         incoming.Remove(packet.Id);

@@ -40,7 +40,10 @@ internal sealed class SessionClient(ClientSession session, ClientFolders folders
             return await Task.Run(() =>
                 UnpackedContext.Create(remote, request.DockerfilePath, text, named, stop) with { Source = source }, stop);
         ignored ??= await TextAsync(new(folders.Context, "[internal] load .dockerignore") { Path = ".dockerignore" }, folder, stop) ?? "";
-        var folderRequest = new FolderRequest(folders.Context, "[internal] load build context") { Excluded = DockerIgnore.Parse(ignored) };
+        var folderRequest = new FolderRequest(folders.Context, "[internal] load build context")
+        {
+            Excluded = DockerIgnore.Parse(ignored), Space = blobs.Space,
+        };
         if (folders.Key.Length == 0)
         {
             var read = await folders.ReadAsync(folderRequest, folder, events, stop);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.ClusterRegistry;
@@ -56,12 +57,13 @@ internal sealed class ReplicaStore
             used.TryRemove(digest, out _);
     }
 
-    /// <exception cref="RegistryFault">The disk is almost full.</exception>
+    /// <summary>Blocks while the clean-up frees space for the bytes.</summary>
+    /// <exception cref="RegistryFault">They would go below the disk's floor.</exception>
     internal void EnsureFreeSpace(long bytes)
     {
-        var free = new DriveInfo(Blobs.Root).AvailableFreeSpace;
-        if (free - bytes < FreeSpaceGuard.Reserve)
-            throw new RegistryFault(507, "SIZE_INVALID", $"this node has only {free >> 20} MB of free disk space, of which {FreeSpaceGuard.Reserve >> 20} MB stay free: remove images, or push to another node");
+        var disk = images.Space.FreeBlocking(Blobs.Root, bytes, inodes: 1);
+        if (!DiskFloor.Fits(disk, bytes, inodes: 1))
+            throw new RegistryFault(507, "SIZE_INVALID", FreeSpaceGuard.NoSpace("the blob", disk).Message);
     }
 
     private void Use(string digest) => used[digest] = time.GetTimestamp();

@@ -74,7 +74,7 @@ internal sealed class UploadHandler(Uploads uploads, ReplicaStore content, Pendi
     {
         if (http.Request.Headers.ContentRange is [{ } range])
             CheckRange(range, http.Request.ContentLength, upload.Length);
-        await upload.AppendAsync(http.Request.Body, content, http.RequestAborted);
+        await upload.AppendAsync(http.Request.Body, http.RequestAborted);
     }
 
     /// <summary>The header has a form of its own here: <c>FROM-TO</c>, both included. Some clients write <c>bytes</c> before it.</summary>

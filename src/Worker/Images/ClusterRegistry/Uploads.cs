@@ -13,9 +13,6 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
 
     private const int ChunkSize = 256 * 1024;
 
-    /// <summary>The number of bytes between two checks of the free space.</summary>
-    private const long SpaceCheckBytes = 64 << 20;
-
     internal string Id { get; } = id;
 
     internal string Repository { get; } = repository;
@@ -33,11 +30,11 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
     /// Appends what a body holds. If it breaks off, the bytes until then stay, and the client can continue after them. If it is too long
     /// for the registry or the disk, the upload ends.
     /// </summary>
-    internal async Task AppendAsync(Stream body, ReplicaStore content, CancellationToken stop)
+    internal async Task AppendAsync(Stream body, CancellationToken stop)
     {
         try
         {
-            await ReceiveAsync(body, content, stop);
+            await ReceiveAsync(body, stop);
         }
         catch (RegistryFault)
         {
@@ -46,21 +43,14 @@ internal sealed class Upload(string id, string repository, BlobWriter writer, Pi
         }
     }
 
-    private async Task ReceiveAsync(Stream body, ReplicaStore content, CancellationToken stop)
+    private async Task ReceiveAsync(Stream body, CancellationToken stop)
     {
         var buffer = new byte[ChunkSize];
-        var next = Length;
         while (await body.ReadAsync(buffer, stop) is > 0 and var read)
         {
             if (Length + read > MaxSize)
                 throw new RegistryFault(
                     413, "SIZE_INVALID", $"the upload is longer than {MaxSize >> 30} GB, the most that the registry takes");
-            if (Length >= next)
-            {
-                content.EnsureFreeSpace(SpaceCheckBytes);
-                next = Length + SpaceCheckBytes;
-            }
-
             Write(buffer.AsSpan(0, read));
         }
     }

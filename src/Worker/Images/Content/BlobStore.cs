@@ -1,13 +1,14 @@
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Images.Content;
 
 /// <summary>Content by digest in an OCI image layout (image-spec image-layout.md): <c>blobs/sha256/…</c> under the root.</summary>
-internal sealed class BlobStore(string root, Pins pins)
+internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = null)
 {
     /// <summary>The size of the largest manifest that registries accept (distribution-spec, "Pushing Manifests").</summary>
     private const long MaxManifestBytes = 4 << 20;
@@ -19,6 +20,9 @@ internal sealed class BlobStore(string root, Pins pins)
     private int next;
 
     internal string Root { get; } = root;
+
+    /// <summary>Null for a store outside the data root.</summary>
+    internal SpaceRequests? Space => space;
 
     /// <summary>Creates the folders and removes incomplete content from a daemon that died.</summary>
     internal void Prepare()
@@ -104,8 +108,8 @@ internal sealed class BlobStore(string root, Pins pins)
     /// <summary>Refuses a download before its first byte if its announced size is too large.</summary>
     /// <exception cref="ImageException">It exceeds the limit for layers.</exception>
     /// <exception cref="IOException">The disk has too little free space.</exception>
-    internal void EnsureFreeSpace(long bytes, string what) =>
-        new FreeSpaceGuard(Root).Demand(bytes <= FreeSpaceGuard.MaxLayerBytes ? bytes : throw FreeSpaceGuard.TooLarge($"{what} ({bytes} bytes)"));
+    internal void EnsureFreeSpace(long bytes, string what) => new FreeSpaceGuard(Root, space).Demand(
+        bytes <= FreeSpaceGuard.MaxLayerBytes ? bytes : throw FreeSpaceGuard.TooLarge($"{what} ({bytes} bytes)"));
 
     internal FileStream Open(string digest) => new(OpenHandle(digest), FileAccess.Read, CopyBuffer.Size);
 

@@ -18,7 +18,7 @@ internal sealed class BlobWriter : ForwardStream
     internal BlobWriter(BlobStore store, string path, Pins.Scope pins)
     {
         (this.store, this.path, this.pins) = (store, path, pins);
-        spaceGuard = new(store.Root);
+        spaceGuard = new(store.Root, store.Space);
         file = new(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, CopyBuffer.Size);
     }
 
@@ -45,6 +45,7 @@ internal sealed class BlobWriter : ForwardStream
     /// <summary>Writes a part at its offset. Parts may come in any order; <see cref="HashUpTo"/> follows.</summary>
     internal void WriteAt(long at, ReadOnlySpan<byte> part)
     {
+        spaceGuard.Demand(part.Length);
         RandomAccess.Write(file.SafeFileHandle, part, at);
         if (at != length)
             return;

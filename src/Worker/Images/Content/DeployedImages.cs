@@ -20,8 +20,13 @@ internal sealed class DeployedImages(string folder)
             Append(PathOf(imageId, Used), []);
     }
 
-    internal void MarkBuilt(string imageId, IEnumerable<string> tags) =>
+    /// <summary>An image that is built again waits for its deploy again, so it no longer counts as used.</summary>
+    internal void MarkBuilt(string imageId, IEnumerable<string> tags)
+    {
+        if (File.Exists(PathOf(imageId, Used)))
+            File.Delete(PathOf(imageId, Used));
         Append(PathOf(imageId, Built), tags.Except(BuiltTags(imageId), StringComparer.Ordinal));
+    }
 
     internal List<DeployMark> List() =>
     [

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.IO.Compression;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -14,16 +15,17 @@ internal sealed class ImageStorage(
     string dataRoot, IContentReferences references, CorruptRecordStore unreadable, TimeProvider time,
     Action<ImageEvent> onEvent) : IDisposable
 {
+    internal SpaceRequests Space { get; } = new(dataRoot);
     internal Pins Pins { get; } = new();
-    internal BlobStore Blobs => field ??= new(Path.Combine(dataRoot, "content"), Pins);
+    internal BlobStore Blobs => field ??= new(Path.Combine(dataRoot, "content"), Pins, Space);
 
     /// <summary>
     /// The content that this host keeps for the cluster's registry. It is apart from the images' content, so that no removal of images
     /// deletes it. A blob that both have is one file with two names.
     /// </summary>
-    internal BlobStore RegistryBlobs => field ??= new(Path.Combine(dataRoot, "registry"), RegistryPins);
+    internal BlobStore RegistryBlobs => field ??= new(Path.Combine(dataRoot, "registry"), RegistryPins, Space);
     internal Pins RegistryPins { get; } = new();
-    internal LayerStore Layers => field ??= new(Path.Combine(dataRoot, "layers"), Pins);
+    internal LayerStore Layers => field ??= new(Path.Combine(dataRoot, "layers"), Pins, Space);
     internal ImageCatalog Catalog => field ??= new(Blobs, unreadable);
     internal LayerLeaseStore Holders => field ??= new(Path.Combine(dataRoot, "layers", "holders.log"));
     internal ImageUse Use => LazyInitializer.EnsureInitialized(ref field, () => new(Blobs, time));
@@ -175,14 +177,14 @@ internal sealed class ImageStorage(
         [.. Holders.All.Where(h => h.ImageId == imageId).Select(h => h.HolderId.Split('+')[0]).Distinct(StringComparer.Ordinal)
             .Order(StringComparer.Ordinal)];
 
-    /// <summary>Deletes the layers and blobs that nothing uses. Returns the size of the blobs.</summary>
+    /// <summary>Deletes the layers and blobs that nothing uses. Returns the size of both.</summary>
     internal long Collect()
     {
-        Layers.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Document.Rootfs.DiffIds)
+        var unpacked = Layers.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Document.Rootfs.DiffIds)
             .Concat(Holders.All.SelectMany(h => h.DiffIds))
             .Concat(references.DiffIds)
             .ToHashSet(StringComparer.Ordinal));
-        return Blobs.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Blobs)
+        return unpacked + Blobs.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Blobs)
             .Concat(Catalog.State.Names.Keys.Select(name => name[(name.LastIndexOf('@') + 1)..])) // the indexes that were pulled
             .Concat(references.Blobs)
             .ToHashSet(StringComparer.Ordinal));

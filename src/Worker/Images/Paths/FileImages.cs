@@ -58,6 +58,7 @@ public sealed class FileImages(ImageStore store)
         var below = upload.Base is { } name ? await FindAsync(name, stack, scope, stop) : null;
         var image = await Task.Run(() => writer.Write(upload, below is null ? null : (below, Open(upload.Base!, below)), scope), stop);
         await Task.Run(() => Content.Publish([(image with { NotBuiltHere = true }, [])], Content.Now), stop);
+        Content.Deployed.MarkBuilt(image.Id, []); // so that the files go if their deploy never comes
         return PathMounts.ImageName(stack, image.Manifest.Digest);
     });
 

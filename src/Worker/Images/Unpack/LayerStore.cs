@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Archives;
@@ -14,7 +15,7 @@ namespace Orchestrator.Worker.Images.Unpack;
 /// The layers, unpacked for overlayfs, with one folder for each diff ID: <c>layers/HEX/diff</c> and its size in <c>layers/HEX/size</c>. A
 /// folder appears by rename after its content is on disk, so an existing one is complete.
 /// </summary>
-internal sealed class LayerStore(string root, Pins pins)
+internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = null)
 {
     private const string TemporaryPrefix = "tmp-";
 
@@ -45,6 +46,8 @@ internal sealed class LayerStore(string root, Pins pins)
         ImmutableArray<string> diffs = [.. diffIds.Reverse().Distinct(StringComparer.Ordinal).Select(DiffOf)];
         return diffs.SkipLast(1).Any(ImplicitDirectories.Any) && Restoring(diffs) is { } top ? [top, .. diffs] : diffs;
     }
+
+    internal string FolderOf(string diffId) => Path.Combine(root, Digests.Hex(diffId));
 
     internal bool Has(string diffId) => Directory.Exists(FolderOf(diffId));
 
@@ -112,7 +115,7 @@ internal sealed class LayerStore(string root, Pins pins)
             Directory.CreateDirectory(diff);
             using (var top = FileOps.OpenDirectory(diff))
                 FileOps.ChangeMode(top, ".", 0x1ed);
-            using var unpacker = new LayerUnpacker(diff, WhiteoutMode.Convert);
+            using var unpacker = new LayerUnpacker(diff, WhiteoutMode.Convert, space);
             var diffId = fill(unpacker);
             ImplicitDirectories.Save(diff, unpacker.Implied);
             File.WriteAllText(Path.Combine(temporary, "size"), unpacker.Size.ToString(CultureInfo.InvariantCulture));
@@ -132,10 +135,10 @@ internal sealed class LayerStore(string root, Pins pins)
         }
     }
 
-    /// <summary>Deletes the layers that are neither in the result of <paramref name="needed"/> nor pinned.</summary>
-    internal void Collect(Func<IReadOnlySet<string>> needed)
+    /// <summary>Deletes the layers that are neither in the result of <paramref name="needed"/> nor pinned. Returns their size.</summary>
+    internal long Collect(Func<IReadOnlySet<string>> needed)
     {
-        var unused = new List<string>();
+        var (unused, freed) = (new List<string>(), 0L);
         lock (pins.Gate)
         {
             var keep = needed();
@@ -144,12 +147,15 @@ internal sealed class LayerStore(string root, Pins pins)
                 var diffId = Digests.Sha256 + Path.GetFileName(folder);
                 if (!Digests.IsValid(diffId) || keep.Contains(diffId) || pins.IsPinned(diffId))
                     continue;
+                freed += SizeOf(diffId);
+                sizes.TryRemove(diffId, out _);
                 unused.Add(Temporary());
                 Directory.Move(folder, unused[^1]);
             }
         }
         foreach (var path in unused)
             FileTree.Delete(path);
+        return freed;
     }
 
     /// <summary>A folder that is made once from an image's layers. It is stored in the top layer's folder, and deleted with that.</summary>
@@ -236,6 +242,4 @@ internal sealed class LayerStore(string root, Pins pins)
     private string Temporary() => Path.Combine(root, $"{TemporaryPrefix}{Interlocked.Increment(ref next)}");
 
     private string CompressedRecordPath(string diffId) => Path.Combine(FolderOf(diffId), "compressed");
-
-    private string FolderOf(string diffId) => Path.Combine(root, Digests.Hex(diffId));
 }

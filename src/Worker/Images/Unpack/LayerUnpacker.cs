@@ -2,6 +2,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Archives;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Content;
@@ -14,9 +15,6 @@ namespace Orchestrator.Worker.Images.Unpack;
 /// </summary>
 internal sealed class LayerUnpacker : IDisposable
 {
-    /// <summary>The approximate disk space of an entry without content.</summary>
-    private const int EntryBytes = 4096;
-
     private readonly FreeSpaceGuard spaceGuard;
     private readonly WhiteoutMode whiteouts;
     private readonly SafeFileHandle root;
@@ -25,10 +23,11 @@ internal sealed class LayerUnpacker : IDisposable
     private readonly Dictionary<string, bool> isNamed = new(StringComparer.Ordinal);
     private readonly byte[] buffer = new byte[CopyBuffer.Size];
 
-    internal LayerUnpacker(string directory, WhiteoutMode whiteouts)
+    /// <param name="space">Null: it does not wait for the clean-up.</param>
+    internal LayerUnpacker(string directory, WhiteoutMode whiteouts, SpaceRequests? space = null)
     {
         this.whiteouts = whiteouts;
-        spaceGuard = new(directory);
+        spaceGuard = new(directory, space);
         root = FileOps.OpenDirectory(directory);
         parents = new(path => FileOps.FindDirectoryInRoot(root, path), UnresolvedPath);
     }
@@ -57,7 +56,7 @@ internal sealed class LayerUnpacker : IDisposable
     {
         if (entry.Size > FreeSpaceGuard.MaxLayerBytes - Size)
             throw FreeSpaceGuard.TooLarge($"the unpacked content with {entry.Name} ({entry.Size} bytes)");
-        spaceGuard.Demand(entry.Size + EntryBytes);
+        spaceGuard.Demand(entry.Size + DiskFloor.EntryBytes);
         try
         {
             Apply(entry, content);

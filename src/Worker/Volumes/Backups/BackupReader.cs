@@ -64,7 +64,7 @@ public sealed class BackupReader(ResticClient restic, string name)
             while (!restoring.IsCompleted && !stop.IsCancellationRequested)
             {
                 await restoring.WaitAsync(SpaceInterval, restic.Host.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                space.RequireReserve();
+                space.RequireFloor();
             }
 
             await restoring;

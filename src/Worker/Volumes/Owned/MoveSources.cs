@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -11,13 +12,17 @@ namespace Orchestrator.Worker.Volumes.Owned;
 /// Deletes the sources of moves before their time when the volumes' disk is short of space. It asks the managers each time: the node's own
 /// record does not say whether the primary is still up.
 /// </summary>
-internal sealed class MoveSources(VolumeStore store, string root, ILogger log)
+internal sealed class MoveSources(VolumeStore store, string root, SpaceRequests? space, ILogger log)
 {
-    /// <summary>For copies, which run on threads of their own.</summary>
+    /// <summary>For copies, which run on threads of their own. The clean-up follows if the sources are not enough.</summary>
     internal SpareSpace Spare => new(
         () => ListSupersededAsync(CancellationToken.None).GetAwaiter().GetResult()
             .Sum(source => TreeSize.Measure(source.Mountpoint, CancellationToken.None)),
-        isEnough => FreeUntilAsync(_ => isEnough(), CancellationToken.None).GetAwaiter().GetResult());
+        (bytes, inodes) =>
+        {
+            FreeUntilAsync(disk => DiskFloor.Fits(disk, bytes, inodes), CancellationToken.None).GetAwaiter().GetResult();
+            space?.FreeBlocking(root, bytes, inodes);
+        });
 
     /// <summary>Deletes the oldest source first.</summary>
     /// <param name="isEnough">Gets the usage of the volumes' disk, which need not be the data root's.</param>

@@ -1,5 +1,8 @@
 using System.IO.Pipelines;
+using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
 using Orchestrator.Worker.Volumes.Replication.Receiving;
 using Orchestrator.Worker.Volumes.Replication.Sending;
 
@@ -14,11 +17,92 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
     private static readonly TimeSpan FullScrubInterval = TimeSpan.FromDays(1);
 
     private long? scrubbedAt;
+    private volatile bool hasReachedFloor;
 
-    /// <summary>Brings the replica to a new instant, and returns that. Damage costs a second one.</summary>
+    /// <summary>The data that gives way to the replica.</summary>
+    internal SpareSpace Spare { get; set; } = SpareSpace.None;
+
+    private string Grave => folder + ".gone";
+
+    private bool IsShortOfSpace => hasReachedFloor || !DiskFloor.Fits(FileSystemUsage.Read(volume.Work));
+
+    /// <summary>Brings the replica to a new instant, and returns that. A replica that does not fit on the disk is deleted.</summary>
     internal async Task<(DateTimeOffset SnapshotTime, bool IsRepaired)> UpdateAsync(SharedFreeze? shared, CancellationToken cancel)
     {
-        var replica = await BlockingWork.Start(() => Replica.Open(folder), cancel);
+        var replica = await BlockingWork.Start(() => Open(cancel), cancel);
+        try
+        {
+            return await UpdateAsync(replica, shared, cancel);
+        }
+        catch (IOException failure) when (!cancel.IsCancellationRequested && IsShortOfSpace)
+        {
+            await BlockingWork.Start(Delete, CancellationToken.None);
+            throw NoSpace($"the disk of {volume.Work} filled up while that copy was written, so it was deleted", failure);
+        }
+    }
+
+    /// <summary>One rename ends the replica, because a part of it could pass for all of it after a crash. It blocks.</summary>
+    internal void Delete()
+    {
+        DeleteGrave();
+        if (!Directory.Exists(folder))
+            return;
+        FileOps.Rename(folder, Grave);
+        FileOps.SyncDirectory(volume.Work);
+        DeleteGrave();
+    }
+
+    /// <summary>The hashes that were taken from the volume at this instant; null if the replica has another one.</summary>
+    internal VolumeChecksums? OpenChecksums(DateTimeOffset instant) =>
+        Directory.Exists(folder) && Replica.Open(folder).Folder is { Record: { Digest: { } digest } record } replica
+        && record.Mark?.SnapshotTime == instant && replica.Manifests.Find(digest) is { } manifest
+            ? new(manifest, record.Key)
+            : null;
+
+    private static ReplicationException NoSpace(string reason, Exception? inner = null) => new(
+        $"a backup without reflinks needs a second copy of the volume, and {reason}: free some space there, move the volume to a larger "
+        + "disk, back it up with \"dump\", or put the data root on xfs or btrfs", inner);
+
+    /// <summary>Refuses a new replica that cannot fit, before it is written.</summary>
+    private Replica Open(CancellationToken cancel)
+    {
+        DeleteGrave();
+        if (!Directory.Exists(Path.Combine(folder, "data")))
+        {
+            var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Work, cancel);
+            var disk = new SpaceGuard(volume.Work) { Spare = Spare }.Free(bytes, inodes);
+            if (!DiskFloor.Fits(disk, bytes))
+            {
+                throw NoSpace($"the disk of {volume.Work} has {SpaceGuard.Describe(Math.Max(0, DiskFloor.BytesAbove(disk)))} free "
+                    + $"for its {SpaceGuard.Describe(bytes)}");
+            }
+
+            if (!DiskFloor.Fits(disk, bytes, inodes))
+                throw NoSpace($"the disk of {volume.Work} has no inodes for its {inodes} files");
+        }
+
+        var replica = Replica.Open(folder);
+        hasReachedFloor = false;
+        replica.Folder.Spare = Spare with { Free = Free };
+        return replica;
+    }
+
+    private void Free(long bytes, long inodes)
+    {
+        Spare.Free(bytes, inodes);
+        hasReachedFloor = !DiskFloor.Fits(FileSystemUsage.Read(volume.Work), bytes, inodes);
+    }
+
+    private void DeleteGrave()
+    {
+        if (Directory.Exists(Grave))
+            FileTree.Delete(Grave);
+    }
+
+    /// <summary>Damage costs a second instant.</summary>
+    private async Task<(DateTimeOffset SnapshotTime, bool IsRepaired)> UpdateAsync(
+        Replica replica, SharedFreeze? shared, CancellationToken cancel)
+    {
         for (var attempt = 1; ; attempt++)
         {
             var began = TimeProvider.System.GetUtcNow() - volume.Limits.Settling; // the clock of ctimes
@@ -29,13 +113,6 @@ internal sealed class BackupBase(SourceVolume volume, string folder)
                 throw new ReplicationException($"the disk of {folder} does not keep {damage} as it was written: check that disk");
         }
     }
-
-    /// <summary>The hashes that were taken from the volume at this instant; null if the replica has another one.</summary>
-    internal VolumeChecksums? OpenChecksums(DateTimeOffset instant) =>
-        Directory.Exists(folder) && Replica.Open(folder).Folder is { Record: { Digest: { } digest } record } replica
-        && record.Mark?.SnapshotTime == instant && replica.Manifests.Find(digest) is { } manifest
-            ? new(manifest, record.Key)
-            : null;
 
     private string? FindDamage(Replica replica, DateTimeOffset changedSince, CancellationToken cancel)
     {

@@ -1,9 +1,9 @@
 namespace Orchestrator.Worker.Volumes.Replication;
 
 /// <summary>Data on a replica's disk that gives way to a copy. Both calls block.</summary>
-/// <param name="Measure">Returns its bytes.</param>
-/// <param name="FreeUntil">Deletes some of it, until the condition holds or nothing is left.</param>
-internal sealed record SpareSpace(Func<long> Measure, Action<Func<bool>> FreeUntil)
+/// <param name="Measure">Returns the bytes of the sources of moves among it.</param>
+/// <param name="Free">Deletes some of it, until these bytes and inodes are free above the floor or nothing is left.</param>
+internal sealed record SpareSpace(Func<long> Measure, Action<long, long> Free)
 {
-    internal static SpareSpace None { get; } = new(() => 0, _ => { });
+    internal static SpareSpace None { get; } = new(() => 0, (_, _) => { });
 }

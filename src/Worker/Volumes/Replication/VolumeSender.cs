@@ -23,6 +23,13 @@ public sealed class VolumeSender
 
     internal WriterFreeze Freeze => volume.Freeze;
 
+    /// <inheritdoc cref="BackupBase.Spare"/>
+    internal SpareSpace Spare
+    {
+        get => backupBase.Spare;
+        init => backupBase.Spare = value;
+    }
+
     /// <summary>The disk has less space for the changes of an instant than the memory that stands in for it.</summary>
     internal bool HasFullDisk => volume.HasFullDisk;
 
@@ -76,6 +83,22 @@ public sealed class VolumeSender
         try
         {
             return await BlockingWork.Start(() => backupBase.OpenChecksums(instant), cancel);
+        }
+        finally
+        {
+            snapshotLock.Reader.TryRead(out _);
+        }
+    }
+
+    /// <summary>Deletes the replica that the last snapshot has left. False: a snapshot exists, so nothing was deleted.</summary>
+    internal async Task<bool> TryDeleteBaseAsync()
+    {
+        if (!snapshotLock.Writer.TryWrite(true))
+            return false;
+        try
+        {
+            await BlockingWork.Start(backupBase.Delete, CancellationToken.None);
+            return true;
         }
         finally
         {

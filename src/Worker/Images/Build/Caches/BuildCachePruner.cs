@@ -14,11 +14,12 @@ internal sealed class BuildCachePruner(ImageStorage content, BuildStorage storag
             new(key, "regular", "", content.Layers.SizeOf(step.DiffId!))
             {
                 Created = step.Created, Used = step.Used, IsShared = shared.Contains(step.DiffId!),
+                Paths = [content.Layers.FolderOf(step.DiffId!), content.Blobs.PathOf(step.Blob!)],
             };
         CacheEntry Context(CachedContext context) =>
             new(Path.GetFileName(context.Folder), "source.local", "a build context", context.Size)
             {
-                Created = context.Used, Used = context.Used,
+                Created = context.Used, Used = context.Used, Paths = [context.Folder],
             };
         var steps = storage.Cache.Steps.Where(s => s.Value.DiffId is not null);
         return
@@ -51,9 +52,19 @@ internal sealed class BuildCachePruner(ImageStorage content, BuildStorage storag
     /// <summary>Prunes to the daemon's limits, or to the default ones if it has none.</summary>
     internal long Trim(CacheLimits limits)
     {
+        var disk = new DriveInfo(content.Blobs.Root).TotalSize;
         if (limits == default)
-            limits = CacheLimits.DefaultFor(new DriveInfo(content.Blobs.Root).TotalSize);
-        return limits == default ? 0 : Prune(DateTimeOffset.MaxValue, limits); // some file systems do not report a size
+            limits = CacheLimits.DefaultFor(disk);
+        if (limits == default)
+            return 0; // some file systems do not report a size
+
+        // Steps with little or no content count for nothing in the limits, but each takes blocks and inodes.
+        var staying = PartsOfImages();
+        var excess = storage.Cache.Steps.Where(step => !staying.Contains(step.Key) && !staying.Contains(step.Value.DiffId ?? ""))
+            .OrderByDescending(step => step.Value.Used).Skip(CacheLimits.MaxStepsFor(disk)).Select(step => step.Key)
+            .ToHashSet(StringComparer.Ordinal);
+        storage.Cache.Clear((key, _) => excess.Contains(key));
+        return (excess.Count > 0 ? content.Collect() : 0) + Prune(DateTimeOffset.MaxValue, limits);
     }
 
     /// <summary>Diff IDs and keys of steps. Without a step's time, the same build would give an image with another ID.</summary>

@@ -8,6 +8,9 @@ internal sealed record CacheEntry(string Id, string Type, string Description, lo
     public required DateTimeOffset Created { get; init; }
     public required DateTimeOffset Used { get; init; }
 
+    /// <summary>Its files and folders.</summary>
+    public IReadOnlyList<string> Paths { get; init; } = [];
+
     /// <summary>A build uses it now.</summary>
     public bool InUse { get; init; }
 

@@ -9,6 +9,9 @@ public readonly record struct CacheLimits(long Reserved, long MaxUsed, long Free
     /// <summary>The limits if the operator sets none, for a disk of this size.</summary>
     internal static CacheLimits DefaultFor(long disk) => new(Math.Min(disk / 20, 10L << 30), Math.Min(disk / 5, 100L << 30), disk / 5);
 
+    /// <summary>The number of steps that stay beside those of images, on a disk of this size.</summary>
+    internal static int MaxStepsFor(long disk) => (int)Math.Clamp(disk / (4 << 20), 100, 20_000);
+
     /// <summary>
     /// The cutoff time: the entries used since then fit into the limits, and the rest do not. An entry whose layer an image has takes no
     /// space of its own.

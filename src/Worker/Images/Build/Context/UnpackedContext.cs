@@ -67,13 +67,13 @@ internal sealed record UnpackedContext
     internal static async Task UnpackAsync(Stream archive, string folder, BlobStore blobs, CancellationToken stop)
     {
         using var spool = await Spool.ReceiveAsync(archive, blobs, "the build context", stop);
-        await Task.Run(() => Unpack(spool, folder, stop), stop);
+        await Task.Run(() => Unpack(spool, folder, blobs, stop), stop);
     }
 
-    internal static void Unpack(Spool archive, string folder, CancellationToken stop)
+    internal static void Unpack(Spool archive, string folder, BlobStore blobs, CancellationToken stop)
     {
         using var file = archive.Open();
-        using var unpacker = new LayerUnpacker(folder, WhiteoutMode.Keep);
+        using var unpacker = new LayerUnpacker(folder, WhiteoutMode.Keep, blobs.Space);
         unpacker.Unpack(new TarScanner(file), stop); // the end marker may be missing: see TarScanner
     }
 
@@ -105,7 +105,7 @@ internal sealed record UnpackedContext
         }
         var downloadFolder = StageFolders.New(Path.GetDirectoryName(folder)!, "web");
         var path = Path.Combine(downloadFolder, WebContext);
-        await HttpDownload.FetchAsync(source.Url, path, checksum: null, stop);
+        await HttpDownload.FetchAsync(source.Url, path, checksum: null, blobs.Space, stop);
         var fetched = await Material.OfFileAsync(url, path, stop);
         if (await Task.Run(() => CopySelection.IsArchive(path), stop))
         {

@@ -75,7 +75,7 @@ internal sealed class UploadBuildClient(BuildRequest request, ContextCache.Lease
                 var kept = contexts.New(string.Join('\n', [request.ContextMark is null ? "sent" : "marked", .. request.Tags]));
                 try
                 {
-                    UnpackedContext.Unpack(archive, kept.Folder, stop);
+                    UnpackedContext.Unpack(archive, kept.Folder, blobs, stop);
                     var text = UnpackedContext.Create(kept.Folder, request.DockerfilePath, dockerfile, [], stop).Dockerfile;
                     var sent = new SentArchive(digest, text, request.ContextMark);
                     (kept.Sent, kept.Size) = (sent, new FileInfo(archive.Path).Length);

@@ -69,7 +69,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
         {
             return new(key, "exec.cachemount", "a folder of RUN --mount=type=cache", size)
             {
-                Created = used, Used = used, InUse = users.ContainsKey(key),
+                Created = used, Used = used, InUse = users.ContainsKey(key), Paths = [folder],
             };
         }
     }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Content;
@@ -14,7 +15,7 @@ internal static class HttpDownload
     /// <summary>Stores the file with mode 0600, as Docker does, and with the server's date. Returns the server's content type.</summary>
     /// <param name="checksum"><c>sha256:HEX</c>, or sha384 or sha512; null: any content is right.</param>
     /// <exception cref="ImageException">The server cannot be reached or does not have the file, or the checksum differs.</exception>
-    internal static async Task<string?> FetchAsync(string url, string path, string? checksum, CancellationToken stop)
+    internal static async Task<string?> FetchAsync(string url, string path, string? checksum, SpaceRequests? space, CancellationToken stop)
     {
         using var client = new HttpClient(
             new SocketsHttpHandler { ConnectTimeout = toConnect, Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable) })
@@ -36,7 +37,7 @@ internal static class HttpDownload
             if (!response.IsSuccessStatusCode)
                 throw ImageException.Invalid($"{url}: the server answered {(int)response.StatusCode} {response.ReasonPhrase}");
             await using var body = await response.Content.ReadAsStreamAsync(stop);
-            await FreeSpaceGuard.FillAsync(path, buffer => body.ReadAsync(buffer, stop), null, stop);
+            await FreeSpaceGuard.FillAsync(path, space, buffer => body.ReadAsync(buffer, stop), null, stop);
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             if (response.Content.Headers.LastModified is { } modified)
                 File.SetLastWriteTimeUtc(path, modified.UtcDateTime);

@@ -112,7 +112,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             return new(new([downloadFolder]), remote.Folder.Length > 0 ? remote.Folder : ".");
         }
         var file = Path.Combine(downloadFolder, remote.FileName);
-        await HttpDownload.FetchAsync(remote.Url, file, checksum, stop);
+        await HttpDownload.FetchAsync(remote.Url, file, checksum, session.Content.Space, stop);
         session.Materials.Add(await Material.OfFileAsync(path, file, stop));
         return new(new([downloadFolder]), remote.FileName) { IsLiteral = true, Unpacks = Unpacks(step, null) };
     }

@@ -15,7 +15,7 @@ public sealed class HttpDownloadTests
         var url = $"http://127.0.0.1:{((IPEndPoint)closed.LocalEndPoint!).Port}/a.tar";
 
         var failure = await Assert.ThrowsAsync<ImageException>(
-            () => HttpDownload.FetchAsync(url, "unused", checksum: null, TestContext.Current.CancellationToken));
+            () => HttpDownload.FetchAsync(url, "unused", checksum: null, space: null, TestContext.Current.CancellationToken));
 
         Assert.StartsWith($"{url} cannot be downloaded: dial tcp: ", failure.Message, StringComparison.Ordinal);
     }
