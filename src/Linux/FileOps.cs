@@ -99,6 +99,16 @@ public static partial class FileOps
         return errno is Errno.ENOENT or Errno.ENOTDIR ? null : throw new LinuxException($"statx {path}", errno);
     }
 
+    /// <summary>As <see cref="Status(string)"/>, with the allocated blocks.</summary>
+    public static InodeStatus? InodeStatusOf(string path)
+    {
+        using var near = ShortenedPath.For(path);
+        if (statx(AT_FDCWD, near.Text, AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, out var x) == 0)
+            return InodeStatus.From(in x);
+        var errno = Marshal.GetLastPInvokeError();
+        return errno is Errno.ENOENT or Errno.ENOTDIR ? null : throw new LinuxException($"statx {path}", errno);
+    }
+
     /// <summary>The target of a symbolic link, unresolved.</summary>
     public static unsafe string ReadLink(string path)
     {

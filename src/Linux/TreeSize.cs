@@ -33,7 +33,8 @@ public static class TreeSize
         return sum;
     }
 
-    private static List<string> Names(string folder)
+    /// <summary>The names in a directory; none if it has disappeared.</summary>
+    public static List<string> Names(string folder)
     {
         try
         {

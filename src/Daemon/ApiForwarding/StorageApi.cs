@@ -8,7 +8,8 @@ namespace Orchestrator.Daemon.ApiForwarding;
 
 /// <summary>
 /// <c>GET /orch/storage</c>: the images and volumes of every node of the cluster. Each one is asked. With <c>volume=NAME</c> it has only
-/// that volume and its copies, with an empty name all volumes; <c>size=0</c> then leaves their sizes out.
+/// that volume and its copies, with an empty name all volumes; <c>size=0</c> then leaves their sizes out. With <c>totals=1</c> it has
+/// the sums of each node's disk instead.
 /// </summary>
 internal sealed class StorageApi(ISwarmNode node, Func<RemoteEngineClient?> engines, TimeProvider time)
 {
@@ -20,6 +21,7 @@ internal sealed class StorageApi(ISwarmNode node, Func<RemoteEngineClient?> engi
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/storage", Permission.ReadCluster, async request =>
         await request.ReplyAsync(await (request.Query("volume") switch
         {
+            null when request.Flag("totals") => AskAsync("totals=1", Timeout, request.Stop),
             null => AskAsync("type=image&type=volume&type=build-cache", Timeout, request.Stop),
             var name when request.Flag("size", otherwise: true) => AskAsync(VolumeQuery(name), Timeout, request.Stop),
             var name => ListVolumesAsync(name, request.Stop),

@@ -158,7 +158,7 @@ public sealed class VolumeTests : IAsyncLifetime
         [
             ["volume", "ls"], ["volume", "ls", "--filter", "label=tier"],
             ["volume", "ls", "--format", "{{.Name}} {{.Driver}} {{.Mountpoint}} {{.Labels}}"],
-            ["volume", "inspect", "--format", "{{.Name}} {{.Scope}} {{.Labels.tier}}", "one"], ["system", "df"],
+            ["volume", "inspect", "--format", "{{.Name}} {{.Scope}} {{.Labels.tier}}", "one"],
         ];
         foreach (var tour in tours)
         {
@@ -166,6 +166,11 @@ public sealed class VolumeTests : IAsyncLifetime
             var ours = await host.OrchAsync(tour);
             Assert.True((stock.ExitCode, stock.Output) == (ours.ExitCode, ours.Output), $"{stock}\n{ours}");
         }
+
+        // orch counts allocated blocks, and has further rows.
+        string[] counts = ["system", "df", "--format", "{{.Type}} {{.TotalCount}} {{.Active}}"];
+        Assert.StartsWith(
+            (await host.DockerAsync(counts)).Succeeded().Output, (await host.OrchAsync(counts)).Output, StringComparison.Ordinal);
 
         var events = (await host.DockerAsync(
             "events", "--since", "10m", "--until", Shell.Now, "--filter", "type=volume", "--format", "{{.Action}} {{.Actor.ID}}"))

@@ -14,12 +14,12 @@ internal sealed record UsageRow(string Type, int Total, int Active, string Size,
 /// <summary><c>orch system df</c></summary>
 internal static class DiskUsage
 {
-    private const string OfContainers = "Containers";
+    private const string OfContainers = "Containers", OfBuildCache = "Build Cache";
 
     internal static Command Create(Shell shell)
     {
         var verbose = Flags.Switch("--verbose", "Show detailed information on space usage", "-v");
-        var cluster = Flags.Switch("--cluster", "Show the images, volumes and build cache of every node of the cluster");
+        var cluster = Flags.Switch("--cluster", "Show the disk usage of every node of the cluster");
         var format = Flags.Format();
         return new Command("df", "Show disk usage").WithAction(shell, [format, verbose, cluster], async (call, stop) =>
         {
@@ -31,7 +31,7 @@ internal static class DiskUsage
                     "--verbose shows the objects of one node, so it cannot be used with --cluster: leave out one of the two");
             if (call.Get(cluster))
                 return await ShowClusterAsync(call, call.Get(format), stop);
-            var usage = await call.Client.GetAsync<DiskUsageReply>("/system/df", stop);
+            var usage = await call.Client.GetAsync<DiskUsageReply>(call.Get(verbose) ? "/system/df" : "/system/df?totals=1", stop);
             await (call.Get(verbose)
                 ? call.Shell.Out.WriteAsync(Verbose(usage, call.Now, call.TableScreen(call.Get(format))))
                 : call.WriteAsync(Listing, Rows(usage), call.Get(format)));
@@ -42,20 +42,28 @@ internal static class DiskUsage
     /// <summary>Nodes that do not respond are named on stderr, so that scripts read only what is known.</summary>
     private static async Task<int> ShowClusterAsync(Invocation call, string? format, CancellationToken stop)
     {
-        var nodes = (await call.Client.GetAsync<IReadOnlyList<NodeStorage>>("/orch/storage", stop))
+        var nodes = (await call.Client.GetAsync<IReadOnlyList<NodeStorage>>("/orch/storage?totals=1", stop))
             .OrderBy(n => n.Hostname, StringComparer.Ordinal).ToList();
-        await call.WriteAsync(
-            ClusterListing,
-            nodes.SelectMany(
-                n => n.Usage is { } usage ? Rows(usage).Where(r => r.Type != OfContainers).Select(r => r with { Node = n.Hostname }) : []),
-            format);
+
+        // A manager of a release before 0.14.0 does not ask for containers.
+        var rows = from node in nodes
+                   from row in node.Usage is { } usage ? Rows(usage) : []
+                   where row.Type != OfContainers || node.Usage is { Totals: not null } or { Containers.Count: > 0 }
+                   select row with { Node = node.Hostname };
+        await call.WriteAsync(ClusterListing, rows, format);
         foreach (var silent in nodes.Where(n => n.Usage is null))
             await call.Shell.Error.WriteLineAsync($"{silent.Hostname}: not known: {silent.Problem}");
         return 0;
     }
 
-    /// <summary>The sums, counted as docker's client counts them (cli/command/formatter/disk_usage.go).</summary>
-    internal static IReadOnlyList<UsageRow> Rows(DiskUsageReply usage)
+    internal static IReadOnlyList<UsageRow> Rows(DiskUsageReply usage) => usage.Totals is { } totals
+        ? [.. totals.Select(total => new UsageRow(
+            total.Type, total.Count, total.Active, Humanized.Size4(total.Size),
+            Share(total.Reclaimable, total.Type == OfBuildCache ? 0 : total.Size)))]
+        : Sum(usage);
+
+    /// <summary>For a daemon that sends no totals. It counts as docker's client does (cli/command/formatter/disk_usage.go).</summary>
+    private static IReadOnlyList<UsageRow> Sum(DiskUsageReply usage)
     {
         var imagesUsed = usage.Images.Where(i => i.Containers != 0 && i.SharedSize >= 0).Sum(i => i.Size - i.SharedSize);
         static bool Active(ContainerSummary c) =>
@@ -71,7 +79,7 @@ internal static class DiskUsage
                 Share(usage.Containers.Where(c => !Active(c)).Sum(c => c.SizeRw ?? 0), containers)),
             new("Local Volumes", usage.Volumes.Count, usage.Volumes.Count(v => v.UsageData?.RefCount > 0), Humanized.Size4(volumes),
                 Share(usage.Volumes.Where(v => v.UsageData is { RefCount: 0, Size: > 0 }).Sum(v => v.UsageData!.Size), volumes)),
-            new("Build Cache", usage.BuildCache.Count, usage.BuildCache.Count(c => c.InUse), Humanized.Size4(cache),
+            new(OfBuildCache, usage.BuildCache.Count, usage.BuildCache.Count(c => c.InUse), Humanized.Size4(cache),
                 Humanized.Size4(usage.BuildCache.Where(c => !c.InUse).Sum(c => c.Size))),
             .. usage.StackFiles is { } files
                 ? [new("Stack Files", files.Count, files.Count, Humanized.Size4(files.Size), Share(0, 0))]

@@ -115,7 +115,8 @@ internal sealed class PropertyRules
         [typeof(RegistryServiceConfig)] = "*",
         [typeof(RegistryIndex)] = "*",
         [typeof(SwarmInfo)] = "* RemoteManagers=null -Nodes -Managers -Cluster -Encryption -Warnings",
-        [typeof(DiskUsageReply)] = "* -TaskLogs -StackFiles",
+        [typeof(DiskUsageReply)] = "* -TaskLogs -StackFiles -Totals",
+        [typeof(DiskTotal)] = "*",
         [typeof(EventActor)] = "*",
 
         [typeof(Swarm)] = """TLSInfo={} DefaultAddrPool=["10.0.0.0/8"]""",

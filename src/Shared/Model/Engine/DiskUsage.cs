@@ -17,6 +17,20 @@ public sealed record DiskUsageReply
 
     /// <summary>orch's own; null if the node has no files of stacks. They are not among the images.</summary>
     public StackFileUsage? StackFiles { get; init; }
+
+    /// <summary>orch's own: the whole response to <c>totals=1</c>, and null otherwise.</summary>
+    public IReadOnlyList<DiskTotal>? Totals { get; init; }
+}
+
+/// <summary>One kind of content on a node's disk.</summary>
+/// <param name="Active">The number of those that a container or a build uses.</param>
+public sealed record DiskTotal(string Type, int Count, int Active)
+{
+    /// <summary>The allocated bytes. Files that two kinds share count once.</summary>
+    public long Size { get; init; }
+
+    /// <summary>The part of them that a prune of everything frees.</summary>
+    public long Reclaimable { get; init; }
 }
 
 /// <summary>The number and the bytes of the versions of stacks' files that a node keeps.</summary>
@@ -31,7 +45,7 @@ public sealed record NodeStorage
     [JsonPropertyName("NodeID")] public required NodeId NodeId { get; init; }
     public string Hostname { get => field ?? ""; init; } = "";
 
-    /// <summary>Without containers; null: not known.</summary>
+    /// <summary>Without the list of containers; null: not known.</summary>
     public DiskUsageReply? Usage { get; init; }
 
     /// <summary>The reason why the usage is not known.</summary>

@@ -205,10 +205,8 @@ internal sealed class ContainerApi(EngineDependencies parts)
         var (removed, bytes) = (new List<string>(), 0L);
         foreach (var container in parts.Containers.List(new ContainerQuery { All = true }))
         {
-            if (container.State is not (ContainerRunState.Created or ContainerRunState.Exited or ContainerRunState.Dead)
-                || (container.Labels.TryGetValue(TaskLabels.TaskId, out var task) // it, or its slot's next task, is about to start
-                    && (container.State == ContainerRunState.Created || parts.Containers.Claims.HasContainer(new(task))))
-                || parts.Containers.TryFind(container.Id)?.Container.Created > until // the row has only seconds
+            if (parts.Containers.TryFind(container.Id) is not { } found || !parts.Containers.Ended.IsPrunable(found)
+                || found.Container.Created > until // the row has only seconds
                 || !filters.Labels("label", container.Labels) || filters["label!"].Any(l => ApiFilters.HasLabel(container.Labels, l)))
             {
                 continue;

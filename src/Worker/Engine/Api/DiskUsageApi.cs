@@ -3,6 +3,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Disk;
 using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Volumes;
@@ -12,7 +13,23 @@ namespace Orchestrator.Worker.Engine.Api;
 /// <summary><c>GET /system/df</c>: disk usage of images, containers, volumes and the build cache.</summary>
 internal sealed class DiskUsageApi(EngineDependencies parts)
 {
-    internal void Map(ApiRouter router) => router.Map("GET", "/system/df", Permission.ReadCluster, RespondAsync);
+    internal void Map(ApiRouter router) => router.Map("GET", "/system/df", Permission.ReadCluster, request =>
+        request.Flag("totals") ? RespondWithTotalsAsync(request) : RespondAsync(request));
+
+    /// <summary>Beyond Docker's API: the sums of the whole data root, in place of the lists.</summary>
+    private async Task RespondWithTotalsAsync(ApiRequest request)
+    {
+        var inventory = new DiskInventory(parts.Containers, parts.Images, parts.Builds, parts.Volumes, parts.DataRoot)
+        {
+            LogArchive = parts.LogArchive,
+        };
+        var needs = new ImageNeeds(await parts.ServiceImages(request.Stop));
+        var volumes = await parts.Volumes.ListPrunableAsync(parts.Containers.Claims.HasVolume, request.Stop);
+        var items = await Task.Run(
+            () => DiskInventory.Measure(DiskTotalsPlan.Order(inventory.ListAll(needs, volumes)), request.Stop), request.Stop);
+        var disk = DiskCapacity.From(FileSystemUsage.Read(parts.DataRoot));
+        await request.ReplyAsync(new DiskUsageReply { Totals = DiskTotalsPlan.Sum(items, disk.Bytes) });
+    }
 
     private async Task RespondAsync(ApiRequest request)
     {

@@ -76,6 +76,9 @@ internal sealed class ContainerDirectory(string containersRoot, string id)
         FileTree.Delete(Root);
     }
 
+    /// <summary>Deletes the files that the container wrote. Its layer must not be mounted.</summary>
+    internal void DeleteOwnFiles() => FileTree.Names(Upper).ForEach(name => FileTree.Delete(Path.Combine(Upper, name)));
+
     /// <summary>Unmounts the shared memory that other containers may join. A crash may have left it mounted.</summary>
     internal void UnmountShm()
     {

@@ -41,6 +41,7 @@ public sealed class ContainerHost : IAsyncDisposable
 
     internal TaskClaims Claims { get; } = new();
     internal ReplicaContainers Replicas => new(index);
+    internal EndedContainers Ended => new(index, Claims);
 
     /// <summary>Additional programs in running containers.</summary>
     internal ExecService Execs { get; }
@@ -352,26 +353,13 @@ public sealed class ContainerHost : IAsyncDisposable
 
     private async Task TakeOverAsync(RecoveredContainer taken, CancellationToken stop)
     {
-        // Claim the image again, because the image store may have been restored from an older state.
-        await HoldImageAsync(taken.Container, stop);
+        await new ContainerRecovery(services).HoldImageAsync(taken.Container, stop);
         var name = taken.Container.Name;
         if (!index.TryReserve(name, taken.Container.Id, out _))
             services.Log.ContainerWarning(taken.Container.Id, $"another container uses its name '{name}'; refer to it by its id");
         var supervisor = Begin(taken.Container, taken.State, files: null);
         forwarding.Resume(taken.Container, supervisor.Snapshot.LogEnded);
         DockerLayerIds.Write(new(services.Root, supervisor.Id), supervisor.Id); // earlier releases wrote none
-    }
-
-    private async Task HoldImageAsync(StoredContainer container, CancellationToken stop)
-    {
-        try
-        {
-            await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
-        }
-        catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
-        {
-            services.Log.ContainerWorkFailed(e, container.Id, "claiming its image");
-        }
     }
 
     private ContainerSupervisor Begin(StoredContainer container, StoredState state, ContainerFiles? files)

@@ -1,5 +1,6 @@
 using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Volumes;
@@ -39,6 +40,23 @@ internal sealed class ContainerRecovery(ContainerServices services)
         foreach (var id in plan.Forget)
             await ForgetExitAsync(id, stop);
         return plan;
+    }
+
+    /// <summary>Claims the image again, because the image store may have been restored from an older state.</summary>
+    internal async Task HoldImageAsync(StoredContainer container, CancellationToken stop)
+    {
+        try
+        {
+            await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
+        }
+        catch (ImageException gone) when (gone.Fault == ImageFault.NotFound && container.Config.Labels.ContainsKey(TaskLabels.TaskId))
+        {
+            // The task has ended, and its image has given way on a full disk.
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
+        {
+            services.Log.ContainerWorkFailed(e, container.Id, "claiming its image");
+        }
     }
 
     private FoundContainer Read(string id)

@@ -30,6 +30,10 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     /// <summary>A client has stopped the container, and may start it again.</summary>
     internal bool AwaitsStart => State is { Status: ContainerStatus.Exited, StoppedByClient: true, IsRetired: false };
 
+    /// <summary>The container is that of a task, and has run for the last time.</summary>
+    internal bool IsEndedTask =>
+        State.Status == ContainerStatus.Exited && !AwaitsStart && Container.Config.Labels.ContainsKey(TaskLabels.TaskId);
+
     /// <exception cref="ContainerConflictException">The container is being removed, or its task has ended.</exception>
     internal void RefuseUnlessStartable()
     {

@@ -124,6 +124,16 @@ internal sealed partial class ContainerSupervisor
             return Task.CompletedTask;
         }, CancellationToken.None), stop);
 
+    /// <summary>Runs work that may block on the container's directory. The container does not start in the meantime.</summary>
+    /// <exception cref="ContainerConflictException">The container is not that of an ended task.</exception>
+    internal Task WhileEndedAsync(Action<ContainerDirectory> work, CancellationToken stop) => inbox.InvokeAsync("free space", async () =>
+    {
+        if (!Snapshot.IsEndedTask)
+            throw new ContainerConflictException($"container {Id} is not that of an ended task");
+        await run.Settled;
+        await Task.Run(() => work(recorded.Directory), CancellationToken.None);
+    }, stop);
+
     internal Task RenameAsync(string name, CancellationToken stop) => inbox.InvokeAsync("rename", () =>
     {
         var before = recorded.Container.Name;
