@@ -19,4 +19,10 @@ internal static partial class WorkerLog
 
     [LoggerMessage(3, LogLevel.Information, "Removed the image {Image} ({Reason})")]
     public static partial void ImageCleanedUp(this ILogger log, string image, string reason);
+
+    [LoggerMessage(20, LogLevel.Information, "Deleted {Subject} ({Reason})")]
+    public static partial void SpaceFreed(this ILogger log, string subject, string reason);
+
+    [LoggerMessage(21, LogLevel.Warning, "The disk is below its floor: {Result}")]
+    public static partial void ContainerEvicted(this ILogger log, string result);
 }

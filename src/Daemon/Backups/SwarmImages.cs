@@ -1,4 +1,5 @@
 using Orchestrator.Daemon.Registry;
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Images;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
@@ -43,8 +44,11 @@ internal sealed class SwarmImages(ImageStore store, INodeImages? fetcher, NodeRe
             : await Task.Run(() => ImageLayout.Write(store, wanted, Path.Combine(folder, ImageFolder)), stop);
         var blobs = await RegistryBackup.WriteAsync(
             store, registry?.Server, SwarmBackupPlan.RegistryBlobs(state), Path.Combine(folder, RegistryFolder), stop);
-        var warning = images is [var first, ..]
-            ? $"the snapshot lacks {images.Count} of the cluster's images, such as {first}: "
+
+        // The image of an old version may have given way on a full disk.
+        var missed = images.Count == 0 ? [] : images.Except(ServiceImages.ListOldVersions(state), StringComparer.Ordinal).ToList();
+        var warning = missed is [var first, ..]
+            ? $"the snapshot lacks {missed.Count} of the cluster's images, such as {first}: "
                 + reasons.GetValueOrDefault(first, "it was removed")
             : blobs is [var reason, ..] ? $"the snapshot lacks {blobs.Count} blobs of the cluster's registry: {reason}"
             : null;

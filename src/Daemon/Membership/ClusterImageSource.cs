@@ -13,19 +13,24 @@ namespace Orchestrator.Daemon.Membership;
 internal sealed class ClusterImageSource(NodeMembership membership, ILogger log)
 {
     /// <summary>A manager's side. An old state could lack the image of a version that was deployed since.</summary>
-    internal static ServiceImagesCall Serve(ManagerHost manager) => async stop =>
+    internal static ServiceImagesCall Serve(ManagerHost manager) => async (query, stop) =>
     {
         var state = await ImageLocator.FreshAsync(manager, stop);
-        return new() { Images = [.. ServiceImages.Collect(state)], Services = ServiceImages.ListServices(state), HasServices = true };
+        return new()
+        {
+            Images = [.. ServiceImages.Collect(state)], Services = ServiceImages.ListServices(state), HasServices = true,
+            OldVersions = query.ShortOfSpace is null ? [] : [.. ServiceImages.ListOldVersions(state)],
+            DisposableTasks = query.ShortOfSpace is { } node ? ServiceImages.ListDisposableTasks(state, new(node)) : [],
+        };
     };
 
     /// <summary>The images that a prune keeps. If no manager responds, any copy on this node may be the last one.</summary>
     internal async Task<IReadOnlyCollection<string>> ListKeptAsync(ImageStore images, CancellationToken stop) =>
         membership.Manager is { } manager
             ? ServiceImages.Collect(manager.Cluster.Current)
-            : (await AskAsync(stop)).Needed ?? NodeImages.ListCopies(images);
+            : (await AskAsync(isShortOfSpace: false, stop)).Needed ?? NodeImages.ListCopies(images);
 
-    internal async Task<ClusterImages> AskAsync(CancellationToken stop)
+    internal async Task<ClusterImages> AskAsync(bool isShortOfSpace, CancellationToken stop)
     {
         if (membership.Node is not { Ready: true } member)
             return new(membership is { Node: null, Damage: null } ? [] : null, []);
@@ -33,10 +38,12 @@ internal sealed class ClusterImageSource(NodeMembership membership, ILogger log)
             member.Manager, member.Managers, Serve, ServiceImagesRpc.Client, keep: false);
         try
         {
-            var reply = await managers.AskAsync(list => list(stop), stop);
+            var query = new ServiceImagesQuery { ShortOfSpace = isShortOfSpace ? member.Identity.Current.NodeId.Value : null };
+            var reply = await managers.AskAsync(list => list(query, stop), stop);
             return new(reply.Images, member.Managers.ImageSources)
             {
                 IsFromManager = true, Services = reply.HasServices ? reply.Services : null,
+                OldVersions = reply.OldVersions, DisposableTasks = reply.DisposableTasks,
             };
         }
         catch (RpcException failure)

@@ -124,6 +124,7 @@ internal sealed class LocalManager(
             SpaceGuard = CreateSpaceGuard(parts.Options),
             JournalProblem = () => manager.JournalProblem,
             AwaitImageCopies = (services, token) => manager.AwaitImageCopiesAsync(services, Images, token),
+            FindLostImages = manager.FindLostImagesAsync,
         };
         Use(manager);
         (locked, outage, keptKey) = (false, null, null);

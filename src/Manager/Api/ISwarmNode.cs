@@ -84,4 +84,8 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
     /// <summary>Waits until the built or loaded images of the named services are on a second node, and returns warnings.</summary>
     public Func<IEnumerable<string>, CancellationToken, Task<IReadOnlyList<string>>> AwaitImageCopies { get; init; } =
         (_, _) => Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>Returns the built or loaded images among these that no node has any more.</summary>
+    public Func<IEnumerable<string>, CancellationToken, Task<IReadOnlyList<string>>> FindLostImages { get; init; } =
+        (_, _) => Task.FromResult<IReadOnlyList<string>>([]);
 }

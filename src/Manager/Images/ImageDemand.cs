@@ -17,6 +17,12 @@ internal sealed class ImageDemand
 
     internal ImageUsers UsersOf(string image) => new(services.Naming(image), volumes.Naming(image), stacks.Naming(image).Count > 0);
 
+    /// <summary>Whether only old versions name the image. Its copies give way on a full disk, and are then not made again.</summary>
+    internal bool IsOfOldVersion(ClusterState state, string image) =>
+        !services.Naming(image).SelectMany(id => OldVersionImages.ListEssential(state, state.Services[id]))
+            .Concat(stacks.Naming(image).SelectMany(stack => OldVersionImages.ListEssential(state, stack)))
+            .Contains(image, StringComparer.Ordinal);
+
     /// <summary>Returns the images whose users have changed.</summary>
     internal HashSet<string> Follow(ClusterState before, ClusterState state)
     {

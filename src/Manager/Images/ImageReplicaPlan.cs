@@ -60,6 +60,10 @@ internal sealed record ImageReplicaPlan(IReadOnlyList<(NodeId Node, ImageFetchRe
 
     internal static bool HasTwoCopies(ClusterState state, ReplicatedImage image) => ImageHolders.Ready(state, image).Skip(1).Any();
 
+    /// <summary>Whether a copy is missing because of its node, and not because that node has removed it.</summary>
+    internal static bool HasLostHolder(ClusterState state, ReplicatedImage image) =>
+        ImageHolders.Ready(state, image).Count() < image.Holders.Count;
+
     internal static bool LacksCopy(ClusterState state, ReplicatedImage image) =>
         image.IsLocal && !(HasTwoCopies(state, image) && ImageHolders.Ready(state, image).Any(ClusterCapability.CountsAsManager));
 

@@ -63,6 +63,9 @@ internal sealed class ImageWork
                 Search(image);
         }
 
+        // A rollback makes the image of an old version essential again.
+        dirty.UnionWith(
+            state.Services.ChangesSince(before.Services).SelectMany(change => demand.NamedBy(change.Key)).Where(lacking.Contains));
         foreach (var (id, old, node) in state.Nodes.ChangesSince(before.Nodes))
         {
             if (node is null || ImageSourcePlan.CanServe(old) != ImageSourcePlan.CanServe(node)
@@ -178,7 +181,9 @@ internal sealed class ImageWork
 
         if (ImageReplicaPlan.LacksCopy(state, image))
             lacking.Add(name);
-        var plan = ImageReplicaPlan.Plan(state, image, users, node => delays.GetValueOrDefault((name, node)).Until > now);
+        var plan = lacking.Contains(name) && demand.IsOfOldVersion(state, name) && !ImageReplicaPlan.HasLostHolder(state, image)
+            ? new([], [.. image.Failures.Select(failure => failure.Node)])
+            : ImageReplicaPlan.Plan(state, image, users, node => delays.GetValueOrDefault((name, node)).Until > now);
         foreach (var node in plan.Forget)
             observed.Enqueue(new(name, node));
         return plan.Fetch;

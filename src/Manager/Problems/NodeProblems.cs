@@ -30,7 +30,7 @@ internal static class NodeProblems
             if (FindAbsence(node, view, now) is { } absence)
                 problems.Add(absence);
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
-                .Select(condition => WithLargestVolume(state, node, From(ProblemSubject.For(node), condition)));
+                .Select(condition => WithDiskUsers(node, From(ProblemSubject.For(node), condition)));
             if (node.Status.State == NodeState.Down)
                 unknown.UnionWith(conditions.Select(problem => problem.Key)
                     .Where(key => !key.StartsWith(ProblemSubject.Cluster, StringComparison.Ordinal)));
@@ -84,17 +84,18 @@ internal static class NodeProblems
     private static DateTimeOffset? StoppedAt(Node node) =>
         node.Status.ShutdownAt ?? (node.Status.Stop is { Stage: not StopStage.None } ? node.Status.SilentSince ?? node.UpdatedAt : null);
 
-    private static ClusterProblem WithLargestVolume(ClusterState state, Node node, ClusterProblem problem)
+    /// <summary>Only the node knows what takes its disk. Its report names volumes and containers.</summary>
+    private static ClusterProblem WithDiskUsers(Node node, ClusterProblem problem)
     {
         if (problem.Code is not (ConditionTypes.DiskPressure or ConditionTypes.DiskFull))
             return problem;
-        var biggest = state.VolumeIndex.OnNode(node.Id).Select(name => state.Volumes[name]).MaxBy(volume => volume.Status.SizeBytes);
-        if (biggest?.Status.SizeBytes is not (>= 1 << 20 and var size))
+        var report = node.Status.Conditions.FirstOrDefault(
+            condition => condition.Type == ConditionTypes.CleanupBlocked && condition.Subject == problem.Argument("part"));
+        if (report is null)
             return problem;
         var arguments = problem.Arguments.ToDictionary(StringComparer.Ordinal);
-        arguments["volume"] = biggest.Name;
-        arguments["size"] = FormattableString.Invariant($"{size >> 20} MiB");
-        return problem with { Arguments = arguments };
+        arguments["users"] = report.Message;
+        return problem with { Arguments = arguments, IsConfidential = true };
     }
 
     /// <summary>Each node compares its clock with the leader's. If most of them differ, they are right.</summary>

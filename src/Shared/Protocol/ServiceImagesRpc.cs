@@ -3,8 +3,12 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>The empty request for a <see cref="ServiceImagesReply"/>.</summary>
-public sealed record ServiceImagesQuery;
+/// <summary>The request for a <see cref="ServiceImagesReply"/>.</summary>
+public sealed record ServiceImagesQuery
+{
+    /// <summary>The id of a node whose disk is filling, which also gets what may give way. A manager before 0.14.0 lists nothing.</summary>
+    public string? ShortOfSpace { get; init; }
+}
 
 /// <summary>The images that the cluster's services and their rollbacks need, which a node must not remove.</summary>
 public sealed record ServiceImagesReply
@@ -16,11 +20,17 @@ public sealed record ServiceImagesReply
 
     /// <summary>False from an older manager, whose reply has no services.</summary>
     public bool HasServices { get; init; }
+
+    /// <summary>Those of <see cref="Images"/> that only versions before the last release that worked name.</summary>
+    public IReadOnlyList<string> OldVersions { get; init => field = value ?? []; } = [];
+
+    /// <summary>The ids of the node's tasks whose containers' own files no later task gets.</summary>
+    public IReadOnlyList<string> DisposableTasks { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>Lists the images from the newest state of the cluster.</summary>
 /// <exception cref="RpcException">There is no leader, or the manager is of a release before 0.11.0.</exception>
-public delegate Task<ServiceImagesReply> ServiceImagesCall(CancellationToken stop);
+public delegate Task<ServiceImagesReply> ServiceImagesCall(ServiceImagesQuery query, CancellationToken stop);
 
 /// <summary>Client and server of the gRPC service that a node asks before its clean-up.</summary>
 public static class ServiceImagesRpc
@@ -34,7 +44,7 @@ public static class ServiceImagesRpc
     /// <param name="current">Returns null on a node that is not a manager.</param>
     public static void Map(RpcServer server, Func<ServiceImagesCall?> current) => server.MapUnary(
         List, RpcAccess.Node,
-        (_, call) => (current() ?? throw new RpcException(RpcStatus.Unavailable, "this node is not a manager"))(call.Stop));
+        (query, call) => (current() ?? throw new RpcException(RpcStatus.Unavailable, "this node is not a manager"))(query, call.Stop));
 
-    public static ServiceImagesCall Client(RpcChannel channel) => stop => channel.CallAsync(List, new ServiceImagesQuery(), Short, stop);
+    public static ServiceImagesCall Client(RpcChannel channel) => (query, stop) => channel.CallAsync(List, query, Short, stop);
 }

@@ -1,12 +1,12 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Engine;
-using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Build.Caches;
+using Orchestrator.Worker.Engine.Disk;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Cleanup;
@@ -21,134 +21,200 @@ public sealed record ClusterImages(IReadOnlyCollection<string>? Needed, Immutabl
 
     /// <summary>The ids of all services; null: not known.</summary>
     public IReadOnlyCollection<string>? Services { get; init; }
+
+    /// <summary>The needed images that only versions before the last release that worked name.</summary>
+    public IReadOnlyCollection<string> OldVersions { get; init; } = [];
+
+    /// <summary>The ids of this node's tasks whose containers' own files no later task gets.</summary>
+    public IReadOnlyCollection<string> DisposableTasks { get; init; } = [];
 }
+
+/// <param name="isShortOfSpace">Also asks for what may give way, which costs a manager more.</param>
+public delegate Task<ClusterImages> ClusterImagesCall(bool isShortOfSpace, CancellationToken stop);
 
 /// <summary>
 /// Keeps the logs of ended tasks within their limits, and removes what the cluster no longer names. From the high mark of the data root's
-/// disk on, it also removes images, build cache and those logs, until the disk is at its low mark.
+/// disk on, and for a writer that has reached the floor, it frees space in the order of the <see cref="CleanupPlan"/>.
 /// </summary>
-public sealed class CleanupLoop(
-    WorkerHost host, string dataRoot, Func<CancellationToken, Task<ClusterImages>> askCluster, TimeProvider time, ILogger log)
+public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesCall askCluster, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+    /// <summary>Below the floor, a pass follows the last one after this many times its duration, because it reads directories.</summary>
+    private const int FloorRetryFactor = 20;
 
-    /// <summary>The time between two attempts on a disk that stays full.</summary>
+    private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(100), PollInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time between two attempts on a disk that stays above its high mark.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
 
-    private readonly CleanupInventory inventory = new(host, dataRoot, time);
-    private readonly SourceCheck sources = new(host.Images.Registries, time);
+    /// <summary>A writer that tries again at once gets the result of the last pass.</summary>
+    private static readonly TimeSpan RefusalTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>A writer may hold a lock that the pass waits for.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>An explanation measures the whole data root, so it lasts this long unless the disk changes by a percent.</summary>
+    private static readonly TimeSpan ExplanationTime = TimeSpan.FromMinutes(30);
+
+    private readonly CleanupParts parts = new(host, dataRoot, new(host.Images.Registries, time), new(host.LogArchive, time), log);
     private readonly HistoryCleanup history = new(host, askCluster, time, log);
-    private readonly LogCleanup logs = new(host.LogArchive, time);
-    private long? blockedAt;
+    private readonly ContainerEvictor evictor = new(host, time, log);
+    private readonly ConcurrentQueue<Request> requests = new();
+    private readonly Wakeup wakeup = new();
+    private Attempt? blocked, refused, explained;
+
+    /// <summary>Runs in the background, because writers must not wait for a walk through all volumes.</summary>
+    private Task<string>? explanation;
+
+    private FileSystemUsage Disk => FileSystemUsage.Read(dataRoot);
 
     public async Task RunAsync(CancellationToken stop)
     {
-        var work = new LoopWork("clean-up", time, log);
-        while (true)
+        host.Images.Content.Space.Free = (bytes, inodes) => RequestAsync(new(bytes, inodes), stop);
+        try
         {
-            await Task.Delay(PollInterval, time, stop);
-            await work.TryAsync("limiting the logs of ended tasks", () => logs.StepAsync(host.Settings.TaskLogs, stop), stop);
-            if (host.Settings.Cleanup is { } marks)
-            {
-                await work.TryAsync("deleting the sources of moves", () => FreeSourcesAsync(marks, stop), stop);
-                await work.TryAsync("removing images of old versions", () => history.StepAsync(marks.MinAge, IsHigh(marks), stop), stop);
-            }
-
-            await work.TryAsync("freeing disk space", () => StepAsync(stop), stop);
+            await LoopAsync(new("clean-up", time, log), stop);
+        }
+        finally
+        {
+            await (explanation ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private Task FreeSourcesAsync(CleanupMarks marks, CancellationToken stop) =>
-        host.Volumes.Sources.FreeUntilAsync(disk => !marks.IsHigh(disk), stop);
+    private async Task LoopAsync(LoopWork work, CancellationToken stop)
+    {
+        var (tidiedAt, interval) = (time.GetTimestamp(), MinPollInterval);
+        while (true)
+        {
+            await wakeup.WaitAsync(interval, time, stop);
+            while (requests.TryDequeue(out var request))
+            {
+                await work.TryAsync("freeing disk space for a writer", () => ServeAsync(request.Demand, stop), stop);
+                request.Done.SetResult();
+            }
+
+            if (time.GetElapsedTime(tidiedAt) >= PollInterval - MinPollInterval)
+            {
+                tidiedAt = time.GetTimestamp();
+                await TidyAsync(work, stop);
+            }
+
+            if (explanation is { IsCompleted: true } measured)
+                await work.TryAsync("measuring the data root", () => ReportAsync(measured), stop);
+            interval = PollInterval;
+            await work.TryAsync("freeing disk space", async () =>
+            {
+                await StepAsync(stop);
+                if (Disk is var disk && DiskFloor.Fits(disk))
+                    interval = DiskFloor.PollInterval(disk, MinPollInterval, PollInterval);
+            }, stop);
+        }
+    }
+
+    private async Task RequestAsync(SpaceDemand demand, CancellationToken stop)
+    {
+        var request = new Request(demand, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        requests.Enqueue(request);
+        wakeup.Set();
+        await request.Done.Task.WaitAsync(RequestTimeout, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task TidyAsync(LoopWork work, CancellationToken stop)
+    {
+        work.Try("reserving space for records", () => host.Reserve.Restore(Disk));
+        evictor.Expire();
+        await work.TryAsync("limiting the logs of ended tasks", () => parts.Logs.StepAsync(host.Settings.TaskLogs, stop), stop);
+        if (host.Settings.Cleanup is not { } marks)
+            return;
+        await work.TryAsync("deleting the sources of moves", () => host.Volumes.Sources.FreeUntilAsync(d => !marks.IsHigh(d), stop), stop);
+        await work.TryAsync("removing images of old versions", () => history.StepAsync(marks.MinAge, marks.IsHigh(Disk), stop), stop);
+    }
+
+    private async Task ServeAsync(SpaceDemand demand, CancellationToken stop)
+    {
+        if (host.Settings.Cleanup is not { } marks || demand.IsMetBy(Disk))
+            return;
+        if (refused is { } last && time.GetElapsedTime(last.At) < last.Pause && demand.Bytes >= last.Demand.Bytes)
+            return;
+        await FreeAsync(marks, demand, stop);
+        refused = demand.IsMetBy(Disk) ? null : new(time.GetTimestamp(), Disk, RefusalTime) { Demand = demand };
+    }
 
     private async Task StepAsync(CancellationToken stop)
     {
-        // The layers of a damaged image would look unused.
-        if (host.Settings.Cleanup is not { } marks || !host.Images.Damaged.IsEmpty || !IsHigh(marks))
+        var disk = Disk;
+        if (host.Settings.Cleanup is not { } marks || (!marks.IsHigh(disk) && DiskFloor.Fits(disk)))
         {
-            Report(null);
+            Clear();
             return;
         }
 
-        if (blockedAt is { } at && time.GetElapsedTime(at) < TimeSpan.FromTicks(Math.Min(RetryInterval.Ticks, marks.MinAge.Ticks)))
+        if (blocked is { } last && time.GetElapsedTime(last.At) < last.Pause && (DiskFloor.Fits(disk) || !DiskFloor.Fits(last.Disk)))
             return;
-        blockedAt = time.GetTimestamp();
-        var (cluster, found) = (await askCluster(stop), FileSystemUsage.Read(dataRoot));
-        var cause = marks.LacksBytes(found) || found.Inodes == 0
-            ? FormattableString.Invariant($"the disk was {100 - (found.AvailableBytes * 100 / found.Bytes)}% full")
-            : FormattableString.Invariant($"{100 - (found.AvailableInodes * 100 / found.Inodes)}% of the disk's inodes were used");
+        var (began, retry) = (time.GetTimestamp(), TimeSpan.FromTicks(Math.Min(RetryInterval.Ticks, marks.MinAge.Ticks)));
+        blocked = new(began, disk, retry); // in case the pass fails
+        var pass = await FreeAsync(marks, SpaceDemand.None, stop);
 
-        // A removed image leaves the layers that it shared to the build cache, so another round may find more.
-        List<CleanupItem> items;
-        do
+        // A build step stops by itself, and comes before a container.
+        if (!DiskFloor.Fits(Disk) && !host.BuildSteps.IsRunning)
+            await evictor.EvictAsync(await pass.MeasureRunningAsync(stop), DiskCapacity.From(Disk), pass.Facts, stop);
+        var floorRetry = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(began).Ticks * FloorRetryFactor, RetryInterval.Ticks));
+        disk = Disk;
+        if (!marks.IsHigh(disk))
         {
-            items = inventory.List(cluster.Needed, marks.MinAge);
-        }
-        while (await RemoveAsync(items, marks, cluster, cause, stop));
-
-        // Logs go last, because nothing brings them back.
-        if (FileSystemUsage.Read(dataRoot) is var left && marks.LacksBytes(left))
-            await logs.FreeAsync(host.Settings.TaskLogs, left, marks, stop);
-        var disk = FileSystemUsage.Read(dataRoot);
-        Report(marks.LacksBytes(disk) ? CleanupPlan.Explain(items, await inventory.OthersAsync(stop), disk.Bytes, disk.AvailableBytes)
-            : marks.IsHigh(disk) ? CleanupPlan.InodesStay
-            : null);
-    }
-
-    /// <summary>Returns whether it has removed something and has not reached the low mark. Items that stay get their reason.</summary>
-    private async Task<bool> RemoveAsync(
-        List<CleanupItem> items, CleanupMarks marks, ClusterImages cluster, string cause, CancellationToken stop)
-    {
-        var hasRemoved = false;
-        foreach (var item in CleanupPlan.Order(items))
-        {
-            // Measured and not computed, because images share layers and containers write at the same time.
-            if (marks.IsLow(FileSystemUsage.Read(dataRoot)))
-                return false;
-            var reason = string.Create(
-                CultureInfo.InvariantCulture, $"clean-up: {cause}, and this was last used at {item.LastUsed.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
-            var kept = item.Image is { } image
-                ? await RemoveImageAsync(image, cluster, reason, stop)
-                : await RemoveCacheAsync(item, reason, stop);
-            hasRemoved |= kept is null;
-            items[items.IndexOf(item)] = item with { Kept = kept };
+            Clear();
+            return;
         }
 
-        return hasRemoved;
+        blocked = new(time.GetTimestamp(), disk, DiskFloor.Fits(disk) ? retry : floorRetry);
+        Explain(pass, disk, stop);
     }
 
-    private async Task<KeepReason?> RemoveImageAsync(ImageSnapshot image, ClusterImages cluster, string reason, CancellationToken stop)
+    private async Task<CleanupPass> FreeAsync(CleanupMarks marks, SpaceDemand demand, CancellationToken stop)
     {
-        if (await sources.ConfirmAsync(image, cluster.Managers, stop) is { } kept)
-            return kept;
-        var removal = new ImageRemoval(host.Images.Content);
-        if (!await Task.Run(() => removal.RemoveUnchanged(image, () => host.Containers.Claims.Images, reason), stop))
-            return KeepReason.Recent;
-        log.ImageCleanedUp(image.Names[0], reason);
-        return null;
-    }
-
-    private async Task<KeepReason?> RemoveCacheAsync(CleanupItem entry, string reason, CancellationToken stop)
-    {
-        // With limits, a prune keeps the reserved size and the steps that images have.
-        var limits = new CacheLimits(host.Settings.BuildCache?.Reserved ?? 0, MaxUsed: 1, Free: 0);
-        var freed = (await host.Builds.PruneBuildCacheAsync(entry.LastUsed, stop, limits)).SpaceReclaimed;
-        if (freed == 0)
-            return KeepReason.CacheSettings;
-        host.Events.Publish("builder", "prune", "", new Dictionary<string, string>(StringComparer.Ordinal)
+        await host.Volumes.Sources.FreeUntilAsync(disk => !marks.IsHigh(disk) && demand.IsMetBy(disk), stop);
+        var (deployed, askedAt) = (host.Images.Content.Deployed.List(), time.GetUtcNow());
+        var cluster = await askCluster(isShortOfSpace: true, stop);
+        var needs = new ImageNeeds(cluster.Needed) { OldVersions = cluster.OldVersions, Marks = deployed };
+        var pass = new CleanupPass(parts, marks, cluster, needs, new(askedAt, marks.MinAge)
         {
-            ["reclaimed"] = freed.ToString(CultureInfo.InvariantCulture), ["reason"] = reason,
+            RemovesBuildCache = host.Settings.BuildCache is not null, DisposableTasks = cluster.DisposableTasks,
         });
-        return null;
+        await pass.FreeAsync(demand, stop);
+        return pass;
     }
 
-    private bool IsHigh(CleanupMarks marks) => marks.IsHigh(FileSystemUsage.Read(dataRoot));
-
-    private void Report(string? blocked)
+    private void Explain(CleanupPass pass, FileSystemUsage disk, CancellationToken stop)
     {
-        if (blocked is null && blockedAt is null)
+        if (explanation is not null)
             return;
-        blockedAt = blocked is null ? null : time.GetTimestamp();
-        host.Conditions.Set(ConditionTypes.CleanupBlocked, dataRoot, blocked);
+        if (explained is { Disk: var known } last && time.GetElapsedTime(last.At) < last.Pause
+            && Math.Abs(disk.AvailableBytes - known.AvailableBytes) <= disk.Bytes / 100
+            && Math.Abs(disk.AvailableInodes - known.AvailableInodes) <= disk.Inodes / 100)
+            return;
+        explained = new(time.GetTimestamp(), disk, ExplanationTime);
+        wakeup.SetAfter(explanation = pass.ExplainAsync(stop));
+    }
+
+    private async Task ReportAsync(Task<string> measured)
+    {
+        explanation = null;
+        var message = await measured;
+        if (explained is not null)
+            host.Conditions.Set(ConditionTypes.CleanupBlocked, dataRoot, message);
+    }
+
+    private void Clear()
+    {
+        if (explained is not null)
+            host.Conditions.Set(ConditionTypes.CleanupBlocked, dataRoot, null);
+        (blocked, explained) = (null, null);
+    }
+
+    private sealed record Request(SpaceDemand Demand, TaskCompletionSource Done);
+
+    /// <summary>The disk at the end of some work, and the time until that work is done again.</summary>
+    private sealed record Attempt(long At, FileSystemUsage Disk, TimeSpan Pause)
+    {
+        internal SpaceDemand Demand { get; init; } = SpaceDemand.None;
     }
 }

@@ -1,5 +1,6 @@
-using System.Globalization;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Engine.Disk;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Cleanup;
@@ -7,6 +8,7 @@ namespace Orchestrator.Worker.Cleanup;
 /// <summary>The reason why the clean-up keeps something. Content that several images share counts for the first of their reasons.</summary>
 internal enum KeepReason
 {
+    Data,
     InUse,
     Needed,
     ManagersUnknown,
@@ -16,38 +18,78 @@ internal enum KeepReason
     CacheSettings,
 }
 
-/// <summary>An image, or an entry of the build cache.</summary>
-/// <param name="Parts">Its files with their sizes, by a key that is equal where items share them.</param>
-internal sealed record CleanupItem(DateTimeOffset LastUsed, IReadOnlyList<(string Key, long Bytes)> Parts)
+/// <summary>The order in which things give way. After them come a running build, and then <see cref="EvictionPlan"/>.</summary>
+internal enum CleanupStage
 {
-    /// <summary>Null for an entry of the build cache.</summary>
-    internal ImageSnapshot? Image { get; init; }
+    /// <summary>Build cache, and images that can be pulled again.</summary>
+    Cache,
+    EndedTask,
 
-    /// <summary>Null: it may be removed.</summary>
-    internal KeepReason? Kept { get; init; }
+    /// <summary>The images and files of deploys that the cluster no longer names.</summary>
+    Obsolete,
+    OldVersion,
+    TaskLogs,
+    BackupBase,
 }
 
-/// <summary>Decides what a host removes from a disk that is filling, and explains what stays.</summary>
+/// <summary>The judgement of one item.</summary>
+internal sealed record CleanupStep(DiskItem Item, CleanupStage Stage)
+{
+    /// <summary>Null: it may be removed.</summary>
+    internal KeepReason? Kept { get; init; }
+
+    /// <summary>It gives way only at the floor, and not at the high mark.</summary>
+    internal bool IsForFloor { get; init; }
+
+    /// <summary>The image goes only if a registry or a manager confirms that it has it.</summary>
+    internal bool NeedsSource { get; init; }
+}
+
+/// <param name="AskedAt">The time at which the managers were asked. Their response says nothing about a later use.</param>
+internal sealed record CleanupFacts(DateTimeOffset AskedAt, TimeSpan MinAge)
+{
+    /// <summary>False if <c>builder.gc</c> is off.</summary>
+    internal bool RemovesBuildCache { get; init; } = true;
+
+    /// <inheritdoc cref="ClusterImages.DisposableTasks"/>
+    internal IReadOnlyCollection<string> DisposableTasks { get; init; } = [];
+
+    internal bool IsRecent(DiskItem item) => AskedAt - item.LastUsed < MinAge;
+
+    /// <summary>Whether the container's own files can be deleted without a person. The item has to be measured.</summary>
+    internal bool IsDisposable(DiskItem container) =>
+        container is { Container.Task: { } task, Usage.HasMatch: false } && DisposableTasks.Contains(task, StringComparer.Ordinal);
+}
+
+/// <summary>Decides what a host removes from a disk that is filling, and in which order.</summary>
 internal static class CleanupPlan
 {
-    internal const string InodesStay = "the clean-up cannot bring the inodes of the data root's disk below its high mark: "
-        + "find the directories with the most files by \"du --inodes -x\"";
+    /// <summary>Fewer own files of an ended task are worth more for finding its fault than for the disk.</summary>
+    private const long MinEndedBytes = 1 << 20, MinEndedInodes = 100;
 
-    /// <summary>The items that may be removed, least recently used first. The loop stops among them when the low mark is reached.</summary>
-    internal static IReadOnlyList<CleanupItem> Order(IEnumerable<CleanupItem> items) =>
-        [.. items.Where(item => item.Kept is null).OrderBy(item => item.LastUsed).ThenBy(item => item.Image?.Id, StringComparer.Ordinal)];
+    /// <summary>The steps that may be taken: by stage, and the least recently used first. A pass stops when it has enough.</summary>
+    internal static List<CleanupStep> Order(IEnumerable<CleanupStep> steps) =>
+    [
+        .. steps.Where(step => step.Kept is null).OrderBy(step => (int)step.Stage).ThenBy(step => step.Item.LastUsed)
+            .ThenBy(step => step.Item.Name, StringComparer.Ordinal),
+    ];
 
-    /// <summary>Judges an image by what this host knows. One that is not kept must still be confirmed by its registry.</summary>
-    /// <param name="needed">The IDs of the images of services and their rollbacks; null: no manager has listed them.</param>
-    /// <param name="usedSince">An image that was used after this time stays.</param>
-    internal static KeepReason? Judge(
-        ImageSnapshot image, IReadOnlySet<string> inUse, IReadOnlySet<string>? needed, DateTimeOffset usedSince) =>
-        inUse.Contains(image.Id) ? KeepReason.InUse
-        : needed?.Contains(image.Id) == true ? KeepReason.Needed
-        : Sources(image).Count == 0 ? KeepReason.NoRegistry
-        : needed is null ? KeepReason.ManagersUnknown
-        : image.LastUsed > usedSince ? KeepReason.Recent
-        : null;
+    /// <param name="item">A container has to be measured.</param>
+    internal static CleanupStep Judge(DiskItem item, CleanupFacts facts) => item switch
+    {
+        { Image: { } image } => JudgeImage(item, image, facts),
+        { Kind: DiskItemKind.BuildCache, IsActive: true } => Keep(item, KeepReason.InUse),
+        { Kind: DiskItemKind.BuildCache } when !facts.RemovesBuildCache => Keep(item, KeepReason.CacheSettings),
+        { Kind: DiskItemKind.BuildCache } => new(item, CleanupStage.Cache) { IsForFloor = facts.IsRecent(item) },
+        { Kind: DiskItemKind.Container, Container.IsEndedTask: true, Usage: { Bytes: >= MinEndedBytes } or { Inodes: >= MinEndedInodes } }
+            when facts.IsDisposable(item) => new(item, CleanupStage.EndedTask) { IsForFloor = facts.IsRecent(item) },
+        { Kind: DiskItemKind.TaskLogs } => new(item, CleanupStage.TaskLogs),
+
+        // The next backup writes the whole base again, so the high mark is not reason enough.
+        { Kind: DiskItemKind.BackupBase } when VolumeCopyNames.ParseInternal(item.Name)?.Kind == VolumeCopyNames.BackupBase =>
+            new(item, CleanupStage.BackupBase) { IsForFloor = true },
+        _ => Keep(item, KeepReason.Data),
+    };
 
     /// <summary>
     /// The names with a digest by which the image can be pulled again, one for each repository. Empty if it has a tag in a repository
@@ -60,31 +102,38 @@ internal static class CleanupPlan
         return byRepository.Contains(null) ? [] : [.. byRepository.OfType<ImageReference>()];
     }
 
-    /// <summary>The condition's message. Its percentages are rounded, because each new text is an entry in the cluster's log.</summary>
-    /// <param name="others">The bytes of what the clean-up never removes, each with its description.</param>
-    internal static string Explain(IEnumerable<CleanupItem> items, IEnumerable<(string Subject, long Bytes)> others, long size, long free)
+    private static CleanupStep Keep(DiskItem item, KeepReason reason) => new(item, default) { Kept = reason };
+
+    private static CleanupStep JudgeImage(DiskItem item, ImageFacts image, CleanupFacts facts)
     {
-        var shares = items.Where(item => item.Kept is not null).OrderBy(item => item.Kept)
-            .SelectMany(item => item.Parts.Select(part => (Reason: item.Kept!.Value, part.Key, part.Bytes)))
-            .DistinctBy(part => part.Key, StringComparer.Ordinal).GroupBy(part => part.Reason)
-            .Select(parts => (Subject: Describe(parts.Key), Bytes: parts.Sum(part => part.Bytes))).Concat(others).ToList();
-        shares.Add(("containers' own files and other data on the disk", size - free - shares.Sum(share => share.Bytes)));
-        return "the clean-up cannot bring the disk of the data root below its high mark. These stay: " + string.Join(
-            "; ",
-            shares.Select(share => (share.Subject, Percent: share.Bytes * 100 / size)).Where(share => share.Percent > 0)
-                .OrderByDescending(share => share.Percent)
-                .Select(share => string.Create(CultureInfo.InvariantCulture, $"{share.Percent}% {share.Subject}")));
+        if (image.IsInUse)
+            return Keep(item, KeepReason.InUse);
+        if (image.Need == ImageNeed.Essential)
+            return Keep(item, KeepReason.Needed);
+        var isDeployed = image.Mark is { } mark && ObsoleteImagePlan.IsOnlyForDeploys(image.Snapshot, mark);
+        if (!isDeployed && Sources(image.Snapshot).Count == 0)
+            return Keep(item, KeepReason.NoRegistry);
+        if (image.Need == ImageNeed.Unknown)
+            return Keep(item, KeepReason.ManagersUnknown);
+        if (item.LastUsed >= facts.AskedAt || (isDeployed && MayAwaitDeploy(item, image, facts.AskedAt)))
+            return Keep(item, KeepReason.Recent);
+
+        // A client may be between its pull and its create, or between sending files and deploying them.
+        var isOver = isDeployed && image.Mark!.IsUsed && item.Kind == DiskItemKind.Image;
+        if (facts.IsRecent(item) && !isOver)
+            return Keep(item, KeepReason.Recent);
+        var unnamed = isDeployed ? CleanupStage.Obsolete : CleanupStage.Cache;
+        return new(item, image.Need == ImageNeed.OldVersion ? CleanupStage.OldVersion : unnamed)
+        {
+            IsForFloor = facts.IsRecent(item), NeedsSource = !isDeployed,
+        };
     }
 
-    private static string Describe(KeepReason reason) => reason switch
+    /// <summary>A deploy that builds further images has not reached the managers yet. It may have rebuilt an old version.</summary>
+    private static bool MayAwaitDeploy(DiskItem item, ImageFacts image, DateTimeOffset now)
     {
-        KeepReason.InUse => "images and build cache in use",
-        KeepReason.Needed => "images that services or their rollbacks need",
-        KeepReason.ManagersUnknown => "images that services may need (no manager has listed those)",
-        KeepReason.NoRegistry => "images that no registry has (push or remove them)",
-        KeepReason.RegistryUnreachable => "images whose registry does not respond",
-        KeepReason.Recent => "images and build cache that were used a moment ago",
-        KeepReason.CacheSettings => "build cache that builder.gc keeps",
-        _ => throw new System.Diagnostics.UnreachableException(),
-    };
+        if (item.Kind == DiskItemKind.StackFiles)
+            return !image.Mark!.IsUsed && now - item.LastUsed < ObsoleteImagePlan.BuildGrace;
+        return now - image.NewestTagAt < ObsoleteImagePlan.BuildGrace && (!image.Mark!.IsUsed || image.Need == ImageNeed.OldVersion);
+    }
 }

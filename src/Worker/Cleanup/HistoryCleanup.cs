@@ -5,11 +5,10 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Cleanup;
 
 /// <summary>
-/// Removes what the cluster no longer names, however empty the disk is: the built images of versions that have left all histories, and the
-/// logs of removed services. Used by one loop.
+/// Removes what the cluster no longer names, however empty the disk is: the built images and sent files of removed stacks and of versions
+/// that have left all histories, and the logs of removed services. Used by one loop.
 /// </summary>
-internal sealed class HistoryCleanup(
-    WorkerHost host, Func<CancellationToken, Task<ClusterImages>> askCluster, TimeProvider time, ILogger log)
+internal sealed class HistoryCleanup(WorkerHost host, ClusterImagesCall askCluster, TimeProvider time, ILogger log)
 {
     private const string Reason = "clean-up: no service and no history names it";
 
@@ -34,7 +33,8 @@ internal sealed class HistoryCleanup(
 
         // Both are listed before the managers are asked, so the response is newer than they are.
         var (images, services) = (ListImages(minAge), host.LogArchive.ListServices());
-        if (images.Count + services.Count == 0 || await askCluster(stop) is not { IsFromManager: true, Needed: { } needed } cluster)
+        if (images.Count + services.Count == 0
+            || await askCluster(isShortOfSpace: false, stop) is not { IsFromManager: true, Needed: { } needed } cluster)
             return;
         if (cluster.Services is { } existing)
             host.LogArchive.Remove(services.Except(existing, StringComparer.Ordinal));
@@ -59,7 +59,7 @@ internal sealed class HistoryCleanup(
             if (!state.Images.ContainsKey(image.Id))
                 Content.Deployed.Remove(image.Id);
             else if (Content.Use.LastOf(image.Id) is var used && Content.HoldersOf(image.Id).IsEmpty
-                && ObsoleteImagePlan.MayRemove(state, image, mark, now - used, minAge))
+                && ObsoleteImagePlan.MayRemove(image, mark, now - used, minAge))
                 images.Add(image with { LastUsed = used });
         }
 

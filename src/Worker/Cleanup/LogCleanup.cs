@@ -28,7 +28,12 @@ internal sealed class LogCleanup(TaskLogArchive archive, TimeProvider time)
     /// <summary>Gives up as many logs as the disk needs to reach its low mark.</summary>
     internal Task FreeAsync(LogRetention limits, FileSystemUsage disk, CleanupMarks marks, CancellationToken stop)
     {
-        var fitting = archive.List().Sum(log => log.Bytes) - (marks.StopAt(disk.Bytes) - disk.AvailableBytes);
+        var logs = archive.List();
+        var bytes = logs.Sum(log => log.Bytes);
+
+        // A log has at least a folder and a file.
+        var forInodes = (marks.StopAt(disk.Inodes) - disk.AvailableInodes) / 2 * (bytes / Math.Max(logs.Count, 1));
+        var fitting = bytes - Math.Max(marks.StopAt(disk.Bytes) - disk.AvailableBytes, forInodes);
         return TrimAsync(limits with
         {
             MaxBytes = Math.Min(limits.MaxBytes, Math.Max(fitting, disk.Bytes / ReservedShare)),

@@ -10,16 +10,12 @@ internal static class ObsoleteImagePlan
     /// <summary>The time for a deploy to reach the manager after it has built an image: it may have further images to build.</summary>
     internal static readonly TimeSpan BuildGrace = TimeSpan.FromHours(1);
 
-    /// <summary>
-    /// A tag keeps an image, unless a deploy gave it and a later build has a tag in the same repository: a stack whose tags are commits
-    /// would otherwise keep all its images.
-    /// </summary>
     /// <param name="idle">The time since the image was last used.</param>
-    internal static bool MayRemove(CatalogState state, ImageSnapshot image, DeployMark mark, TimeSpan idle, TimeSpan minAge) =>
-        idle >= minAge && (mark.IsUsed || idle >= BuildGrace)
-        && image.Names.Select(ImageReference.Parse).Where(name => name.Tag is not null)
-            .All(tag => mark.BuiltTags.Contains(tag.Canonical, StringComparer.Ordinal) && IsSuperseded(state, image.Id, tag));
+    internal static bool MayRemove(ImageSnapshot image, DeployMark mark, TimeSpan idle, TimeSpan minAge) =>
+        idle >= minAge && (mark.IsUsed || idle >= BuildGrace) && IsOnlyForDeploys(image, mark);
 
-    private static bool IsSuperseded(CatalogState state, string id, ImageReference tag) => state.Names.Any(other =>
-        other.Key.StartsWith($"{tag.Repository}:", StringComparison.Ordinal) && state.Images[other.Value].Tagged > state.Images[id].Tagged);
+    /// <summary>A tag keeps an image, unless a deploy gave it.</summary>
+    internal static bool IsOnlyForDeploys(ImageSnapshot image, DeployMark mark) =>
+        image.Names.Select(ImageReference.Parse).Where(name => name.Tag is not null)
+            .All(tag => mark.BuiltTags.Contains(tag.Canonical, StringComparer.Ordinal));
 }

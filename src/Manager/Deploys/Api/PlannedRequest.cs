@@ -4,6 +4,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
@@ -67,6 +68,8 @@ internal sealed class PlannedRequest
             throw ClusterAccess.Refused(WithPruneAdvice() ?? refusal!);
         if (command is DeployStack deploy && !consent.IsForced)
             Require(RefusalKind.Denied, VariablePolicy.Check(Before, DryRun, deploy));
+        if (command is RestoreStack or RestoreService or UpdateService { Rollback: true })
+            await RequireImagesAsync(DryRun.State);
         await CompleteFromNodesAsync(DryRun);
         var writers = command is DeployStack stack
             ? new SecondWriterPlan(Before, DryRun.State, stack).Check().Concat(new PathCopyPlan(Before, DryRun.State, stack.Name).Check())
@@ -115,6 +118,21 @@ internal sealed class PlannedRequest
     {
         await ProposeAsync();
         return new() { Plan = Plan.WithoutValues(), Warnings = [.. Warnings] };
+    }
+
+    /// <summary>The images and files of old versions give way on a full disk.</summary>
+    private async Task RequireImagesAsync(ClusterState after)
+    {
+        var changes = after.Services.ChangesSince(Before.Services).ToList();
+        var specs = changes.Select(change => change.After?.Spec)
+            .Concat(command is RestoreStack stack ? after.Deploys.GetValueOrDefault(stack.Name)?.Pending?.Spec.Services ?? [] : []);
+        var returning = ImageNames.For(specs.Select(spec => spec?.TaskTemplate))
+            .Except(ImageNames.For(changes.Select(change => change.Before?.Spec.TaskTemplate)), StringComparer.Ordinal);
+        var lost = await access.Manager.FindLostImages(returning, request.Stop);
+        const string Advice = "old versions give way when a disk fills. Deploy that version from its sources, or choose a later one";
+        Require(
+            RefusalKind.Conflict,
+            [.. lost.Select(image => new Problem("", $"no node has {ImageNames.Describe(after, image)} any more: {Advice}"))]);
     }
 
     /// <summary>A node reports a write within seconds. A change must not miss even those, so it asks.</summary>

@@ -34,10 +34,13 @@ internal static class ImageNames
     /// Nodes delete the built images that are not among these, so every stored object that names an image has to be read here.
     /// </summary>
     internal static IEnumerable<string> ListAll(ClusterState state) => state.Services.Values.SelectMany(service => For(state, service))
-        .Union(
-            state.StackHistories.Keys.Union(state.Deploys.Keys, StringComparer.Ordinal).SelectMany(stack => ForStack(state, stack)),
-            StringComparer.Ordinal)
-        .Union(state.Volumes.Values.SelectMany(FilesOf).OfType<string>(), StringComparer.Ordinal);
+        .Union(ListStacks(state).SelectMany(stack => ForStack(state, stack)), StringComparer.Ordinal)
+        .Union(OfVolumes(state), StringComparer.Ordinal);
+
+    internal static IEnumerable<string> ListStacks(ClusterState state) =>
+        state.StackHistories.Keys.Union(state.Deploys.Keys, StringComparer.Ordinal);
+
+    internal static IEnumerable<string> OfVolumes(ClusterState state) => state.Volumes.Values.SelectMany(FilesOf).OfType<string>();
 
     /// <summary>The versions with which the volume's users may go on after a failover.</summary>
     internal static IEnumerable<(string Image, Service Service, TaskSpec Template)> For(ClusterState state, OwnedVolume volume) =>
@@ -77,9 +80,9 @@ internal static class ImageNames
     private static IEnumerable<string?> FilesOf(OwnedVolume volume) =>
         [volume.Options?.Labels.GetValueOrDefault(PathMounts.FilesLabel), volume.Files?.Image, volume.Status.Files?.Image];
 
-    private static IEnumerable<TaskSpec> LiveTemplates(ClusterState state, ServiceId service) =>
+    internal static IEnumerable<TaskSpec> LiveTemplates(ClusterState state, ServiceId service) =>
         state.Tasks.IndexFor(service).Templates.Where(use => use.Tasks.Live > 0).Select(use => use.Template);
 
-    private static IEnumerable<string> For(IEnumerable<TaskSpec?> templates) =>
+    internal static IEnumerable<string> For(IEnumerable<TaskSpec?> templates) =>
         templates.OfType<TaskSpec>().SelectMany(All).Where(image => image.Length > 0).Distinct(StringComparer.Ordinal);
 }

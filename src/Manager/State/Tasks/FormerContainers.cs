@@ -31,6 +31,20 @@ internal static class FormerContainers
         return List(state, task).FirstOrDefault() is { OccupiesNode: false } ended ? ended.NodeId : null;
     }
 
+    /// <summary>
+    /// Whether no later task gets the container's own files by design: the service starts each task clean, or a person's update has
+    /// replaced this one. Files that a failure or a move has left behind may still be wanted.
+    /// </summary>
+    internal static bool IsDisposable(ClusterState state, ServiceTask task)
+    {
+        if (!state.Services.TryGetValue(task.ServiceId, out var service))
+            return false;
+        if (!ComposeRules.KeepsIdentity(service.Spec.Labels, task))
+            return true;
+        var later = state.Tasks.InSlot(task.ServiceId, SlotId.For(task)).SkipWhile(other => other.Id != task.Id);
+        return !task.IsLive && later.Any(next => next.RunningSince is not null && !ReferenceEquals(next.Spec, task.Spec));
+    }
+
     /// <summary>A start may fail because of the files, and that must not use up the attempt that would have worked.</summary>
     private static bool HasAttemptsToSpare(ServiceTask task) =>
         task.Spec.RestartPolicy is null or { Condition: not RestartCondition.None, MaxAttempts: null or 0 };

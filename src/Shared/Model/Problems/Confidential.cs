@@ -130,7 +130,7 @@ public static class Confidential
         return problem with
         {
             Key = hidesPart ? $"{problem.Kind}/{problem.SubjectId}/{problem.Code}/{digest}" : problem.Key,
-            Arguments = HideValues(problem.Arguments, name => name == "error" || (name == "part" && hidesPart)),
+            Arguments = HideValues(problem.Arguments, name => name is "error" or "users" || (name == "part" && hidesPart)),
         };
     }
 

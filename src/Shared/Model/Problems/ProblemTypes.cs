@@ -97,6 +97,7 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.CertificateStale, "cannot renew or use its certificate"),
         Condition(ConditionTypes.CleanupBlocked, "cannot free its disk"),
         Condition(ConditionTypes.ClockSkew, "has a wrong clock"),
+        Condition(ConditionTypes.ContainerFillsDisk, "has a container that fills its disk"),
         Condition(ConditionTypes.CsiPluginDown, "has a CSI plugin that does not respond"),
         Disk(ConditionTypes.DiskFull, "has a full disk"),
         Disk(ConditionTypes.DiskPressure, "is running out of disk space"),
@@ -237,7 +238,7 @@ public static partial class ProblemTypes
     private static ProblemType Disk(string type, string effect) => Add(
         new(Warning, $"node {{name}} {effect}", "{error}")
         {
-            Advice = "[volume?its largest volume is {volume}, with {size}; \"orch volume move\" takes a volume to another node]",
+            Advice = "[users?{users}]",
             Command = "orch system df --cluster", Remedies = "images node",
         },
         type);

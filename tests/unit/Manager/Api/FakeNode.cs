@@ -37,7 +37,10 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     public ClusterState Current { get; set; } = ClusterState.Empty;
 
     public RunningManager? Manager =>
-        IsManager ? new(Self, this, this, Archive) { Managers = this, Problems = Problems } : null;
+        IsManager ? new(Self, this, this, Archive) { Managers = this, Problems = Problems, FindLostImages = FindLostImagesAsync } : null;
+
+    /// <summary>The images that no node has.</summary>
+    internal List<string> LostImages { get; } = [];
 
     internal NodeId Self { get; set; } = new("self");
 
@@ -155,6 +158,9 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
         Rewired.Add($"{request.Container} leaves {network}");
         return Task.CompletedTask;
     }
+
+    private Task<IReadOnlyList<string>> FindLostImagesAsync(IEnumerable<string> images, CancellationToken stop) =>
+        Task.FromResult<IReadOnlyList<string>>([.. images.Intersect(LostImages, StringComparer.Ordinal)]);
 }
 
 internal static class Cluster

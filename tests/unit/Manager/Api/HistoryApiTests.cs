@@ -58,6 +58,28 @@ public sealed class HistoryApiTests : AppliedApiScene
     }
 
     [Fact]
+    public async Task Only_versions_before_the_last_release_give_way_and_a_rollback_to_one_that_has_gone_changes_nothing()
+    {
+        for (var i = 1; i <= 4; i++)
+        {
+            await DeployAsync(new() { Services = [Scene.WithImage(Member("web"), $"web:{i}")] });
+            Converge();
+        }
+
+        Assert.Equal(["web:1", "web:2"], ServiceImages.ListOldVersions(State).Order(StringComparer.Ordinal));
+        Node.LostImages.Add("web:1");
+        var index = State.Index;
+        foreach (var path in new[] { "/orch/stacks/shop", $"/orch/services/{State.Services.Values.Single().Id}" })
+        {
+            var refusal = await RefusalAsync("POST", $"{path}/rollback?to=1");
+            Assert.StartsWith("no node has the image web:1 any more", refusal, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(index, State.Index);
+        await SucceedAsync("POST", "/orch/stacks/shop/rollback?to=2");
+    }
+
+    [Fact]
     public async Task A_version_has_the_commit_of_its_deploy_and_a_rollback_that_of_the_restored_version()
     {
         var (first, second) = (new GitCommit(new('a', 40)), new GitCommit(new('b', 40), IsDirty: true));

@@ -40,6 +40,22 @@ public sealed class ImageReplicaTests : ImageScene
     }
 
     [Fact]
+    public void A_copy_of_an_old_version_that_has_given_way_is_made_again_only_when_the_version_returns()
+    {
+        var three = "app:3@sha256:" + new string('3', 64);
+        Array.ForEach([One, Two, three], image => Build(image));
+        Deploy(Idle, One);
+        Update(Two);
+        Update(three);
+        Array.ForEach([One, Two], image => Disks.Remove((Fetches[0].Node, image)));
+        Pass(130);
+        Assert.Equal((1, 2), (ReadyCopies, State.Images[Two].Holders.Count));
+
+        Update(One);
+        Assert.Equal(2, ReadyCopies);
+    }
+
+    [Fact]
     public void An_image_of_a_registry_gets_no_record_and_no_copy()
     {
         Disks[(Id(1), One)] = new(One, "sha256:id");
