@@ -11,7 +11,7 @@ internal sealed class SmallDisk(LabCluster lab, string host) : IAsyncDisposable
 
     internal int UsedPercent => 100 - (int)(100 * new DriveInfo(Root).AvailableFreeSpace / (Megabytes << 20));
 
-    /// <summary>The disk has 1 GiB at first, because the cluster's registry leaves 512 MiB of a disk free.</summary>
+    /// <summary>The disk has 1 GiB at first, so that nothing gives way while a test prepares it.</summary>
     internal async Task MountAsync()
     {
         await lab.PowerOffAsync(host);
