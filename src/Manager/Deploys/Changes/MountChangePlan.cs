@@ -109,7 +109,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
             select service.Spec with { TaskTemplate = counts.Template }).ToList();
         if (changed.Count + outdated.Count == 0)
             return [];
-        var records = StoredMounts.Read(before, stack, before.ServiceIndex.InStack(stack).Select(service => service.Spec).Concat(outdated));
+        var records = StoredMounts.Read(before, stack, before.ServiceIndex.InStack(stack).Select(service => service.Spec).Concat(outdated))
+            .ConvertAll(record => ImageVolumePlan.WithReplacedUsers(before, next, stack, record));
         return
         [
             .. new SourceChangePlan(before, [.. next.ServiceIndex.InStack(stack).Select(service => service.Spec)]).List(records)
