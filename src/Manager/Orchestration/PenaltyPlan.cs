@@ -5,8 +5,9 @@ using Orchestrator.Shared.Model.Compatibility;
 namespace Orchestrator.Manager.Orchestration;
 
 /// <summary>
-/// The scheduler's memory of failures: the nodes on which a slot's tasks could not start. Each task passes the list on to the next one, so
-/// it survives a new leader and a short history. Another template begins without it, because the fault may have been the template's.
+/// The scheduler's memory of failures: the nodes on which a slot's tasks could not start, or lacked memory. Each task passes the list on
+/// to the next one, so it survives a new leader and a short history. Another template begins without it, because the fault may have been
+/// the template's.
 /// </summary>
 internal static class PenaltyPlan
 {
@@ -23,13 +24,13 @@ internal static class PenaltyPlan
     {
         if (slot.Tasks.IsEmpty || slot.Service.Spec.Mode.IsGlobal
             || slot.Tasks.LastOrDefault(t => ReferenceEquals(t.Spec, template)) is not { } last
-            || (last.Penalties is null && !CouldNotStart(last)) || !slot.Context.Has(ClusterCapabilities.NodePenalties))
+            || (last.Penalties is null && !BlamesNode(last)) || !slot.Context.Has(ClusterCapabilities.NodePenalties))
             return null;
         var (now, known) = (slot.Context.Now, last.Penalties ?? []);
         var others = known.Where(p => p.NodeId != last.NodeId);
-        if (last.RunningSince is not null)
+        if (last.RunningSince is not null && !BlamesNode(last))
             return others.Where(p => p.Until > now).ToList() is [_, ..] left ? left : null;
-        if (!CouldNotStart(last))
+        if (!BlamesNode(last))
             return last.Penalties;
 
         // A penalty that has expired stays in the list until a task runs, because the next one is to be longer.
@@ -38,7 +39,7 @@ internal static class PenaltyPlan
         return [.. others.TakeLast(MaxNodes - 1), new() { NodeId = last.NodeId, Failures = failures + 1, Until = until }];
     }
 
-    /// <summary>A program that ran and then failed says nothing about its node.</summary>
-    private static bool CouldNotStart(ServiceTask task) =>
-        task is { Status.State: TaskState.Rejected or TaskState.Failed, RunningSince: null } && RestartRule.WasAttempt(task);
+    /// <summary>A program that ran and then failed by itself says nothing about its node.</summary>
+    private static bool BlamesNode(ServiceTask task) => RestartRule.LackedNodeMemory(task)
+        || (task is { Status.State: TaskState.Rejected or TaskState.Failed, RunningSince: null } && RestartRule.WasAttempt(task));
 }

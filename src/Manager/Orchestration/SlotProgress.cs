@@ -83,7 +83,7 @@ internal readonly record struct SlotProgress
     /// </summary>
     internal bool IsOnProbation { get; private init; }
 
-    /// <summary>A rejection is not counted because the cluster has other nodes.</summary>
+    /// <summary>A rejection, or a node's lack of memory, is not counted because the cluster has other nodes.</summary>
     internal bool DependsOnNodes { get; private init; }
 
     /// <summary>The scheduler has found no node for a task of the slot.</summary>
@@ -114,7 +114,7 @@ internal readonly record struct SlotProgress
             HasFailed = hasFailed,
             IsMonitored = monitorEnds is not null,
             IsOnProbation = isOnProbation,
-            DependsOnNodes = slot.Tasks.Any(t => t.Status.State == TaskState.Rejected && IsOfThisUpdate(context, t)),
+            DependsOnNodes = slot.Tasks.Any(t => MayBeNodesFault(t) && IsOfThisUpdate(context, t)),
             IsBlocked = slot.Live.Any(IsBlockedTask),
         };
         var nextLoss = slot.Tasks.Min(t => Later(context, context.LostAt(t)));
@@ -152,10 +152,13 @@ internal readonly record struct SlotProgress
     /// The fault may be the node's, such as a full disk, so the slot's next task decides. If the node had failed before, the scheduler had
     /// no better one.
     /// </summary>
-    private static bool TriesOtherNode(Slot slot, ServiceTask task) => task.Status.State == TaskState.Rejected
+    private static bool TriesOtherNode(Slot slot, ServiceTask task) => MayBeNodesFault(task)
         && !slot.Service.Spec.Mode.IsGlobal && slot.Context.State.Nodes.Count > 1 && slot.Context.Has(ClusterCapabilities.NodePenalties)
         && (task.Penalties ?? []) is { Count: < MaxRejectingNodes - 1 } earlier && earlier.All(p => p.NodeId != task.NodeId)
         && (task.Id != slot.Tasks[^1].Id || (task.IsLive && RestartRule.WantsAnother(slot.Service, task, slot.Tasks)));
+
+    private static bool MayBeNodesFault(ServiceTask task) =>
+        task.Status.State == TaskState.Rejected || RestartRule.LackedNodeMemory(task);
 
     /// <summary>
     /// The update is the one that watches a new service which scales to zero. Failures are counted in the slot's history, so a short

@@ -58,6 +58,8 @@ internal sealed class ProblemCauses
     /// <summary>The problem by which the node runs nothing, or writes nothing.</summary>
     internal ClusterProblem? FindOutage(NodeId id) => OfNode(id, ConditionTypes.DiskFull) ?? FindAbsence(id);
 
+    internal ClusterProblem? FindShortage(NodeId id) => OfNode(id, ConditionTypes.MemoryPressure);
+
     private IEnumerable<ClusterProblem> ListAbsences() => WithCode(NodeDown.Code).Concat(WithCode(NodeRestarting.Code));
 
     private ClusterProblem? OfNode(NodeId id, string code) =>

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
@@ -33,6 +34,7 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
             nameof(PortsBlocked) => all.WithCode(ConditionTypes.PortConflict).FirstOrDefault(conflict => Holds(conflict, service)),
             nameof(RequestsFailing) => OfTasks(service.Id) ?? OfRoutes(service) ?? OfDependency(service) ?? OfNetwork(service, effect),
             nameof(TaskNodeDown) => First(nodes, all.FindAbsence),
+            nameof(TaskNodeOutOfMemory) => First(ListShortNodes(effect).Concat(nodes), all.FindShortage),
             nameof(TaskVolumeUnavailable) or nameof(TaskVolumeFailing) => First(state.VolumeIndex.UsedBy(service.Id), OfVolume),
             nameof(TaskNodesUnavailable) or nameof(TaskConstraintsUnmet) or nameof(TaskLacksResources) or nameof(TaskReplicaLimit)
                 or nameof(TaskPortTaken) or nameof(ServiceWithoutNode) => First(ListNodes(service), all.FindAbsence),
@@ -47,7 +49,7 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
     }
 
     private static bool IsOutage(ClusterProblem problem) => problem is { IsPast: false, Type.Aspect: TasksAspect }
-        && (problem.Severity == ProblemSeverity.Critical || problem.Type == TaskOutOfMemory);
+        && (problem.Severity == ProblemSeverity.Critical || problem.Type == TaskOutOfMemory || problem.Type == TaskNodeOutOfMemory);
 
     private static string? Image(Service service) => service.Spec.TaskTemplate.ContainerSpec?.Image;
 
@@ -90,6 +92,11 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
             ? outage
             : all.About(ProblemSubject.Node, node.Value).FirstOrDefault(problem => problem.Code is ConditionTypes.TunnelDown
                 or ConditionTypes.NetworkBroken or ConditionTypes.FirewallBlocks or ConditionTypes.EncryptionFailing));
+
+    /// <summary>A slot's newest task may have left the node already. The last kill comes first.</summary>
+    private IEnumerable<NodeId> ListShortNodes(ClusterProblem effect) => effect.Tasks.Select(state.Tasks.Find).OfType<ServiceTask>()
+        .SelectMany(newest => state.Tasks.InSlot(newest.ServiceId, SlotId.For(newest)).Reverse())
+        .Where(RestartRule.LackedNodeMemory).Select(task => task.NodeId);
 
     /// <summary>The nodes that run the service's present spec, or have run it.</summary>
     private IEnumerable<NodeId> ListNodes(Service service) => state.Tasks.OfService(service.Id).Take(MaxRead)

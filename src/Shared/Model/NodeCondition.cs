@@ -51,6 +51,9 @@ public static class ConditionTypes
     /// <summary>Such a file system is so full that writes fail.</summary>
     public const string DiskFull = "DiskFull";
 
+    /// <summary>The node is nearly out of memory, or a container was just killed for the lack of it.</summary>
+    public const string MemoryPressure = "MemoryPressure";
+
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 
@@ -128,5 +131,5 @@ public static class ConditionTypes
 
     /// <summary>Whether a new task is likely to fail, or to be cut off, on a node with this condition. Such nodes come last.</summary>
     public static bool ImpairsTasks(string type) =>
-        type is DiskPressure or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing or BehindNat;
+        type is DiskPressure or MemoryPressure or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing or BehindNat;
 }

@@ -122,7 +122,7 @@ public sealed record FailureStreak(int Count, DateTimeOffset Since)
             : new(1, failed.UpdatedAt);
 }
 
-/// <summary>A node that the scheduler takes last for a task, because the slot's earlier tasks could not start there.</summary>
+/// <summary>A node that the scheduler takes last for a task, because the slot's earlier tasks could not run there.</summary>
 public sealed record NodePenalty
 {
     [JsonPropertyName("NodeID")] public NodeId NodeId { get; init; }

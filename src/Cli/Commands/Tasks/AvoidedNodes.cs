@@ -29,7 +29,7 @@ internal static class AvoidedNodes
             where penalty.Until > now && byId.ContainsKey(penalty.NodeId)
             let tasks = penalty.Failures == 1 ? "1 task" : $"{penalty.Failures} tasks"
             let time = HumanDuration.Format(penalty.Until - now).ToLowerInvariant()
-            select $"{Name(byId[penalty.NodeId])} comes last for {row.Name} for {time}: {tasks} could not start there";
+            select $"{Name(byId[penalty.NodeId])} comes last for {row.Name} for {time}: {tasks} could not run there";
         var conditions =
             from node in nodes
             let types = node.Status.Conditions.Select(c => c.Type).Where(ConditionTypes.ImpairsTasks).Distinct().ToList()

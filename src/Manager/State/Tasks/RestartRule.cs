@@ -13,6 +13,8 @@ internal static class RestartRule
     /// <summary>The shortest delay after a rejected task, even if the policy has none: nothing has changed on its node yet.</summary>
     private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan FitTime = TimeSpan.FromHours(1);
+
     /// <summary>The delay between the task's end and the next attempt.</summary>
     internal static TimeSpan Delay(ServiceTask ended)
     {
@@ -30,6 +32,10 @@ internal static class RestartRule
     /// </summary>
     internal static bool WasAttempt(ServiceTask task) => EndedByItself(task) && !task.Status.RangeTaken;
 
+    /// <summary>The task was killed because its node lacked memory.</summary>
+    internal static bool LackedNodeMemory(ServiceTask task) =>
+        task.Status is { State: TaskState.Failed, Cause: nameof(ProblemTypes.TaskNodeOutOfMemory) };
+
     /// <summary>The service restarts, moves and waits by Compose's rules. Jobs and migrations have their own in both dialects.</summary>
     internal static bool FollowsCompose(Service service) =>
         service is { Spec.Mode.IsJob: false, Migration: null } && Dialect.IsCompose(service.Spec.Labels);
@@ -41,7 +47,7 @@ internal static class RestartRule
     /// <param name="slot">All tasks of the slot, oldest first.</param>
     internal static bool WantsAnother(Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot)
     {
-        if (task.Status.RangeTaken || (WasInterrupted(task) && FollowsCompose(service)))
+        if (task.Status.RangeTaken || ((WasInterrupted(task) || IsFirstShortage(task)) && FollowsCompose(service)))
             return true;
         if (OneShotRule.IsGivenUp(service, task, slot))
             return false;
@@ -60,6 +66,13 @@ internal static class RestartRule
     /// <summary>The cluster has stopped the task, or its node has lost the running container, as in a power cut.</summary>
     private static bool WasInterrupted(ServiceTask task) =>
         !EndedByItself(task) || task is { RunningSince: not null, Status.Cause: nameof(ProblemTypes.TaskFailed) };
+
+    /// <summary>
+    /// A lack of memory is the node's fault, as a power cut is. But a program that fits nowhere must not repeat for ever, so each node
+    /// counts only once, unless the task had fitted there for a long time. The tasks of a global service remember no nodes.
+    /// </summary>
+    private static bool IsFirstShortage(ServiceTask task) => LackedNodeMemory(task)
+        && (task.RunTime >= FitTime || (task.Slot > 0 && (task.Penalties ?? []).All(penalty => penalty.NodeId != task.NodeId)));
 
     /// <summary>
     /// Counts the tasks of this spec version that were made because the one before ended by itself. Only the time in which tasks ran uses

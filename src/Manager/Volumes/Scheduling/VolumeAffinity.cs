@@ -30,7 +30,13 @@ internal static class VolumeAffinity
     private static VolumePin? FindByPaths(ClusterState state, ServiceTask task, DateTimeOffset now)
     {
         var slot = state.Tasks.InSlot(task.ServiceId, new(task.Slot));
-        return LocalVolumes.FindWrittenPath(NodePaths.Written(task.Spec), slot) is { } written
+        var paths = NodePaths.Written(task.Spec);
+
+        // A path with "data: local" does not keep a task on a node that has lacked the memory for it.
+        var seeksMemory = task.Penalties is not null && slot.Any(RestartRule.LackedNodeMemory);
+        if (seeksMemory && state.Services.TryGetValue(task.ServiceId, out var service))
+            paths = paths.Except(NodePaths.ListLocal(service.Spec.Labels), StringComparer.Ordinal);
+        return LocalVolumes.FindWrittenPath(paths, slot) is { } written
             ? Prefer(state, task, slot, (written.Node, $"path {written.Path}"), now)
             : null;
     }

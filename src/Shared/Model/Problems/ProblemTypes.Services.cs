@@ -19,6 +19,10 @@ public static partial class ProblemTypes
     public static ProblemType TaskOutOfMemory { get; } =
         OfTasks("raise the memory limit, or find out why the program needs more", "resources log", Logs);
 
+    /// <summary>The node or its kernel has killed the task below the task's own limit.</summary>
+    public static ProblemType TaskNodeOutOfMemory { get; } = OfTasks(
+        "its node lacked memory. If the program keeps growing, find out why. Otherwise add memory, or a node", "log nodes resources");
+
     public static ProblemType TaskProgramMissing { get; } = OfTasks("the image lacks the program of the command", "command image");
 
     public static ProblemType TaskUnhealthy { get; } = OfTasks("the program runs, but its health check fails", "log healthCheck", Logs, 10);

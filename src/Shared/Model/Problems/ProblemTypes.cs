@@ -106,6 +106,7 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain"),
         Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work"),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
+        Condition(ConditionTypes.MemoryPressure, "is short of memory"),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain"),
         Condition(ConditionTypes.NotificationFailing, "cannot send alerts"),
         Condition(ConditionTypes.PluginDown, "cannot start a plugin"),

@@ -94,8 +94,9 @@ public sealed class SlotJudge(string slot)
             kills = new(running.Id, count, running.UpdatedAt, running.Id == kills.Task && kills.Count > 0 ? kills : null);
         var interval = kills.Interval ?? Recurrence.FindInterval(count, kills.At - (running.RunningSince ?? running.CreatedAt));
         IsWaiting |= count > 0 && now - kills.At < CrashLoopWindow;
+        var type = running.Spec.Resources?.Limits?.MemoryBytes > 0 ? TaskOutOfMemory : TaskNodeOutOfMemory;
         return interval is { } usual && now - kills.At < Recurrence.QuietTime(usual)
-            ? new(TaskOutOfMemory, TaskFaults.DescribeKills(running), slot, running, kills.At, [])
+            ? new(type, TaskFaults.DescribeKills(running), slot, running, kills.At, [])
             : null;
     }
 

@@ -34,6 +34,22 @@ public sealed class ComposeRestartTests
         Assert.Equal(serving, lab.Serving("web"));
     }
 
+    [Theory]
+    [InlineData("compose", 2)]
+    [InlineData("swarm", 0)]
+    public void With_restart_no_an_evicted_program_gets_one_more_try_for_each_node(string dialect, int restarts)
+    {
+        Deploy(WithLabel(Spec("web", RestartCondition.None), Dialect.Label, dialect));
+        for (var eviction = 0; eviction <= restarts; eviction++)
+        {
+            Assert.Equal("1", lab.Serving("web"));
+            Fail("web", cause: ProblemTypes.TaskNodeOutOfMemory);
+            lab.Pass(20);
+        }
+
+        Assert.Equal("", lab.Serving("web"));
+    }
+
     [Fact]
     public void An_unchanged_deploy_starts_ended_services_but_no_job_or_migration_and_makes_no_version()
     {

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
@@ -15,6 +16,9 @@ internal sealed class DeployScene(int nodes = 1)
 
     /// <summary>These nodes reject every task.</summary>
     internal HashSet<string> Rejecting { get; } = [];
+
+    /// <summary>These nodes evict every task after a second.</summary>
+    internal HashSet<string> Evicting { get; } = [];
 
     /// <summary>Tasks are started, and do not serve yet.</summary>
     internal bool IsSlow { get; set; }
@@ -69,11 +73,12 @@ internal sealed class DeployScene(int nodes = 1)
         Seen = (Serving.Count, 0);
     }
 
-    internal void Report(ServiceTask task, TaskState state) => Do(
-        new ReportTasks([new(task.NodeId, [new() { TaskId = task.Id, Status = new() { State = state, Timestamp = Scene.Now + Skew } }])])
-        {
-            At = Scene.Now,
-        });
+    internal void Report(ServiceTask task, TaskState state)
+    {
+        var cause = state == TaskState.Failed && Evicting.Contains(task.NodeId.Value) ? ProblemTypes.TaskNodeOutOfMemory.Code : null;
+        var status = new ServiceTaskStatus { State = state, Timestamp = Scene.Now + Skew, Cause = cause };
+        Do(new ReportTasks([new(task.NodeId, [new() { TaskId = task.Id, Status = status }])]) { At = Scene.Now });
+    }
 
     /// <summary>In each second, each node takes one step with each of its tasks.</summary>
     internal void Pass(int seconds)
@@ -96,6 +101,7 @@ internal sealed class DeployScene(int nodes = 1)
         ( < TaskState.Ready, var image) =>
             image == "missing" || Rejecting.Contains(task.NodeId.Value) ? TaskState.Rejected : TaskState.Ready,
         (TaskState.Running, "crashing") => TaskState.Failed,
+        (TaskState.Running, _) when Evicting.Contains(task.NodeId.Value) => TaskState.Failed,
         _ when IsSlow && task is { Status.State: < TaskState.Running, DesiredState: TaskState.Running } => TaskState.Starting,
         _ => task.DesiredState,
     };

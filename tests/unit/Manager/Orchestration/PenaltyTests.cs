@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
@@ -27,6 +28,48 @@ public sealed class PenaltyTests
         web.Report(web.Scene.Tasks[^1], TaskState.Failed);
         web.Pass(10);
         Assert.Equal(["node-1", "node-1", "node-2"], web.Scene.Tasks.Select(t => t.NodeId.Value));
+    }
+
+    [Fact]
+    public void An_evicted_task_tries_each_other_node_until_one_has_enough_memory()
+    {
+        var web = new DeployScene(3);
+        web.Run(Scene.Spec("web"));
+        web.Evicting.UnionWith(["node-1", "node-2"]);
+        web.Pass(30);
+        Assert.Equal(["node-1", "node-2", "node-3"], web.Scene.Tasks.Select(t => t.NodeId.Value));
+        Assert.Single(web.Serving);
+    }
+
+    [Theory]
+    [InlineData("/srv/logs", "node-2")]
+    [InlineData("/srv/other", "node-1")]
+    public void An_evicted_task_stays_with_a_path_that_it_writes_unless_that_is_marked_as_local(string local, string next)
+    {
+        var (web, spec) = (new DeployScene(2), Scene.Spec("web"));
+        var mount = new Mount { Type = "bind", Source = "/srv/logs", Target = "/logs" };
+        var container = spec.TaskTemplate.ContainerSpec! with { Mounts = [mount] };
+        web.Run(spec with
+        {
+            Labels = new Dictionary<string, string> { [NodePaths.LocalLabel] = local },
+            TaskTemplate = spec.TaskTemplate with { ContainerSpec = container },
+        });
+        web.Evicting.Add("node-1");
+        web.Pass(3);
+        Assert.Equal(["node-1", next], web.Scene.Tasks.Select(t => t.NodeId.Value));
+    }
+
+    [Fact]
+    public void An_update_goes_past_a_node_that_evicts_its_task()
+    {
+        var web = new DeployScene(2);
+        web.Run(Scene.Spec("web"));
+        web.Send(spec => Scene.WithImage(spec, "web:2"));
+        web.Pass(3);
+        web.Evicting.Add(web.Scene.Tasks[^1].NodeId.Value);
+        web.Pass(60);
+        Assert.Equal((UpdateState.Completed, "web:2"), (web.State, web.Images));
+        Assert.Contains(web.Scene.Tasks, t => t.Status.Cause == "TaskNodeOutOfMemory");
     }
 
     [Fact]
@@ -57,6 +100,7 @@ public sealed class PenaltyTests
 
     [Theory]
     [InlineData(ConditionTypes.DiskPressure, 0)]
+    [InlineData(ConditionTypes.MemoryPressure, 0)]
     [InlineData(ConditionTypes.TunnelDown, 0)]
     [InlineData(ConditionTypes.BackupFailing, 2)]
     public void A_node_whose_condition_harms_tasks_gets_them_only_if_no_other_can(string condition, int tasks)
@@ -77,7 +121,7 @@ public sealed class PenaltyTests
         web.Run(Scene.Spec("web"));
         Assert.Equal(
             [
-                "host-2 comes last for web.1 for 56 seconds: 1 task could not start there",
+                "host-2 comes last for web.1 for 56 seconds: 1 task could not run there",
                 "host-1 comes last for new tasks: it has the condition DiskPressure",
             ],
             AvoidedNodes.Describe(

@@ -24,6 +24,19 @@ internal static class Faults
     {
         ["a crash loop"] = OfTasks(TaskExited, TaskState.Failed, "task: non-zero exit (1)"),
         ["too little memory"] = OfTasks(TaskOutOfMemory, TaskState.Failed, "killed"),
+        ["an eviction from a node that has recovered"] = OfTasks(TaskNodeOutOfMemory, TaskState.Failed, "killed"),
+        ["a node that is short of memory"] = new(["MemoryPressure host-1"], TaskNodeOutOfMemory, scene =>
+        {
+            scene.Register(1, new NodeCondition { Type = ConditionTypes.MemoryPressure, Message = "the node ran out of memory" });
+            var (spec, placement) = (Scene.Spec("web"), new Placement { Constraints = ["node.hostname==host-1"] });
+            scene.Create(spec with { TaskTemplate = spec.TaskTemplate with { Placement = placement } });
+            scene.RunFor(200, scene.Failing(_ => true, "killed", TaskNodeOutOfMemory));
+            return () =>
+            {
+                scene.Register(1);
+                scene.Update(Web, old => Scene.WithImage(old, "web:2"));
+            };
+        }),
         ["a failing health check"] = OfTasks(TaskUnhealthy, TaskState.Failed, "no response"),
         ["a slow start"] = OfTasks(
             TaskNeverHealthy, new() { State = TaskState.Starting, Err = "migrating", Cause = TaskNeverHealthy.Code }, seconds: 400),
