@@ -21,6 +21,7 @@ using Orchestrator.Worker.Engine.Containers.Logs.Archive;
 using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Events;
 using Orchestrator.Worker.Engine.ManagedPlugins;
+using Orchestrator.Worker.Eviction;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Build.Steps;
@@ -377,6 +378,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         loops.Start("host network", networks.WatchAsync, LoopFailurePolicy.Restart);
         loops.Start("host firewall", networks.Firewall.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("out of memory", Containers.WatchOutOfMemoryAsync, LoopFailurePolicy.Restart);
+        loops.Start("eviction", new EvictionLoop(this, options.Time, logs.CreateLogger<WorkerHost>()).RunAsync, LoopFailurePolicy.Restart);
         loops.Start("build cache", TrimBuildCacheAsync, LoopFailurePolicy.Restart);
         loops.Start("idle memory", token =>
             IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.DaemonBurst, options.Time, token), LoopFailurePolicy.Restart);

@@ -14,6 +14,9 @@ internal static partial class WorkerLog
         log.Failures()?.FailRecovery(failure, $"could not recover everything that the previous daemon left: {failure}");
     }
 
+    [LoggerMessage(10, LogLevel.Warning, "Evicted {Victim}, which held {HeldMiB} MiB: the node had only {AvailableMiB} MiB of memory left")]
+    public static partial void Evicted(this ILogger log, string victim, long heldMiB, long availableMiB);
+
     [LoggerMessage(2, LogLevel.Information, "Removed {Bytes} bytes of the build cache to keep it within its limits")]
     public static partial void BuildCacheTrimmed(this ILogger log, long bytes);
 

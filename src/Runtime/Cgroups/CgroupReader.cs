@@ -65,6 +65,25 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
         return (nanoseconds, Math.Max(0, memory ?? 0), (anonymous ?? 0) + (shared ?? 0));
     }
 
+    /// <summary>The anonymous and shared memory, in RAM or in swap; 0 if the group does not exist.</summary>
+    public long HeldMemory()
+    {
+        var swap = layout.LegacyMount("memory") is { } legacy
+            ? Value(legacy, "memory.stat", "total_swap"u8)
+            : Value(layout.Unified, "memory.swap.current", []);
+        return (Totals()?.OwnMemoryBytes ?? 0) + (swap ?? 0);
+    }
+
+    /// <summary>
+    /// Whether the kills in the group cannot have come from its own limit. v1 does not count those, but shows whether the group ever came
+    /// near its limit. False if the group does not exist.
+    /// </summary>
+    public bool IsBelowMemoryLimit() => Memory() is { } memory
+        && (layout.LegacyMount("memory") is null ? memory.Failures == 0 : !(memory.Peak >= memory.Limit / 10 * 9));
+
+    /// <summary>The processes of the group itself, without those of groups below it.</summary>
+    public IEnumerable<int> ListPids() => Pids(Legacy("memory", "cgroup.procs") ?? Unified("cgroup.procs") ?? "");
+
     public PidsCounters? Processes() =>
         CgroupStatParser.Number(Legacy("pids", "pids.current")) is { } legacy
             ? new(legacy, CgroupStatParser.Number(Legacy("pids", "pids.max")))

@@ -103,7 +103,7 @@ public sealed class OneOffPlanTests
         var request = OneOffContainerPlan.Build(order, "host-1");
         Assert.Equal(
             ("70", "SLOT=1", "/start", "sh"), (request.User, request.Env.Single(), request.Entrypoint!.Single(), request.Cmd!.Single()));
-        Assert.Equal([StackSpec.NamespaceLabel, OneOffContainerPlan.Label], request.Labels.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal([StackSpec.NamespaceLabel, "orch.one-off"], request.Labels.Keys.Order(StringComparer.Ordinal));
         Assert.Equal((null, "NONE", 0), (request.Hostname, request.Healthcheck!.Test.Single(), request.HostConfig!.PortBindings.Count));
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
@@ -128,7 +129,7 @@ internal sealed class ContainerTaskExecutor(
     private async Task CreateAsync(TaskAssignment task, ContainerCreateRequest request, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
-        var files = await FilesAsync(task, stop);
+        var files = await FilesAsync(task, stop) with { LocalPaths = NodePaths.ListLocal(task.ServiceLabels) };
         try
         {
             await Required.CreateMissingAsync(task.Task, stop);
@@ -224,7 +225,8 @@ internal sealed class ContainerTaskExecutor(
             {
                 Container = Status(ended)!,
                 OutOfMemory = ended.State.EndedByOomKill,
-                OomKills = int.CreateSaturating(ended.State.OomKills),
+                KilledForNode = ended.State is { EndedByOomKill: true, KilledForNode: true },
+                OomKills = ended.OwnOomKills,
                 Unknown = ended.State.ExitUnknown ? ended.State.Error : TaskContainerPlan.FindInterruption(task, ended.State),
             };
         }
@@ -247,7 +249,7 @@ internal sealed class ContainerTaskExecutor(
     public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var container in containers.WatchHealthAsync(TaskContainerPlan.NameOf(task.Task), stop))
-            yield return Health(container.State) with { OomKills = int.CreateSaturating(container.State.OomKills) };
+            yield return Health(container.State) with { OomKills = container.OwnOomKills };
     }
 
     public async Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop)

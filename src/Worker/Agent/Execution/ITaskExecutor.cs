@@ -129,6 +129,9 @@ internal sealed record TaskExit
     /// <summary>A kill for memory has ended the container.</summary>
     public bool OutOfMemory { get; init; }
 
+    /// <summary>That kill came below the task's own limit.</summary>
+    public bool KilledForNode { get; init; }
+
     /// <summary>The number of its processes that were killed for memory, also long before.</summary>
     public int OomKills { get; init; }
 

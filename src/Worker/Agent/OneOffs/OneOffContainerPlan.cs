@@ -10,18 +10,13 @@ namespace Orchestrator.Worker.Agent.OneOffs;
 /// <summary>Converts a one-off command to the request that creates its container: a task's, without all that makes it serve.</summary>
 internal static class OneOffContainerPlan
 {
-    /// <summary>Its value is the container's own name, so that an image that was committed from the container marks no other one.</summary>
-    internal const string Label = "orch.one-off";
-
-    internal static bool IsOneOff(StoredContainer container) => container.Config.Labels.GetValueOrDefault(Label) == container.Name;
-
     /// <exception cref="TaskFailedException">A template fails.</exception>
     internal static ContainerCreateRequest Build(OneOffOrder order, string nodeHostname)
     {
         var (task, wanted) = (TaskContainerPlan.Build(order.Assignment, nodeHostname), order.Request);
 
         // Other proxies send traffic by a container's labels. The stack's label chooses among equal names on shared networks.
-        var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [Label] = order.Name };
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [TaskLabels.OneOff] = order.Name };
         if (task.Labels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
             labels[StackSpec.NamespaceLabel] = stack;
         return task with

@@ -41,7 +41,7 @@ public sealed class OneOffRunner
     /// <summary>Kills and removes the containers of all commands: at a daemon's start, and when the node shuts down or leaves.</summary>
     internal static async Task RemoveAllAsync(ContainerHost containers, LoopWork work, CancellationToken stop)
     {
-        foreach (var found in containers.Snapshots().Where(found => OneOffContainerPlan.IsOneOff(found.Container)))
+        foreach (var found in containers.Snapshots().Where(found => TaskLabels.IsOneOff(found.Container)))
             await work.TryAsync($"removing container {found.Container.Name}", () => RemoveAsync(containers, found.Id), stop);
     }
 
@@ -106,9 +106,12 @@ public sealed class OneOffRunner
             await client.SendAsync(RelayFrameKind.Started);
             await new OneOffStdio(containers, id, attachment.Session, client).RunAsync(order.Request, stop);
             var exit = await containers.WaitAsync(id, WaitCondition.NotRunning, stop);
-            return containers.TryFind(id) is { State.EndedByOomKill: true }
-                ? exit with { Error = new() { Message = "the command was killed: it needs more memory than the service's limit" } }
-                : exit;
+            if (containers.TryFind(id)?.State is not { EndedByOomKill: true } killed)
+                return exit;
+            var reason = killed.KilledForNode
+                ? $"node {Environment.MachineName} ran out of memory"
+                : "it needs more memory than the service's limit";
+            return exit with { Error = new() { Message = $"the command was killed: {reason}" } };
         }
         catch (OperationCanceledException)
         {

@@ -17,21 +17,23 @@ internal static class TaskOutcome
     internal static ServiceTaskStatus FromExit(TaskExit exit, DateTimeOffset now)
     {
         var code = exit.Container.ExitCode;
-        var failed = code != 0 || exit.Unknown is not null;
+        var exited = $"task: non-zero exit ({code})";
+        var (error, cause) = exit switch
+        {
+            { Unknown: { } why } => ($"task: {why}", ProblemTypes.TaskFailed),
+            { KilledForNode: true } => ($"{exited}: killed because its node ran out of memory", ProblemTypes.TaskNodeOutOfMemory),
+            { OutOfMemory: true } => ($"{exited}: out of memory, the limit was reached", ProblemTypes.TaskOutOfMemory),
+            _ when code == NotFound => (exited, ProblemTypes.TaskProgramMissing),
+            _ when code != 0 => (exited, ProblemTypes.TaskExited),
+            _ => ((string?)null, (ProblemType?)null),
+        };
         return new ServiceTaskStatus
         {
             Timestamp = now,
-            State = failed ? TaskState.Failed : TaskState.Complete,
-            Message = failed ? "started" : "finished",
-            Err = exit.Unknown is { } why ? $"task: {why}"
-                : exit.OutOfMemory ? $"task: non-zero exit ({code}): out of memory, the limit was reached"
-                : failed ? $"task: non-zero exit ({code})"
-                : null,
-            Cause = (exit.Unknown is not null ? ProblemTypes.TaskFailed
-                : exit.OutOfMemory ? ProblemTypes.TaskOutOfMemory
-                : code == NotFound ? ProblemTypes.TaskProgramMissing
-                : failed ? ProblemTypes.TaskExited
-                : null)?.Code,
+            State = error is null ? TaskState.Complete : TaskState.Failed,
+            Message = error is null ? "finished" : "started",
+            Err = error,
+            Cause = cause?.Code,
             ContainerStatus = exit.Container,
             OomKills = exit.OomKills,
         };

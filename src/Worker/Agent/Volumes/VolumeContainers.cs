@@ -1,4 +1,3 @@
-using Orchestrator.Worker.Agent.OneOffs;
 using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -14,7 +13,7 @@ internal sealed class VolumeContainers(VolumeContext volume)
     internal async Task<string?> DescribeManualWriterAsync(CancellationToken stop) => (await ListWritersAsync(stop))
         .Select(services.Containers.TryFind).OfType<ContainerSnapshot>()
         .FirstOrDefault(found => !found.Container.Config.Labels.ContainsKey(TaskLabels.TaskId)) is { } manual
-        ? OneOffContainerPlan.IsOneOff(manual.Container)
+        ? TaskLabels.IsOneOff(manual.Container)
             ? $"the command {manual.Container.Name} of \"orch service run\" writes the volume {volume.Name} of that node: end it"
             : $"container {ShortId(manual.Id)}, which was started by hand, writes the volume {volume.Name} of that node: stop it"
         : null;

@@ -7,6 +7,7 @@ using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Logs;
+using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Images.Build.Steps;
@@ -36,7 +37,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
                 isThere = true;
                 await services.Runtime.StartAsync(request, stop);
             }
-            var code = await FollowAsync(step.Id, log, output, stop);
+            var code = await FollowAsync(step, log, output, stop);
             await services.Runtime.DeleteAsync(step.Id, CancellationToken.None); // before its files are read
             isThere = false;
             MountStubs.Remove(step.UpperDir, step.LowerDirs, request.Spec.Mounts.Select(m => m.Destination).Append(DockerEnvFile.Name));
@@ -98,7 +99,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
             Path.Combine(directory, "resolv.conf"), sandbox?.ResolvConf ?? await File.ReadAllTextAsync("/etc/resolv.conf", stop));
         var user = ContainerUser.Find(step.LowerDirs, step.User, []);
         var spec = SpecPlan.Build(
-            step.Id, config, host,
+            step.Id, config, MemoryRankPlan.WithScore(host, MemoryRank.Build),
             new StartFacts
             {
                 NetnsPath = sandbox?.NetnsPath, User = user.Ids, Home = user.Home, FilesDirectory = directory,
@@ -133,14 +134,21 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
             : new() { Destination = mount.Target, Source = "tmpfs", Type = "tmpfs", Options = ["nosuid", "nodev", access, .. size] };
     }
 
-    private async Task<int> FollowAsync(string id, string log, BuildOutput output, CancellationToken stop)
+    private async Task<int> FollowAsync(BuildStep step, string log, BuildOutput output, CancellationToken stop)
     {
+        using var running = new RunningStep(services, step);
         using var watch = new LogWatch();
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var exit = ExitAsync(id, ends.Token);
+        var exit = ExitAsync(step.Id, ends.Token);
         await foreach (var record in LogReader.ReadAsync(log, new LogQuery { Follow = true }, watch, exit, stop))
             output(record.Stream == "stderr" ? BuildStream.Stderr : BuildStream.Stdout, record.Line.Span);
         var ended = await exit;
+        if (running.ReportShortage(ended))
+        {
+            output(BuildStream.Stderr, Encoding.UTF8.GetBytes(RunningStep.ShortageError));
+            return StatePlan.Killed;
+        }
+
         if (ended.OomKilled)
             output(BuildStream.Stderr, Encoding.UTF8.GetBytes("the step was killed: out of memory\n"));
         return ended.ExitCode;

@@ -81,9 +81,9 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             Networking = networking,
             LeftMode = !ContainerNetworks.IsTask(config) && ContainerNetworkPlan.SkipsDefaultNetwork(host, networking, networks),
             Remap = services.Facts.RemapOf(NamespaceModes.From(host)),
-            Links = links,
-            JoinedNames = joined,
+            Links = links, JoinedNames = joined,
             MemoryFiles = files.Files.IsEmpty ? null : files.Targets,
+            LocalPaths = files.LocalPaths.Count == 0 ? null : files.LocalPaths,
             Volumes = VolumePlan.Build(mounts, config.Volumes.Keys, inherited, VolumeStore.GenerateName, services.Volumes.MountpointOf),
         };
         await MakeAsync(container, sent.ImageIds, stop);

@@ -7,6 +7,7 @@ using Orchestrator.Worker.Engine.Containers.Execs;
 using Orchestrator.Worker.Engine.Containers.Files;
 using Orchestrator.Worker.Engine.Containers.Forwarding;
 using Orchestrator.Worker.Engine.Containers.Logs;
+using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Engine.Containers.Supervision;
@@ -30,15 +31,14 @@ public sealed class ContainerHost : IAsyncDisposable
     public ContainerHost(ContainerServices services)
     {
         this.services = services;
-        creation = new ContainerCreator(services, index);
-        forwarding = new LogForwarding(services, new LogWatch());
+        (creation, forwarding) = (new ContainerCreator(services, index), new LogForwarding(services, new LogWatch()));
         Execs = new ExecService(services, index);
         Content = new ContainerContent(services, index);
         Usage = new UsageReader(services, index);
     }
 
     internal ContainerMetrics Metrics => services.Metrics;
-
+    internal MemoryUsers Memory => new(services, index, Execs);
     internal TaskClaims Claims { get; } = new();
     internal ReplicaContainers Replicas => new(index);
 
@@ -376,7 +376,8 @@ public sealed class ContainerHost : IAsyncDisposable
 
     private ContainerSupervisor Begin(StoredContainer container, StoredState state, ContainerFiles? files)
     {
-        var supervisor = new ContainerSupervisor(services, new(TryFind, Forget, NotifyLinkedAsync, forwarding), container, state, files);
+        var supervisor = new ContainerSupervisor(
+            services, new(TryFind, Forget, NotifyLinkedAsync, forwarding, Execs), container, state, files);
         index.Add(supervisor);
         lock (guard)
             // On the thread pool, because the caller may be a loop with its own synchronisation context.

@@ -1,9 +1,13 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.AppArmor;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Engine.Events;
@@ -67,6 +71,20 @@ public sealed record ContainerServices
 
     public required TimeProvider Time { get; init; }
     public required ILogger<ContainerHost> Log { get; init; }
+
+    internal MemoryKills MemoryKills { get; } = new();
+
+    /// <summary>The steps of builds, by their ids in the runtime.</summary>
+    internal ConcurrentDictionary<string, RunningStep> RunningSteps { get; } = new(StringComparer.Ordinal);
+
+    internal CgroupLayout Cgroups => field ??= CgroupLayout.Discover();
+
+    /// <summary>The cgroup of a container or a build's step. It lasts until the runtime deletes the ended run.</summary>
+    internal CgroupReader CgroupOf(string id, HostConfig host) =>
+        new(Cgroups, CgroupParentPlan.PathFor(Facts.CgroupParent, host.CgroupParent, id));
+
+    /// <summary>Whether the node's shortage, and not the container's own limit, has caused its kills for memory.</summary>
+    internal bool IsBelowMemoryLimit(string id, HostConfig host) => host.Memory == 0 || CgroupOf(id, host).IsBelowMemoryLimit();
 
     /// <summary>The path of the user namespace for these id ranges; null when the container uses the host's ids.</summary>
     internal string? UserPath(UserRemap? remap) => remap is null

@@ -27,6 +27,9 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     /// <summary>The container is running, and its processes are paused.</summary>
     internal bool IsPaused => IsRunning && State.Paused;
 
+    /// <summary>The number of its processes that were killed for memory, without those of consoles.</summary>
+    internal int OwnOomKills => int.CreateSaturating(State.OomKills - State.ConsoleOomKills);
+
     /// <summary>A client has stopped the container, and may start it again.</summary>
     internal bool AwaitsStart => State is { Status: ContainerStatus.Exited, StoppedByClient: true, IsRetired: false };
 

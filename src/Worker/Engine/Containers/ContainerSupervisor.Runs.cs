@@ -292,7 +292,7 @@ internal sealed partial class ContainerSupervisor
             : ContainerRestartPlan.After(config.RestartPolicy, exit.ExitCode, before.StoppedByUser, before.RestartCount, quickExits);
         // Write the exit to disk before the runtime forgets it. After a crash in between, the next daemon still knows the exit code and
         // whether to restart the container.
-        recorded.Keep(StatePlan.Ended(before, exit, restarts: again is not null));
+        recorded.Keep(oomKills.Attribute(StatePlan.Ended(before, exit, restarts: again is not null)));
         if (exit.Unknown)
             services.Log.ExitUnknown(Id);
         services.Log.ContainerEnded(recorded.Container.Name, Id, exit.ExitCode);

@@ -1,6 +1,8 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Engine.Containers.Execs;
 using Orchestrator.Worker.Engine.Containers.Files;
 using Orchestrator.Worker.Engine.Containers.Forwarding;
 using Orchestrator.Worker.Engine.Containers.Health;
@@ -15,7 +17,8 @@ namespace Orchestrator.Worker.Engine.Containers;
 /// <param name="Forget">Called when the container has been removed.</param>
 /// <param name="Moved">Called when the container may have got another address on the default network.</param>
 internal sealed record HostCallbacks(
-    Func<string, ContainerSnapshot?> Find, Action<ContainerSupervisor> Forget, Func<string, Task> Moved, LogForwarding Forwarding);
+    Func<string, ContainerSnapshot?> Find, Action<ContainerSupervisor> Forget, Func<string, Task> Moved, LogForwarding Forwarding,
+    ExecService Execs);
 
 /// <summary>
 /// Supervises one container, as its only owner: everything that happens to the container passes through its inbox, one message at a time.
@@ -57,7 +60,7 @@ internal sealed partial class ContainerSupervisor
         var launch = new ContainerLauncher(services, recorded, memory, payloadFiles, host.Find);
         run = new RunResources(services, recorded, launch, memory, host.Forwarding);
         health = new HealthMonitor(services, recorded, inbox, launch.ProcessAsync);
-        oomKills = new OomKillRecorder(services, recorded, inbox);
+        oomKills = new OomKillRecorder(services, recorded, inbox, host.Execs);
         processes = new ContainerProcesses(services, recorded, health, CheckAsync);
         clients = new StdioClients(services, recorded);
         roots = new RootAccess(services, recorded);
@@ -153,6 +156,17 @@ internal sealed partial class ContainerSupervisor
     /// <exception cref="ContainerNotFoundException">The container has no such link.</exception>
     internal Task UnlinkAsync(string alias, CancellationToken stop) =>
         inbox.InvokeAsync("unlink", () => connections.UnlinkAsync(alias), stop);
+
+    /// <summary>Kills the container for the node's memory. As after a kill by the kernel, its restart policy applies.</summary>
+    internal Task EvictAsync() => inbox.PostAsync("evict", async () =>
+    {
+        if (recorded.State.Status != ContainerStatus.Running)
+            return;
+        services.Events.Publish(recorded.Container, "oom");
+        await processes.SignalAsync(Signals.Kill); // first, because a node that thrashes writes slowly
+        if (recorded.State.Status == ContainerStatus.Running)
+            recorded.Keep(recorded.State with { OomKilled = true, KilledForNode = true });
+    }, CancellationToken.None);
 
     internal Task PauseAsync(CancellationToken stop) => inbox.InvokeAsync("pause", processes.PauseAsync, stop);
 

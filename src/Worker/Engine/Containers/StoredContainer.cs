@@ -39,6 +39,9 @@ public sealed record StoredContainer
     /// <summary>The paths at which the container sees secrets and configs; their bytes are never stored.</summary>
     public IReadOnlyList<string>? MemoryFiles { get; init; }
 
+    /// <summary>The sources of its binds that its service has marked with <c>data: local</c>.</summary>
+    public IReadOnlyList<string>? LocalPaths { get; init; }
+
     /// <summary>
     /// The names of the containers whose namespaces this one joins, by their ids in <see cref="HostConfig"/>. A container that was removed
     /// is replaced by the one that has its name now. Missing for a container that was named by its id.
@@ -115,11 +118,17 @@ public sealed record StoredState
     /// <summary>The number of those processes.</summary>
     public long OomKills { get; init; }
 
+    /// <summary>The number of those that belonged to consoles.</summary>
+    public long ConsoleOomKills { get; init; }
+
     /// <summary>The time of the last of those kills; null if it is not known.</summary>
     public DateTimeOffset? LastOomKillAt { get; init; }
 
-    /// <summary>One of those kills has ended the run.</summary>
+    /// <summary>One of those kills, or an eviction, has ended the run.</summary>
     public bool EndedByOomKill { get; init; }
+
+    /// <summary>The node's shortage, and not the container's own limit, ends the run or has ended it.</summary>
+    public bool KilledForNode { get; init; }
 
     /// <summary>The exit was not seen, and the exit code 255 is only assumed.</summary>
     public bool ExitUnknown { get; init; }

@@ -15,4 +15,12 @@ internal static class TaskLabels
 
     /// <summary>orch's own, if the slot's last tasks have failed: their number.</summary>
     internal const string EarlierFailures = "com.docker.swarm.task.earlier-failures";
+
+    /// <summary>
+    /// orch's own, on the container of a one-off command. Its value is the container's own name, so that an image that was committed from
+    /// the container marks no other one.
+    /// </summary>
+    internal const string OneOff = "orch.one-off";
+
+    internal static bool IsOneOff(StoredContainer container) => container.Config.Labels.GetValueOrDefault(OneOff) == container.Name;
 }

@@ -28,7 +28,9 @@ public sealed partial class NodeAgentTests
         node.Host.Runtime.Exit(node.ContainerOf(1), 137, oom: true);
         node.Host.Runtime.Exit(node.ContainerOf(2), 0);
         await FakeHost.UntilAsync(() => node.Manager.States.Values.All(s => s.IsTerminal()), "both ended");
-        Assert.Equal("task: non-zero exit (137): out of memory, the limit was reached", node.Manager.Last[TestNode.Id(1)].Err);
+        var killed = node.Manager.Last[TestNode.Id(1)]; // it has no limit
+        Assert.Equal(
+            ("task: non-zero exit (137): killed because its node ran out of memory", "TaskNodeOutOfMemory"), (killed.Err, killed.Cause));
         Assert.Equal(TaskState.Complete, node.Manager.States[TestNode.Id(2)]);
     }
 

@@ -21,6 +21,9 @@ internal sealed class Exec(string id, string containerId, ExecCreateRequest requ
     /// <summary>The start of the container's run to which the exec belongs.</summary>
     internal DateTimeOffset? RunStartedAt { get; init; }
 
+    /// <summary>A client has asked for it. Checks and hooks are part of the container's own work, and are no consoles.</summary>
+    internal bool IsConsole { get; init; }
+
     /// <summary>The current state, which is immutable.</summary>
     internal ExecState State => state;
 

@@ -47,6 +47,13 @@ internal sealed class ExecRegistry : IDisposable
         }
     }
 
+    /// <summary>With those that have ended.</summary>
+    internal List<Exec> ListConsoles(string containerId)
+    {
+        lock (guard)
+            return [.. byId.Values.Where(e => e.IsConsole && e.ContainerId == containerId)];
+    }
+
     internal void Forget(string containerId)
     {
         lock (guard)

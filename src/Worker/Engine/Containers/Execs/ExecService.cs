@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Health;
+using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker.Engine.Containers.Execs;
@@ -40,25 +41,10 @@ internal sealed class ExecService : IAsyncDisposable
                 Publish(exec, "exec_die", ("exitCode", exec.State.ExitCode!.Value.ToString(CultureInfo.InvariantCulture))));
     }
 
-    /// <summary>Creates an exec, without starting it, and returns its id.</summary>
+    /// <summary>Creates a console, without starting it, and returns its id.</summary>
     /// <exception cref="ContainerConflictException">The container is not running.</exception>
     /// <exception cref="InvalidContainerException">The request is invalid; the exception lists all problems.</exception>
-    internal string Create(string reference, ExecCreateRequest request)
-    {
-        var snapshot = index.Find(reference).Snapshot;
-        var problems = new List<Problem>();
-        ExecProcessPlan.Check(request, problems);
-        if (problems.Count > 0)
-            throw new InvalidContainerException(problems);
-        snapshot.RefuseUnlessUsable("exec", reference);
-        var exec = new Exec(IdText.Host(RandomNumberGenerator.GetBytes(32)), snapshot.Id, request)
-        {
-            RunStartedAt = snapshot.State.StartedAt,
-        };
-        registry.Add(exec);
-        Publish(exec, $"exec_create: {string.Join(' ', request.Cmd)}");
-        return exec.Id;
-    }
+    internal string Create(string reference, ExecCreateRequest request) => Create(reference, request, isConsole: true);
 
     /// <exception cref="ExecNotFoundException">There is no such exec.</exception>
     internal Exec Find(string id) => registry.Find(id);
@@ -67,6 +53,9 @@ internal sealed class ExecService : IAsyncDisposable
 
     /// <summary>The container's execs that have not ended; null when there are none.</summary>
     internal IReadOnlyList<string>? ActiveIdsFor(string containerId) => registry.ActiveIdsFor(containerId);
+
+    /// <inheritdoc cref="ExecRegistry.ListConsoles"/>
+    internal List<Exec> ListConsoles(string containerId) => registry.ListConsoles(containerId);
 
     internal void Forget(string containerId) => registry.Forget(containerId);
 
@@ -118,7 +107,7 @@ internal sealed class ExecService : IAsyncDisposable
     internal async Task<ExecResult> RunAsync(
         string reference, ExecCreateRequest request, CancellationToken stop, Func<Stream, Task>? readOutput = null)
     {
-        var exec = Begin(Create(reference, request with { AttachStdout = true, AttachStderr = true }));
+        var exec = Begin(Create(reference, request with { AttachStdout = true, AttachStderr = true }, isConsole: false));
         var output = new OutputTail();
         using var reads = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
@@ -183,12 +172,30 @@ internal sealed class ExecService : IAsyncDisposable
         registry.Dispose();
     }
 
+    private string Create(string reference, ExecCreateRequest request, bool isConsole)
+    {
+        var snapshot = index.Find(reference).Snapshot;
+        var problems = new List<Problem>();
+        ExecProcessPlan.Check(request, problems);
+        if (problems.Count > 0)
+            throw new InvalidContainerException(problems);
+        snapshot.RefuseUnlessUsable("exec", reference);
+        var exec = new Exec(IdText.Host(RandomNumberGenerator.GetBytes(32)), snapshot.Id, request)
+        {
+            RunStartedAt = snapshot.State.StartedAt, IsConsole = isConsole,
+        };
+        registry.Add(exec);
+        Publish(exec, $"exec_create: {string.Join(' ', request.Cmd)}");
+        return exec.Id;
+    }
+
     private async Task<ExecLaunch> LaunchAsync(Exec exec, IReadOnlyList<int> size, bool detached, CancellationToken stop)
     {
         var snapshot = index.Find(exec.ContainerId).Snapshot;
         var (request, container) = (exec.Request, snapshot.Container);
         var user = await FindUserAsync(container, string.IsNullOrEmpty(request.User) ? container.Config.User ?? "" : request.User, stop);
-        var process = SpecPlan.Process(container.Config, container.HostConfig, user.Ids, services.Facts) with
+        var host = MemoryRankPlan.WithScore(container.HostConfig, exec.IsConsole ? MemoryRank.Job : MemoryRankPlan.AtStart(container));
+        var process = SpecPlan.Process(container.Config, host, user.Ids, services.Facts) with
         {
             ApparmorProfile = services.AppArmor.ForExec(container.HostConfig, snapshot.State.Pid),
         };

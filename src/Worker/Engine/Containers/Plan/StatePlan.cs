@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Engine.Containers.Plan;
 internal static class StatePlan
 {
     /// <summary>The exit code after SIGKILL, also of a shell or an init whose child got it.</summary>
-    private const int Killed = 137;
+    internal const int Killed = 137;
 
     /// <summary>The time that a process may take to end after the kernel has killed it for memory.</summary>
     private static readonly TimeSpan OomExitTime = TimeSpan.FromSeconds(5);
@@ -24,8 +24,10 @@ internal static class StatePlan
         Error = "",
         OomKilled = false,
         OomKills = 0,
+        ConsoleOomKills = 0,
         LastOomKillAt = null,
         EndedByOomKill = false,
+        KilledForNode = false,
         ExitUnknown = false,
         StoppedByUser = false,
         StoppedByClient = false,
@@ -62,7 +64,7 @@ internal static class StatePlan
         OomKilled = exit.OomKilled || before.OomKilled,
         OomKills = Math.Max(before.OomKills, OomKills(exit)),
         EndedByOomKill = exit.ExitCode == Killed
-            && (OomKills(exit) > before.OomKills || exit.ExitedAt - before.LastOomKillAt < OomExitTime),
+            && (before.KilledForNode || OomKills(exit) > before.OomKills || exit.ExitedAt - before.LastOomKillAt < OomExitTime),
         ExitUnknown = exit.Unknown,
         Error = exit.Unknown ? "the exit code is unknown, because nothing saw the container end" : "",
         FinishedAt = exit.ExitedAt,

@@ -6,6 +6,7 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Cdi;
+using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Images;
@@ -63,7 +64,7 @@ internal sealed class ContainerLauncher(
             LinkVariables = LinkPlan.Variables(
                 container, find),
         };
-        var process = SpecPlan.Build(container.Id, container.Config, container.HostConfig, facts, services.Facts).Process;
+        var process = SpecPlan.Build(container.Id, container.Config, WithScore(container), facts, services.Facts).Process;
         return CdiPlan.Apply(process, services.Cdi.ResolveIfPresent(container.HostConfig));
     }
 
@@ -81,7 +82,7 @@ internal sealed class ContainerLauncher(
         var user = User(container, layers);
         var edits = services.Cdi.Resolve(host);
         var spec = SpecPlan.Build(
-            container.Id, container.Config, host,
+            container.Id, container.Config, WithScore(container),
             new StartFacts
             {
                 NetnsPath = sandbox?.NetnsPath ?? joined.NetnsPath,
@@ -121,6 +122,9 @@ internal sealed class ContainerLauncher(
             SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
         };
     }
+
+    private static HostConfig WithScore(StoredContainer container) =>
+        MemoryRankPlan.WithScore(container.HostConfig, MemoryRankPlan.AtStart(container));
 
     private OciSpec WithDockerSocket(OciSpec spec, LayerStack layers)
     {

@@ -1,4 +1,7 @@
 using Orchestrator.Runtime;
+using Orchestrator.Worker.Engine.Containers.Execs;
+using Orchestrator.Worker.Engine.Containers.Memory;
+using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker.Engine.Containers.Supervision;
 
@@ -6,7 +9,7 @@ namespace Orchestrator.Worker.Engine.Containers.Supervision;
 /// Records the processes of a running container that the kernel has killed for memory. An event only makes it read the kernel's counter:
 /// cgroup v1 raises one before the kill, and also when nothing is killed.
 /// </summary>
-internal sealed class OomKillRecorder(ContainerServices services, RecordedContainer recorded, ContainerInbox inbox)
+internal sealed class OomKillRecorder(ContainerServices services, RecordedContainer recorded, ContainerInbox inbox, ExecService execs)
 {
     private const int MaxReads = 4;
 
@@ -15,15 +18,31 @@ internal sealed class OomKillRecorder(ContainerServices services, RecordedContai
     /// <summary>Each new count of a task is an entry of the managers' log, and some programs lose a worker every second.</summary>
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>The end of a killed console is known within this time of the event.</summary>
+    private static readonly TimeSpan ConsoleExitTime = TimeSpan.FromSeconds(2);
+
     private readonly InboxTimer timer = new(inbox, services.Time);
     private DateTimeOffset? lastEvent;
     private bool isReading;
 
+    private bool IsBelowLimit => services.IsBelowMemoryLimit(recorded.Id, recorded.Container.HostConfig);
+
     internal void OnEvent()
     {
         lastEvent = services.Time.GetUtcNow();
-        if (!isReading)
-            ScheduleRead(lastEvent - recorded.State.LastOomKillAt < MinInterval ? MinInterval : ReadDelay, MaxReads);
+        if (isReading)
+            return;
+        var delay = execs.ListConsoles(recorded.Id).Exists(IsOpen) ? ConsoleExitTime : ReadDelay;
+        ScheduleRead(lastEvent - recorded.State.LastOomKillAt < MinInterval ? MinInterval : delay, MaxReads);
+    }
+
+    /// <summary>Finds out whether the node's shortage has ended the run. Call it while the run's cgroup exists.</summary>
+    internal StoredState Attribute(StoredState ended)
+    {
+        if (ended is not { EndedByOomKill: true, KilledForNode: false } || !IsBelowLimit)
+            return ended;
+        services.MemoryKills.Report(MemoryUser.NameOf(recorded.Container));
+        return ended with { KilledForNode = true };
     }
 
     /// <summary>Looks for kills while no daemon ran. Without a limit they are so rare that the exit's count is enough.</summary>
@@ -61,13 +80,33 @@ internal sealed class OomKillRecorder(ContainerServices services, RecordedContai
         }
 
         if (kills > recorded.State.OomKills)
-        {
-            recorded.Keep(recorded.State with { OomKilled = true, OomKills = kills, LastOomKillAt = lastEvent });
-            recorded.WakeHealthWatchers();
-        }
+            Record(kills);
         else if (reads > 1)
-        {
             ScheduleRead(ReadDelay * 2, reads - 1);
-        }
     }
+
+    private void Record(long kills)
+    {
+        var (state, container, isOfConsole) = (recorded.State, recorded.Container, HasHitConsole());
+        recorded.Keep(isOfConsole
+            ? state with { OomKilled = true, OomKills = kills, ConsoleOomKills = state.ConsoleOomKills + kills - state.OomKills }
+            : state with { OomKilled = true, OomKills = kills, LastOomKillAt = lastEvent });
+        recorded.WakeHealthWatchers();
+        if (IsBelowLimit)
+            services.MemoryKills.Report(isOfConsole ? MemoryUser.ConsoleNameOf(container) : MemoryUser.NameOf(container));
+    }
+
+    /// <summary>
+    /// The kernel does not name its victim. It was a console if one has just been killed, or if one is open beside processes whose score is
+    /// far lower.
+    /// </summary>
+    private bool HasHitConsole()
+    {
+        var isFirstVictim = recorded.Container.HostConfig.OomScoreAdj == 0 && MemoryRankPlan.AtStart(recorded.Container) == MemoryRank.Data;
+        return execs.ListConsoles(recorded.Id).Exists(console => IsOpen(console) ? isFirstVictim : WasKilled(console.State));
+
+        bool WasKilled(ExecState end) => end.ExitCode == StatePlan.Killed && end.EndedAt > lastEvent - ConsoleExitTime;
+    }
+
+    private static bool IsOpen(Exec console) => console.State.Stage == ExecStage.Running;
 }

@@ -1,8 +1,6 @@
 using Orchestrator.Runtime;
-using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Engine.Containers.Processes;
 
 namespace Orchestrator.Worker.Engine.Containers.Usage;
@@ -46,8 +44,6 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
         }
     }
 
-    private CgroupLayout Layout => field ??= CgroupLayout.Discover();
-
     /// <summary>Reads the cgroups of running tasks directly, so the shim stays asleep.</summary>
     internal Dictionary<TaskId, TaskCounters> ReadTaskCounters(Func<TaskId, bool> isWanted)
     {
@@ -58,10 +54,9 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
             if (!labels.TryGetValue(TaskLabels.TaskId, out var task) || !labels.TryGetValue(TaskLabels.ServiceId, out var service)
                 || !isWanted(new(task)))
                 continue;
-            var path = CgroupParentPlan.PathFor(services.Facts.CgroupParent, container.HostConfig.CgroupParent, container.Id);
 
             // A task that has just ended has no cgroup.
-            if (new CgroupReader(Layout, path).Totals() is not var (cpu, memory, own))
+            if (services.CgroupOf(container.Id, container.HostConfig).Totals() is not var (cpu, memory, own))
                 continue;
             tasks[new(task)] = new(new(service), cpu, memory)
             {

@@ -1,0 +1,81 @@
+using Orchestrator.Runtime.Cgroups;
+using Orchestrator.Worker.Engine.Containers.Memory;
+using Orchestrator.Worker.Eviction;
+
+namespace Orchestrator.Tests.Unit.Worker.Eviction;
+
+/// <summary>One folder stands for /proc and for the root cgroup.</summary>
+public sealed class MemorySamplerTests : IDisposable
+{
+    private const string Stalls = "some avg10=1.00 avg60=0.00 avg300=0.00 total=7000\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=9\n";
+
+    private static readonly MemorySample Tight = new(TimeSpan.Zero, 1000 << 20, 10 << 20);
+
+    private readonly string root = Directory.CreateTempSubdirectory("sampler").FullName;
+
+    public MemorySamplerTests()
+    {
+        Write("vmstat", "pgmajfault 40\npgscan_kswapd 100\npgscan_direct_throttle 9\npgscan_direct 20\n");
+        Write("meminfo", "SwapTotal:       4096 kB\nSwapFree:        2048 kB\n");
+    }
+
+    [Fact]
+    public void A_kernel_without_PSI_counts_major_faults() => Assert.Equal((2L << 20, 20, 120L), Read(new([], null, [], false)));
+
+    [Fact]
+    public void On_v1_the_machines_PSI_and_the_root_groups_limit_count()
+    {
+        Directory.CreateDirectory(Path.Combine(root, "pressure"));
+        Write("pressure/memory", Stalls);
+        Write("memory.failcnt", "5\n");
+        Assert.Equal((2L << 20, 7, 125L), Read(new([new(root, ["memory"])], null, [], false)));
+    }
+
+    [Theory]
+    [InlineData("max", 2 << 20)]
+    [InlineData("0", 0)]
+    public void On_v2_the_root_group_has_its_own_PSI_and_swap(string maxSwap, long freeSwap)
+    {
+        Write("memory.pressure", Stalls);
+        Write("memory.events.local", "high 0\nmax 3\noom 0\n");
+        Write("memory.swap.max", maxSwap);
+        Write("memory.swap.current", "0");
+        Assert.Equal((freeSwap, 7, 123L), Read(new([], root, ["memory"], false)));
+    }
+
+    [Theory]
+    [InlineData("oom 0\noom_kill 1\n", true)]
+    [InlineData("oom 1\noom_kill 1\n", false)]
+    public void On_v2_a_kill_without_an_event_of_the_group_is_the_nodes(string events, bool isBelow)
+    {
+        Write("memory.current", "5");
+        Write("memory.events", events);
+        Assert.Equal(isBelow, new CgroupReader(new([], root, ["memory"], false), "").IsBelowMemoryLimit());
+    }
+
+    [Theory]
+    [InlineData("500", true)]
+    [InlineData("990", false)]
+    public void On_v1_a_kill_in_a_group_that_never_came_near_its_limit_is_the_nodes(string peak, bool isBelow)
+    {
+        Write("memory.usage_in_bytes", "5");
+        Write("memory.limit_in_bytes", "1000");
+        Write("memory.max_usage_in_bytes", peak);
+        Assert.Equal(isBelow, new CgroupReader(new([new(root, ["memory"])], null, [], false), "").IsBelowMemoryLimit());
+    }
+
+    [Fact]
+    public void A_process_holds_its_anonymous_memory_also_in_swap() => Assert.Equal(
+        new ProcessMemory(9, "my java", 7, 3 << 20),
+        ProcessMemory.Parse(9, "Name:\tmy java\nNSsid:\t7\t1\nRssAnon:\t    1024 kB\nRssFile:\t    9000 kB\nVmSwap:\t    2048 kB\n"));
+
+    public void Dispose() => Directory.Delete(root, recursive: true);
+
+    private (long Swap, int StallMilliseconds, long Reclaims) Read(CgroupLayout layout)
+    {
+        var sample = new MemorySampler(layout, root).Complete(Tight);
+        return (sample.FreeSwap, (int)sample.Stalled.TotalMilliseconds, sample.Reclaims);
+    }
+
+    private void Write(string file, string text) => File.WriteAllText(Path.Combine(root, file), text);
+}
