@@ -33,8 +33,7 @@ public sealed class ContainerHost : IAsyncDisposable
         this.services = services;
         (creation, forwarding) = (new ContainerCreator(services, index), new LogForwarding(services, new LogWatch()));
         Execs = new ExecService(services, index);
-        Content = new ContainerContent(services, index);
-        Usage = new UsageReader(services, index);
+        (Content, Usage) = (new ContainerContent(services, index), new UsageReader(services, index));
     }
 
     internal ContainerMetrics Metrics => services.Metrics;
