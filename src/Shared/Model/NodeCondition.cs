@@ -60,6 +60,9 @@ public static class ConditionTypes
     /// <summary>Such a file system is so full that writes fail.</summary>
     public const string DiskFull = "DiskFull";
 
+    /// <summary>The node is nearly out of memory, or a container was just killed for the lack of it.</summary>
+    public const string MemoryPressure = "MemoryPressure";
+
     /// <summary>A disk of the node hangs, is read-only, or has I/O errors. The subject lists its <see cref="DiskUses"/>.</summary>
     public const string DiskFailed = "DiskFailed";
 
@@ -149,5 +152,6 @@ public static class ConditionTypes
 
     /// <summary>Whether a new task is likely to fail, or to be cut off, on a node with this condition. Such nodes come last.</summary>
     public static bool ImpairsTasks(string type) =>
-        type is DiskPressure or DiskFailed or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing or BehindNat;
+        type is DiskPressure or DiskFailed or MemoryPressure or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing
+            or BehindNat;
 }

@@ -116,6 +116,7 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain"),
         Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work"),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
+        Condition(ConditionTypes.MemoryPressure, "is short of memory"),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain"),
         Condition(ConditionTypes.NodeCloned, "has a clone"),
         Condition(ConditionTypes.NodeWentBack, "has gone back in time"),

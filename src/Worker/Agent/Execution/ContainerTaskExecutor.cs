@@ -6,6 +6,7 @@ using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
@@ -132,7 +133,7 @@ internal sealed class ContainerTaskExecutor(
     private async Task CreateAsync(TaskAssignment task, ContainerCreateRequest request, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
-        var files = await FilesAsync(task, stop);
+        var files = await FilesAsync(task, stop) with { LocalPaths = NodePaths.ListLocal(task.ServiceLabels) };
         try
         {
             using var loan = Reserve?.Lend();
@@ -231,7 +232,8 @@ internal sealed class ContainerTaskExecutor(
             {
                 Container = Status(ended)!,
                 OutOfMemory = ended.State.EndedByOomKill,
-                OomKills = int.CreateSaturating(ended.State.OomKills),
+                KilledForNode = ended.State is { EndedByOomKill: true, KilledForNode: true },
+                OomKills = ended.OwnOomKills,
                 Unknown = ended.State.ExitUnknown ? ended.State.Error : TaskContainerPlan.FindInterruption(task, ended.State),
             };
         }
@@ -254,7 +256,7 @@ internal sealed class ContainerTaskExecutor(
     public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var container in containers.WatchHealthAsync(TaskContainerPlan.NameOf(task.Task), stop))
-            yield return Health(container.State) with { OomKills = int.CreateSaturating(container.State.OomKills) };
+            yield return Health(container.State) with { OomKills = container.OwnOomKills };
     }
 
     public async Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop)
