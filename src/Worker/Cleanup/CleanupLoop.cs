@@ -57,7 +57,7 @@ public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesC
 
     private readonly CleanupParts parts = new(host, dataRoot, new(host.Images.Registries, time), new(host.LogArchive, time), log);
     private readonly HistoryCleanup history = new(host, askCluster, time, log);
-    private readonly ContainerEvictor evictor = new(host, time, log);
+    private readonly ContainerEvictor evictor = new(host, dataRoot, time, log);
     private readonly ConcurrentQueue<Request> requests = new();
     private readonly Wakeup wakeup = new();
     private Attempt? blocked, refused, explained;

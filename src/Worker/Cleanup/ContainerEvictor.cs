@@ -1,15 +1,17 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Disk;
 
 namespace Orchestrator.Worker.Cleanup;
 
-/// <summary>Carries out the <see cref="EvictionPlan"/>, and keeps the conditions that name its containers. Used by one loop.</summary>
-internal sealed class ContainerEvictor(WorkerHost host, TimeProvider time, ILogger log)
+/// <summary>Carries out the <see cref="DiskEvictionPlan"/>, and keeps the conditions that name its containers. For one loop.</summary>
+internal sealed class ContainerEvictor(WorkerHost host, string dataRoot, TimeProvider time, ILogger log)
 {
     /// <summary>The container writes on until it ends.</summary>
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2), PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A replacement is reported for this time, so that a service that fills the disk repeatedly is one problem.</summary>
     private static readonly TimeSpan ReportTime = TimeSpan.FromHours(1);
@@ -20,7 +22,7 @@ internal sealed class ContainerEvictor(WorkerHost host, TimeProvider time, ILogg
     internal async Task EvictAsync(IEnumerable<DiskItem> containers, DiskCapacity disk, CleanupFacts facts, CancellationToken stop)
     {
         var stopped = reports.Values.Where(report => report.WasStopped).Select(report => report.Id);
-        if (EvictionPlan.Plan(containers, disk, facts, [.. stopped]) is not { Container.Container.Id: var id } plan)
+        if (DiskEvictionPlan.Plan(containers, disk, facts, [.. stopped]) is not { Container.Container.Id: var id } plan)
             return;
         var (message, former) = (plan.Explain(disk), reports.GetValueOrDefault(plan.Subject));
         if (plan.Action != EvictionAction.Name || former?.Message != message)
@@ -60,9 +62,21 @@ internal sealed class ContainerEvictor(WorkerHost host, TimeProvider time, ILogg
         else if (action == EvictionAction.Stop)
         {
             await host.Containers.Replicas.AnnounceClientStopAsync(id, signal: null, stop);
-            await host.Containers.StopAsync(id, StopGrace, signal: null, stop);
+            await StopAsync(id, stop);
         }
     }
+
+    /// <summary>The grace period ends early when half of the floor is gone, because the volumes need the rest.</summary>
+    private async Task StopAsync(string id, CancellationToken stop)
+    {
+        var stopping = host.Containers.StopAsync(id, StopGrace, signal: null, stop);
+        while (!stopping.IsCompleted && HasHalfOfFloor(FileSystemUsage.Read(dataRoot)))
+            await Task.WhenAny(stopping, Task.Delay(PollInterval, time, stop));
+        await (stopping.IsCompleted ? stopping : Task.WhenAll(stopping, host.Containers.StopAsync(id, TimeSpan.Zero, signal: null, stop)));
+    }
+
+    private static bool HasHalfOfFloor(FileSystemUsage disk) =>
+        DiskFloor.Fits(disk, -DiskFloor.Bytes(disk) / 2, -DiskFloor.Inodes(disk) / 2);
 
     private bool IsOver(Report report)
     {

@@ -3,7 +3,7 @@ using Orchestrator.Worker.Engine.Disk;
 
 namespace Orchestrator.Tests.Unit.Worker.Cleanup;
 
-public sealed class EvictionPlanTests
+public sealed class DiskEvictionPlanTests
 {
     private static readonly DateTimeOffset Now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly DiskCapacity Full = Disk(49, 500);
@@ -23,29 +23,29 @@ public sealed class EvictionPlanTests
         {
             Container = new("c") { Task = task, IsReplica = isReplica }, Usage = new(600, 1) { Changed = Now, HasMatch = hasDatabase },
         };
-        Assert.Equal(action, EvictionPlan.Plan([writer], Full, Facts, [])!.Action.ToString());
+        Assert.Equal(action, DiskEvictionPlan.Plan([writer], Full, Facts, [])!.Action.ToString());
     }
 
     [Fact]
     public void The_container_with_the_most_of_what_the_disk_lacks_gives_way()
     {
         DiskItem[] writers = [Writer("bytes", 600, 60), Writer("files", 60, 600)];
-        Assert.Equal("bytes", EvictionPlan.Plan(writers, Full, Facts, [])!.Subject);
-        Assert.Equal("files", EvictionPlan.Plan(writers, Disk(300, 49), Facts, [])!.Subject);
-        Assert.Null(EvictionPlan.Plan(writers, Disk(50, 500), Facts, []));
+        Assert.Equal("bytes", DiskEvictionPlan.Plan(writers, Full, Facts, [])!.Subject);
+        Assert.Equal("files", DiskEvictionPlan.Plan(writers, Disk(300, 49), Facts, [])!.Subject);
+        Assert.Null(DiskEvictionPlan.Plan(writers, Disk(50, 500), Facts, []));
     }
 
     [Fact]
     public void A_container_that_is_small_or_idle_does_not_pay_for_a_full_volume()
     {
         var idle = Writer("idle", 300, 1) with { Usage = new(300, 1) { Changed = Now.AddHours(-1) } };
-        Assert.Null(EvictionPlan.Plan([Writer("small", 49, 1), idle], Full, Facts, []));
+        Assert.Null(DiskEvictionPlan.Plan([Writer("small", 49, 1), idle], Full, Facts, []));
     }
 
     [Fact]
     public void A_container_that_a_person_has_started_again_is_only_named()
     {
-        var plan = EvictionPlan.Plan([Writer("c", 600, 1)], Full, Facts, ["c"])!;
+        var plan = DiskEvictionPlan.Plan([Writer("c", 600, 1)], Full, Facts, ["c"])!;
         Assert.Equal(EvictionAction.Name, plan.Action);
         Assert.Matches("^container c has filled the disk .*\"orch rm --force c\"", plan.Explain(Full));
     }

@@ -16,7 +16,7 @@ internal enum EvictionAction
 }
 
 /// <summary>Chooses the container that gives way on a disk below its floor, after everything else has.</summary>
-internal sealed record EvictionPlan(DiskItem Container, EvictionAction Action)
+internal sealed record DiskEvictionPlan(DiskItem Container, EvictionAction Action)
 {
     /// <summary>A container whose files have not changed for this time is not the one that fills the disk.</summary>
     private static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(10);
@@ -26,7 +26,7 @@ internal sealed record EvictionPlan(DiskItem Container, EvictionAction Action)
     /// <summary>Null unless a container that writes has at least as many files of its own as the floor has space.</summary>
     /// <param name="containers">Measured.</param>
     /// <param name="restarted">The ids of containers that a person has started again after their stop, perhaps to delete files.</param>
-    internal static EvictionPlan? Plan(
+    internal static DiskEvictionPlan? Plan(
         IEnumerable<DiskItem> containers, DiskCapacity disk, CleanupFacts facts, IReadOnlyCollection<string> restarted)
     {
         if (!disk.Bytes.IsBelowFloor && !disk.Inodes.IsBelowFloor)
