@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Volumes;
 

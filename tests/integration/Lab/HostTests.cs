@@ -29,7 +29,7 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
     public async Task A_host_has_the_memory_and_the_disk_that_it_was_given()
     {
         Assert.Equal("1073741824\n", await In("host3", "orch", "info", "--format", "{{.MemTotal}}"));
-        Assert.InRange(new DriveInfo(lab.DataRoot("host3")).TotalSize, 250 << 20, 300 << 20);
+        Assert.InRange(new DriveInfo(new LabPaths(lab.Root, lab.Name).Data("host3")).TotalSize, 250 << 20, 300 << 20);
     }
 
     [Fact]
