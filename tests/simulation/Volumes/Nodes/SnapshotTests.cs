@@ -58,6 +58,7 @@ public sealed class SnapshotTests
         using var db = Aged(out var primary, out _);
         var standby = db.Nodes.Single(node => node.Id == db.Volume.Standbys[0]);
         standby.PowerOff();
+        db.Lab.Until(state => state.Nodes[standby.Id].Status.State == NodeState.Down, Minute, "the standby is down");
         db.RollBackDisk(primary);
         db.Lab.RunFor(Minute);
 
