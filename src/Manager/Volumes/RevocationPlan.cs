@@ -1,11 +1,15 @@
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
 
 /// <summary>
 /// Revokes the lease of a primary whose disk has failed, for as long as another node is to take over. The primary then counts as lost for
-/// that volume. A volume with nowhere to go keeps its lease, so its tasks serve what they can.
+/// that volume. A volume with nowhere to go keeps its lease, so its tasks serve what they can. A silent primary loses its lease
+/// too, before a promotion that its standbys have no part in.
 /// </summary>
 internal static class RevocationPlan
 {
@@ -15,6 +19,8 @@ internal static class RevocationPlan
 
     private static bool MustRevoke(VolumeGroup group, OwnedVolume volume, DateTimeOffset now)
     {
+        if (BypassesStandbys(group.State, volume))
+            return true;
         if (!volume.IsOnFailedDisk(group.State))
             return false;
 
@@ -27,6 +33,15 @@ internal static class RevocationPlan
         // A volume without data begins again where the data of its group goes.
         return UnwrittenVolumeRules.HasFailedOver(group, volume)
             || group.Volumes.Any(other => other.Primary == volume.Primary && !other.IsReplaceable && Leaves(group, other, now));
+    }
+
+    /// <summary>A standby that takes over waits for the end of its own leases. Any other node cannot know of them.</summary>
+    private static bool BypassesStandbys(ClusterState state, OwnedVolume volume)
+    {
+        if (volume.Reset is not { Origin.IsRequested: true, Node: { } successor } || volume.Standbys.Contains(successor))
+            return false;
+        var isSilent = successor != volume.Primary && state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: NodeState.Down };
+        return isSilent && volume.Standbys.Count > 0 && ClusterCapabilities.FailedDisks.IsAvailable(state.NodeIndex.Managers.Values);
     }
 
     /// <summary>A standby's copy shows that the primary's containers depend on a lease.</summary>

@@ -67,7 +67,7 @@ internal static class VolumeReasons
         var tie = blocker is null ? null : FindTie(state, volume);
         return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
-            ("disk", volume.LeaseRevokedAt is not null),
+            ("disk", volume.LeaseRevokedAt is not null && volume.IsOnFailedDisk(state)),
             ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
             ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", tie?.Name), ("path", tie?.NodePath));
     }

@@ -67,6 +67,20 @@ public sealed class RevocationTests : FailoverScene
     }
 
     [Fact]
+    public void A_copy_on_a_node_that_is_no_standby_takes_over_only_after_the_standbys_leases()
+    {
+        Deploy("orch.copies=1,orch.failover=manual");
+        Scene.Do(new SetNodeState(First, NodeState.Down, "silent", Scene.Now) { At = Scene.Now, Rules = Rules });
+        Pass(60);
+        Assert.Null(Scene.Do(new PromoteVolume("data", "new", Third, "data.old") { At = Scene.Now, Rules = Rules }).Outcome.Refusal);
+        Pass(16);
+        Assert.Equal(First, Volume.Primary);
+        Assert.NotNull(Volume.LeaseRevokedAt);
+        Pass(8);
+        Assert.Equal((Third, null), (Volume.Primary, Volume.LeaseRevokedAt));
+    }
+
+    [Fact]
     public void A_volume_without_a_standby_keeps_its_task_and_begins_no_move_when_that_ends()
     {
         Begin(VolumeDataMode.Follow);
