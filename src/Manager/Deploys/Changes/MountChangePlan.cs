@@ -109,8 +109,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
             select service.Spec with { TaskTemplate = counts.Template }).ToList();
         if (changed.Count + outdated.Count == 0)
             return [];
-        var records = StoredMounts.Read(before, stack, before.ServiceIndex.InStack(stack).Select(service => service.Spec).Concat(outdated))
-            .ConvertAll(record => ImageVolumePlan.WithReplacedUsers(before, next, stack, record));
+        var specs = before.ServiceIndex.InStack(stack).Select(service => service.Spec).Concat(outdated);
+        var records = ImageVolumePlan.WithReplacedUsers(before, next, stack, StoredMounts.Read(before, stack, specs));
         return
         [
             .. new SourceChangePlan(before, [.. next.ServiceIndex.InStack(stack).Select(service => service.Spec)]).List(records)
@@ -136,7 +136,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
                 ProblemSubject.For(after.ServiceIndex.Named(change.User.Service)!) with { Id = change.User.Service },
                 ("part", change.Target), ("source", change.Record.Kind == MountKind.NodePath
                     ? change.Record.NodePath
-                    : $"volume {StoredMounts.VolumesOf(before, change.Record)[0].Name}"),
+                    : $"volume {StoredMounts.VolumesOf(before, change.Record).FirstOrDefault()?.Name ?? change.Record.Volume}"),
                 (ConsentPlan.Alternative, isCertain ? Advise(change, stated) : null));
         }
 
@@ -216,6 +216,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
             return "to keep the data, deploy the earlier version's file with the present mount";
         if (command is UpdateService)
             return "an unfinished deploy has changed that mount, so only a deploy or a rollback of the stack can decide that";
+        if (ImageVolumePlan.IsUnrecorded(before, change.Record))
+            return $"to keep the data, first deploy with only \"{change.Record.Source}\" as that mount, which names the image's volume";
         if (HasVanished(change))
             return "the path is gone from its node, so give it its name again, or deploy in the renamed folder";
         if (stated.FirstOrDefault(source => source.Place == change.Record.Source)?.MovedFrom is { } other)
@@ -244,6 +246,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
     /// <summary>Data that each node has of its own stays behind at every move already, so it has no record that could be lost.</summary>
     private bool HasData(SourceChange change)
     {
+        if (ImageVolumePlan.IsUnrecorded(before, change.Record))
+            return true;
         if (change.Record.Kind != MountKind.NodePath)
             return StoredMounts.VolumesOf(before, change.Record).Exists(volume => IsWritten(volume, change.Part));
         var spec = before.ServiceIndex.Named(change.User.Service)?.Spec;
