@@ -24,7 +24,8 @@ internal static class FormerWriterPlan
                         + "remove that service, or deploy a file that has both";
                 }
 
-                if (!asked.Contains(data) && MayWrite(state, other.Id, data))
+                var hasData = state.Volumes.GetValueOrDefault(data) is not { IsUnwritten: true };
+                if (hasData && !asked.Contains(data) && MayWrite(state, other.Id, data))
                     return $"waits for {name} to stop writing {WrittenData.Describe(data)}";
             }
         }
