@@ -72,7 +72,9 @@ internal sealed class ContainerEvictor(WorkerHost host, string dataRoot, TimePro
         var stopping = host.Containers.StopAsync(id, StopGrace, signal: null, stop);
         while (!stopping.IsCompleted && HasHalfOfFloor(FileSystemUsage.Read(dataRoot)))
             await Task.WhenAny(stopping, Task.Delay(PollInterval, time, stop));
-        await (stopping.IsCompleted ? stopping : Task.WhenAll(stopping, host.Containers.StopAsync(id, TimeSpan.Zero, signal: null, stop)));
+        if (!stopping.IsCompleted)
+            await Task.WhenAll(stopping, host.Containers.StopAsync(id, TimeSpan.Zero, signal: null, stop));
+        await stopping;
     }
 
     private static bool HasHalfOfFloor(FileSystemUsage disk) =>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Engine.Containers;

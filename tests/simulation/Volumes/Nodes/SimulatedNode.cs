@@ -6,7 +6,6 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Liveness;
-using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Engine.Containers;
