@@ -38,7 +38,8 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
             ? new ApiException(400, $"volume {source} has no backups: set 'backup' in its x-orch, or name a repository with --from")
             : new ApiException(404, $"the cluster knows no volume {source}: name its repository with --from and --password"));
         var primary = (state.Volumes.GetValueOrDefault(name) ?? state.Volumes.GetValueOrDefault(source))?.Primary;
-        var isReady = primary is { } id && state.Nodes.GetValueOrDefault(id)?.Status.State == NodeState.Ready;
+        var isReady = primary is { } id
+            && state.Nodes.GetValueOrDefault(id)?.Status is { State: NodeState.Ready, DataRootFailedAt: null };
         return new(source, policy, named is not null ? FindNode(state, named) : isReady ? primary : null, IsNodeNamed: named is not null);
     }
 

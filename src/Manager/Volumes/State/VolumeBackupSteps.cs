@@ -63,7 +63,8 @@ internal static class VolumeBackupSteps
 
         if (draft.Refused is not null)
             return;
-        var downloader = volume is not null && draft.Has(ClusterCapabilities.BackupChecks)
+        var hasDisk = node is not null || volume?.IsOnFailedDisk(draft.State) == false;
+        var downloader = volume is not null && hasDisk && draft.Has(ClusterCapabilities.BackupChecks)
             && parts.TrueForAll(part => draft.State.Volumes[part.Name] is { Reset: null } one && one.HasLivePrimary(draft.State))
             && ClusterCapabilities.BackupChecks.IsSupportedBy(draft.Nodes[node ?? volume.Primary])
             ? node ?? volume.Primary

@@ -21,7 +21,11 @@ internal static class VolumePredicates
             .Concat(volume.Restore is { Error: null, Node: { } downloader } ? [downloader] : []);
 
         /// <summary>The primary has no data of the epoch, and cannot get any by itself.</summary>
-        internal bool HasLostData => volume.Status is { ActiveEpoch: 0, Error: not null } && volume.Origin.Kind != VolumeOriginKind.Restore;
+        internal bool HasLostData => volume.Status is { ActiveEpoch: 0, Error: not null } && !volume.AwaitsDownload;
+
+        /// <summary>A restore began the epoch. A standby's copy of that epoch would show that its data has been in place.</summary>
+        private bool AwaitsDownload =>
+            volume.Origin.Kind == VolumeOriginKind.Restore && !volume.Status.Standbys.Any(copy => copy.Epoch == volume.Epoch);
 
         /// <summary>
         /// A move or another origin of the data has been requested, or the new primary has not put that data in place yet.
@@ -61,6 +65,9 @@ internal static class VolumePredicates
 
         /// <summary>The primary is up, and has the epoch's data.</summary>
         internal bool HasLivePrimary(ClusterState state) => volume.IsActive && volume.PrimaryIfUp(state) is not null;
+
+        /// <summary>The primary is live, and its disk works.</summary>
+        internal bool TakesWrites(ClusterState state) => volume.HasLivePrimary(state) && !volume.IsOnFailedDisk(state);
 
         /// <summary>
         /// The data can come back only with a host that joins again: its node has left the cluster or was removed, and no standby has it.

@@ -60,13 +60,10 @@ internal static class VolumePromotionSteps
         }
 
         var hasReplica = volume.Standbys.Contains(node) || (node == volume.Primary && IsStuck(volume));
-        return command.Copy is not null || (hasReplica && !TakesWrites(state, volume)) ? [new(node, command.Copy)]
+        return command.Copy is not null || (hasReplica && !volume.TakesWrites(state)) ? [new(node, command.Copy)]
             : kept.FindAll(source => source.Node == node) is [_, ..] own ? own
             : [new(node, hasReplica ? null : volume.Name)];
     }
-
-    private static bool TakesWrites(ClusterState state, OwnedVolume volume) =>
-        volume.HasLivePrimary(state) && !volume.IsOnFailedDisk(state);
 
     /// <summary>The standby has refused to take over by itself, and still has its replica.</summary>
     private static bool IsStuck(OwnedVolume volume) => volume is { IsActive: false, HasLostData: false, Status.Error: not null }
@@ -77,7 +74,7 @@ internal static class VolumePromotionSteps
         var node = VolumeReasons.Hostname(draft.State, source.Node);
         if (source.Copy is not null && !ClusterCapabilities.BoundedFailover.IsSupportedBy(draft.Nodes[source.Node]))
             return $"node {node} runs a release before 0.12.0: upgrade it first";
-        if (volume is null || !TakesWrites(draft.State, volume))
+        if (volume is null || !volume.TakesWrites(draft.State))
             return null;
         return source.Copy is null
             ? $"its node is up, and has newer data. \"orch volume move {volume.Name} {node}\" loses no write; --from names a kept copy"

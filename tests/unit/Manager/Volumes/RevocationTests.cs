@@ -80,6 +80,29 @@ public sealed class RevocationTests : FailoverScene
         Assert.Equal((Third, null), (Volume.Primary, Volume.LeaseRevokedAt));
     }
 
+    [Theory]
+    [InlineData(0UL, false)]
+    [InlineData(1UL, true)]
+    public void A_restored_volume_has_lost_its_data_only_if_a_standby_has_copied_that(ulong copiedEpoch, bool hasLostData)
+    {
+        Deploy();
+        var status = new VolumeStatus { Error = "missing", Standbys = [new() { Node = Second, Epoch = copiedEpoch }] };
+        Assert.Equal(hasLostData, (Volume with { Origin = new() { Kind = VolumeOriginKind.Restore }, Status = status }).HasLostData);
+    }
+
+    [Fact]
+    public void A_restore_leaves_a_failed_disk()
+    {
+        Deploy("orch.copies=1,orch.failover=manual");
+        Fail(First);
+        Do(new CreateSecret("secret", new() { Name = "password", Data = [1] }) { At = Scene.Now });
+        Scene.Do(new RestoreVolume("data", "new", "latest", null, new() { To = "/b", Password = "password" })
+        {
+            At = Scene.Now, Rules = Rules,
+        });
+        Assert.NotNull(Volume.Reset);
+    }
+
     [Fact]
     public void A_volume_without_a_standby_keeps_its_task_and_begins_no_move_when_that_ends()
     {
