@@ -191,7 +191,7 @@ internal sealed class VolumeRunner : IVolumeGuard
     /// <summary>Only a primary has a status. Another node's error becomes its condition.</summary>
     private void Report(VolumeFacts facts, VolumeStep step)
     {
-        if (facts.WentBack)
+        if (facts.WentBack || facts.HasEarlierEpoch)
             WentBackNotice.Raise(services.Conditions);
         var error = facts.Role is { IsPrimary: true } ? null : step.Error;
         var title = facts.Role?.Record.Title ?? $"volume {volume.Name}";

@@ -143,5 +143,9 @@ internal sealed record VolumeFacts
     internal bool IsMissing =>
         Role is { IsPrimary: true, Record: var record } && !IsActive && (record.IsActive || State.ActiveEpoch == record.Epoch);
 
+    /// <summary>The epoch's data is missing, and that of an earlier epoch is in its place.</summary>
+    internal bool HasEarlierEpoch => IsMissing && Local?.Volume.Owner is { } owner && owner.Id == Role!.Record.Id
+        && owner.Epoch < Role.Record.Epoch;
+
     internal bool IsRemoved => Role is { IsPrimary: true } role && !IsActive && State.RemovedEpoch == role.Record.Epoch;
 }

@@ -131,7 +131,7 @@ internal static class VolumeStepPlan
             Error = "the node's disk is not the one that its tasks have used. Put the files back if they are missing; "
                 + $"'orch volume abandon {facts.Name}' then goes on with the files that the path has",
         },
-        _ => new(VolumeStepKind.Wait) { Error = Vanished(facts) },
+        _ => new(VolumeStepKind.Wait) { Error = facts.HasEarlierEpoch ? Reverted(facts.Name) : Vanished(facts) },
     };
 
     /// <summary>Only the data of the last active epoch is taken. A primary of an older release has marked nothing.</summary>
@@ -211,6 +211,10 @@ internal static class VolumeStepPlan
         "its data has vanished from this node. If a disk is not mounted, mount it and restart the daemon. "
         + string.Concat(facts.Kept.Take(1).Select(view => $"The node keeps a former copy as volume {view.Volume.Name}. "))
         + Remedy(facts.Name);
+
+    private static string Reverted(string name) =>
+        "the node has gone back in time, and has only data from before the volume's last move, restore or failover. "
+        + $"'orch volume ls --all' lists its copies, of which the highest number is the newest. {Remedy(name)}";
 
     private static string Remedy(string name) =>
         $"'orch volume promote {name} --from COPY' goes on from a kept copy, 'orch volume restore {name}' from a backup, "

@@ -57,6 +57,13 @@ public sealed class VolumeStepPlanTests
     }
 
     [Fact]
+    public void Data_of_an_earlier_epoch_shows_that_the_node_went_back_in_time()
+    {
+        var facts = Facts(Record(Me, VolumeOriginKind.Move) with { Status = new() { ActiveEpoch = 3 } }) with { Local = Local(epoch: 1) };
+        Assert.Contains("gone back in time", VolumeStepPlan.Next(facts).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void On_a_new_disk_a_group_begins_again_and_a_path_waits_for_its_files()
     {
         Assert.Equal(VolumeStepKind.Claim, Next(PathMounts.GroupPlacement).Action);
