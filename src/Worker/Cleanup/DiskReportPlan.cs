@@ -32,7 +32,8 @@ internal static class DiskReportPlan
     }
 
     private static IEnumerable<Share> Sum(List<Share> shares, Func<Share, string> key) => shares.GroupBy(key, StringComparer.Ordinal)
-        .Select(same => same.First() with { Amount = same.Sum(share => share.Amount) }).OrderByDescending(share => share.Amount);
+        .Select(same => same.MaxBy(share => share.Amount)! with { Amount = same.Sum(share => share.Amount) })
+        .OrderByDescending(share => share.Amount);
 
     private static Share Describe(CleanupStep step)
     {
@@ -56,7 +57,8 @@ internal static class DiskReportPlan
             DiskItemKind.ContainerLog => new("logs of containers", "give it the log option max-size", $"the log of {owner}"),
             DiskItemKind.TaskLogs => new("logs of ended tasks", "lower the daemon's \"task-logs\" limits"),
             DiskItemKind.Registry => new("content of the cluster's registry", "\"orch registry rm\" removes an image from it"),
-            DiskItemKind.Records => new("the cluster's records and running builds", "enlarge the disk"),
+            DiskItemKind.Records => new(
+                "the cluster's records, running builds and other files in the data root", "\"du -x\" on that node finds them"),
             _ => Describe(step.Kept ?? KeepReason.Recent),
         };
     }

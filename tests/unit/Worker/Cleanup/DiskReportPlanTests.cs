@@ -26,5 +26,19 @@ public sealed class DiskReportPlanTests
         "the inodes of .*with 80%, is service web, with files outside its volumes: \"orch service update --force web\"",
         DiskReportPlan.Explain(Steps, DiskCapacity.From(new(1000, 100, 1000, 20, 0))));
 
+    [Fact]
+    public void The_advice_for_a_service_names_its_largest_container()
+    {
+        CleanupStep Ended(string name, long bytes) => Step(new(DiskItemKind.Container, name, [])
+        {
+            Container = new(name) { Service = "web", IsEndedTask = true }, Usage = new(bytes, 1),
+        });
+
+        Assert.Contains(
+            "orch rm --force web.1.new",
+            DiskReportPlan.Explain([Ended("web.1.old", 4), Ended("web.1.new", 800)], DiskCapacity.From(new(1000, 100, 1000, 900, 0))),
+            StringComparison.Ordinal);
+    }
+
     private static CleanupStep Step(DiskItem item) => new(item, default) { Kept = KeepReason.Data };
 }
