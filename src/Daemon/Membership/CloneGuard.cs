@@ -1,6 +1,7 @@
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Membership;
 
@@ -33,6 +34,7 @@ internal sealed class CloneGuard(SwarmParts parts, NodeFiles files, NodeMembersh
         if (clone is not { } refused)
             return;
         clone = null;
+        parts.Worker.Conditions.Set(ConditionTypes.NodeCloned, "", null);
         await refused.DisposeAsync();
         files.DropJournalFiles(); // the rows on a journal's server are the node's
     }
@@ -57,6 +59,7 @@ internal sealed class CloneGuard(SwarmParts parts, NodeFiles files, NodeMembersh
     {
         clone = new(member, files.CloneMarker, parts.Time, parts.Log);
         membership.Damage = clone.Reason;
+        parts.Worker.Conditions.Set(ConditionTypes.NodeCloned, "", clone.Reason);
         await member.DisposeAsync();
         membership.Node = null;
     }

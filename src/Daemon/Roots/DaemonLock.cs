@@ -53,6 +53,10 @@ internal sealed class DaemonLock : IDisposable
         {
             lockFile = FileLock.Take(Path.Combine(dataRoot, "daemon.lock"));
         }
+        catch (IOException e) when (DiskProbe.Describe(e.HResult) is { } fault)
+        {
+            throw new DaemonException($"the disk of the data root {dataRoot} {fault}: repair its file system, or replace the disk", e);
+        }
         catch (IOException e) when (File.Exists(Path.Combine(dataRoot, "daemon.lock")))
         {
             var who = File.Exists(pidPath) ? $" (pid {File.ReadAllText(pidPath).Trim()})" : "";
