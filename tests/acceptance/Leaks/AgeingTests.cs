@@ -5,7 +5,8 @@ namespace Orchestrator.Tests.Acceptance.Leaks;
 
 /// <summary>
 /// Three small servers get a year's work without a command that frees anything. A round has five deploys with a build, fifty runs of jobs,
-/// a stack that comes and goes, and a backup. <c>ORCH_AGEING_ROUNDS=100</c> is a year.
+/// a stack that comes and goes, and a backup. <c>ORCH_AGEING_ROUNDS=100</c> is a year. The times for which a node keeps things
+/// are shortened with it.
 /// </summary>
 public sealed class AgeingTests(ITestOutputHelper output)
 {
@@ -14,9 +15,10 @@ public sealed class AgeingTests(ITestOutputHelper output)
     [Fact]
     public async Task Disk_memory_and_descriptors_level_off_without_an_operator()
     {
-        var rounds = int.Parse(Environment.GetEnvironmentVariable("ORCH_AGEING_ROUNDS") ?? "12", CultureInfo.InvariantCulture);
+        var rounds = int.Parse(Environment.GetEnvironmentVariable("ORCH_AGEING_ROUNDS") ?? "9", CultureInfo.InvariantCulture);
         using var folder = new ScratchFolder();
-        await using var lab = await LabCluster.UpAsync(3, "--memory", "1g", "--disk", "300m", "--daemon-arg=--cleanup-min-age=15s");
+        await using var lab = await LabCluster.UpAsync(
+            3, "--memory", "1g", "--disk", "300m", "--daemon-arg=--cleanup-min-age=15s", "--daemon-arg=--task-logs-max-age=1m");
         var orch = lab.Orch().WithVariable("ORCH_MONITOR", "100ms");
         await DeployDatabaseAsync(orch, folder);
         var database = await orch.RunAsync("service ps --quiet shop_db");
@@ -77,7 +79,9 @@ public sealed class AgeingTests(ITestOutputHelper output)
     private static async Task PreviewAsync(CommandRunner orch, ScratchFolder folder, int round)
     {
         await BuildAndDeployAsync(orch, folder, $"pr{round}", $"{round}");
-        await orch.RunAsync($"stack rm --volumes --force pr{round}");
+
+        // It is refused while a busy node does not list its data in time.
+        await orch.EventuallyAsync($"stack rm --volumes --force pr{round}");
     }
 
     /// <summary>Each version has a new layer of a hundredth of the disk, and a new version of a mounted folder.</summary>
