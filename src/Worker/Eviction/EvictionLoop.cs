@@ -32,8 +32,9 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
 
     private async Task WatchAsync(CancellationToken stop)
     {
-        var memory = HostMemory.Read();
-        var observed = trend = ShortagePlan.Next(trend, sampler.Complete(new(time.GetElapsedTime(began), memory.Total, memory.Available)));
+        var (memory, killed) = (HostMemory.Read(), users.Kills.Take());
+        var sample = new MemorySample(time.GetElapsedTime(began), memory.Total, memory.Available) { FollowsKill = killed is not null };
+        var observed = trend = ShortagePlan.Next(trend, sampler.Complete(sample));
         var listed = observed.IsShort ? users.List(host.OwnedVolumes.ListUnwritten()) : null;
         var victim = listed is null ? null : EvictionPlan.Choose(listed, observed);
         if (observed.IsShort)
@@ -44,7 +45,7 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
             log.Evicted(victim.Name, victim.Bytes >> 20, memory.Available >> 20);
         }
 
-        Report(observed, listed, users.Kills.Take() ?? victim?.Name);
+        Report(observed, listed, victim?.Name ?? killed);
         if (victim is not null)
             await Task.Delay(ExitTime, time, stop);
     }

@@ -8,6 +8,9 @@ internal sealed record MemorySample(TimeSpan At, long Total, long Available)
 
     internal long FreeSwap { get; init; }
 
+    /// <summary>The kernel has killed a process for the node's sake since the previous sample.</summary>
+    internal bool FollowsKill { get; init; }
+
     /// <summary>The time for which processes have waited for memory so far.</summary>
     internal TimeSpan Stalled { get; init; }
 

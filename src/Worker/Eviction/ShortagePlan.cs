@@ -6,8 +6,8 @@ internal sealed record MemoryTrend(MemorySample Last)
     /// <summary>A moving average of the share of time in which processes wait for the node's memory.</summary>
     internal double StallShare { get; init; }
 
-    /// <summary>The number of samples in a row with less free memory than the one before.</summary>
-    internal int Falls { get; init; }
+    /// <summary>Null unless the node is tight, and its free memory has fallen lately.</summary>
+    internal MemoryDecline? Decline { get; init; }
 
     /// <summary>The node thrashes, or is about to have no memory left.</summary>
     internal bool IsShort { get; init; }
@@ -19,17 +19,23 @@ internal sealed record MemoryTrend(MemorySample Last)
     internal long FutileBytes { get; init; }
 }
 
+/// <summary>A series of ever lower amounts of free memory. A program may grow in steps, so pauses do not end it.</summary>
+/// <param name="Lowest">The sample with the last fall.</param>
+internal sealed record MemoryDecline(MemorySample Lowest, int Falls);
+
 /// <summary>Decides when a node is short of memory. Being full is not enough: its programs must wait, or keep growing.</summary>
 internal static class ShortagePlan
 {
     private const double CalmShare = 0.05;
     private const int MinFalls = 3;
-    private const long MinFall = 1 << 20;
+
+    /// <summary>A fall counts from this part of the reserve on.</summary>
+    private const int FallsInReserve = 32;
 
     /// <summary>The growth for which the samples come in time. The kernel's OOM killer handles a faster one, in the same order.</summary>
     private const double BytesPerSecond = 100 << 20;
 
-    private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(10), ExhaustionTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(10), MaxPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
 
     internal static MemoryTrend Next(MemoryTrend? before, MemorySample now)
@@ -46,15 +52,17 @@ internal static class ShortagePlan
         var average = now.IsTight ? before.StallShare + ((share - before.StallShare) * Math.Min(1, elapsed / window)) : 0;
         var isThrashing = average >= (hasSwap ? 0.5 : 0.3);
 
-        var fall = isComparable ? last.Free - now.Free : 0;
-        var falls = fall >= MinFall ? before.Falls + 1 : 0;
-        var isRunningOut = falls >= MinFalls && now.Free < Math.Min(now.Reserve / 4, fall * (ExhaustionTime / elapsed));
+        var decline = isComparable ? Follow(before.Decline ?? new(last, 0), now) : null;
+        var isGrowing = decline is { Falls: >= MinFalls } && decline.Lowest.At == now.At;
+
+        // The kernel kills one process, and a program with many goes on growing.
+        var isRunningOut = now.IsTight && now.Free < now.Reserve / 2 && (isGrowing || now.FollowsKill);
 
         var calmFor = share < CalmShare ? before.CalmFor + elapsed : TimeSpan.Zero;
         return new(now)
         {
-            StallShare = average, Falls = falls, IsShort = isThrashing || isRunningOut, CalmFor = calmFor,
-            FutileBytes = calmFor >= CalmTime ? 0 : before.FutileBytes,
+            StallShare = average, Decline = decline, IsShort = isThrashing || isRunningOut, CalmFor = calmFor,
+            FutileBytes = calmFor >= CalmTime || !now.IsTight ? 0 : before.FutileBytes,
         };
     }
 
@@ -64,7 +72,16 @@ internal static class ShortagePlan
         new(trend.Last) { FutileBytes = Math.Max(trend.FutileBytes, evictedBytes) };
 
     /// <summary>The time until the next sample.</summary>
-    internal static TimeSpan Interval(MemoryTrend trend) => trend.Falls > 0 || trend.StallShare >= CalmShare
+    internal static TimeSpan Interval(MemoryTrend trend) => trend.Decline is { Falls: > 0 } || trend.StallShare >= CalmShare
         ? MinInterval
         : TimeSpan.FromSeconds(Math.Clamp((trend.Last.Available - trend.Last.Reserve) / BytesPerSecond, 1, 5));
+
+    private static MemoryDecline? Follow(MemoryDecline decline, MemorySample now)
+    {
+        var fall = decline.Lowest.Free - now.Free;
+        if (fall >= now.Reserve / FallsInReserve)
+            return new(now, decline.Falls + 1);
+        var hasEnded = -fall > now.Reserve / 2 || now.At - decline.Lowest.At > MaxPause;
+        return hasEnded ? null : decline;
+    }
 }

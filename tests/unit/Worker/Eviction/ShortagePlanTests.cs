@@ -38,7 +38,24 @@ public sealed class ShortagePlanTests
     public void A_leak_is_stopped_before_the_memory_is_gone()
     {
         Assert.NotNull(Run(60, time => 300 - (20 * time)));
-        Assert.InRange(trend.Last.Available / Mebi, 10, 25);
+        Assert.InRange(trend.Last.Available / Mebi, 40, 50);
+    }
+
+    [Fact]
+    public void A_leak_that_grows_in_steps_is_stopped_too()
+    {
+        Assert.NotNull(Run(120, time => 300 - (24 * Math.Floor(time / 5))));
+        Assert.InRange(trend.Last.Available / Mebi, 26, 50);
+    }
+
+    [Theory]
+    [InlineData(20, true)]
+    [InlineData(80, false)]
+    public void A_kill_by_the_kernel_that_has_freed_little_is_a_shortage(int available, bool isShort)
+    {
+        Run(60, _ => available);
+        var next = trend.Last with { At = trend.Last.At + TimeSpan.FromSeconds(1), FollowsKill = true };
+        Assert.Equal(isShort, ShortagePlan.Next(trend, next).IsShort);
     }
 
     [Fact]
