@@ -75,8 +75,14 @@ service_is_named() { # NAME SCRIPT
     local status=0
     on 12 orch service create --detach --name "$1" web:1 sh -c "$2" || return
     eventually 400 problems_name "$1" || status=$?
-    sleep 30
+    sleep 20
     on 12 orch service rm "$1" && return $status
 }
 
-problems_name() { on 12 orch problems | tee /dev/stderr | grep -A 3 -E 'node .*(memory|disk)' | grep -w "$1" >/dev/null; }
+# "orch problems" fails when it lists a problem.
+problems_name() {
+    local problems
+    problems=$(on 12 orch problems) || true
+    printf '%s\n' "$problems"
+    grep -A 1 -E 'node .*(memory|disk)' <<<"$problems" | grep -w "$1" >/dev/null
+}
