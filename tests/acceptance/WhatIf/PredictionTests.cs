@@ -58,8 +58,11 @@ public sealed class PredictionTests(ITestOutputHelper output)
             var tasks = await lab.LiveTasksAsync();
             Assert.NotEmpty(tasks);
             Assert.All(tasks, task => Assert.True(task.IsServing() || task is { NodeId.Value: null or "", Status.Err.Length: > 0 }));
-            Assert.All(await lab.ListAsync<VolumeOverview>("host1", "/orch/volumes"),
-                owned => Assert.Equal(owned.Volume.Policy.Copies, owned.Volume.Status.Standbys.Count(standby => standby.Epoch > 0)));
+            Assert.All(await lab.ListAsync<VolumeOverview>("host1", "/orch/volumes"), owned =>
+            {
+                Assert.True(owned.Volume.Status.IsWritten);
+                Assert.Equal(owned.Volume.Policy.Copies, owned.Volume.Status.Standbys.Count(standby => standby.Epoch > 0));
+            });
         });
     }
 

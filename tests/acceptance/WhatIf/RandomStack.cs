@@ -28,6 +28,9 @@ internal static class RandomStack
             8 => (any, "restart_policy: {condition: none}", ""),
             _ => (any, "", ""),
         };
-        return $"{{image: busybox, command: sleep 1d, stop_signal: SIGKILL, deploy: {{replicas: {replicas}, {deploy}}}, {keys}}}";
+
+        // A volume that no task has written is no data, and the prediction does not list it.
+        return "{image: busybox, command: [sh, -c, 'touch /data/row; exec sleep 1d'], stop_signal: SIGKILL, "
+            + $"deploy: {{replicas: {replicas}, {deploy}}}, {keys}}}";
     }
 }
