@@ -124,23 +124,24 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         List<ComposeService> services, BuildInputs inputs, ImageInspect? here, CancellationToken stop)
     {
         var build = services[0].Build!;
-        foreach (var service in services)
-            await output.WriteLineAsync($"Building {ImageOf(service)} for service {service.Name}");
         var tags = services.SelectMany(service => service.Build!.Tags.Prepend(ImageOf(service))).Distinct(StringComparer.Ordinal);
-        await using var steps = call.Shell.IsTerminal ? new CachedStepFilter(output.Raw) : null;
+        await using var status = call.Shell.Redraws ? new BuildStatusLine(output.Raw, call.Shell.Screen!, ImageOf(services[0])) : null;
+        status?.Begin();
+        foreach (var service in status is null ? services : [])
+            await output.WriteLineAsync($"Building {ImageOf(service)} for service {service.Name}");
         try
         {
-            var progress = steps is null ? output : new(steps);
+            var progress = status is null ? output : new(status);
             var result = await BuildCommand.RunAsync(call, build with { Tags = [.. tags] }, inputs, progress, stop);
-            if (steps is { IsHolding: true })
-                await output.WriteLineAsync("  all steps are cached");
+            status?.Succeed();
             return result;
         }
         catch (CommandException e)
         {
-            steps?.Release();
+            status?.Fail();
+            var whole = status is null ? "" : "\nFor the whole output of the build, repeat the command with | cat";
             var instead = here is null ? "" : "\nTo deploy the image that this host has, set pull_policy: missing";
-            throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {e.Message}{instead}");
+            throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {e.Message}{whole}{instead}");
         }
     }
 }

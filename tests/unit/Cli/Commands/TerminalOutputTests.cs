@@ -1,6 +1,5 @@
 using System.Text;
 using Orchestrator.Cli.Commands.Containers;
-using Orchestrator.Cli.Commands.Stacks;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -114,20 +113,6 @@ public sealed class TerminalOutputTests
         Assert.Equal("", (await engine.RunAsync("info")).Error);
         engine.On("GET /orch/health", """{"Backups":{}}""");
         Assert.Equal("", (await engine.RunOnTerminalAsync(80, "info")).Error);
-    }
-
-    [Theory]
-    [InlineData(true, "Step 2/3 : RUN make\n", " ---> Using cache\n", " ---> 0123\n", "Step 3/3 : CMD x\n", " ---> 4567\n")]
-    [InlineData(false, "Step 2/2 : RUN make\n", " ---> Running in 0123\n", "Step by step\n")]
-    [InlineData(false, "Step 2/2 : COPY . .\n", " ---> 0123\n", "Successfully built 0123\n")]
-    public void The_steps_of_a_build_are_hidden_only_if_all_are_cached(bool isHidden, params string[] lines)
-    {
-        using var output = new StringWriter();
-        using var filter = new CachedStepFilter(output);
-        string[] all = ["Step 1/2 : FROM busybox\n", " ---> 89ab\n", .. lines];
-        foreach (var line in all)
-            filter.Write(line);
-        Assert.Equal(isHidden ? "" : string.Concat(all), output.ToString());
     }
 
     [Fact]
