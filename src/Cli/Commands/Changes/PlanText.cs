@@ -48,7 +48,7 @@ internal static partial class PlanText
     internal static async Task WriteAsync(Invocation call, StackReply reply, TerminalWriter output, CancellationToken stop)
     {
         await WarnAsync(call, reply.Warnings);
-        foreach (var line in Describe(reply.Changes, reply.Plan, Heading))
+        foreach (var line in call.Shell.IsTerminal ? Summarize(reply) : Describe(reply.Changes, reply.Plan, Heading))
             await output.WriteLineAsync($"{line}");
         await output.FlushAsync(stop);
     }
@@ -57,6 +57,19 @@ internal static partial class PlanText
     {
         foreach (var warning in warnings)
             await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
+    }
+
+    /// <summary>For a terminal: one line for each edit, and one for all unchanged objects. A dry run has every key.</summary>
+    private static IEnumerable<string> Summarize(StackReply reply)
+    {
+        var joined = reply.Plan?.Changes.Select(change => change with { Settings = [.. EditSummary.Join(change.Settings)] });
+        var plan = reply.Plan is { } whole ? whole with { Changes = [.. joined!] } : null;
+        var withDetails = (plan?.Changes ?? []).Select(change => $"{change.Kind} {change.Name}").ToHashSet(StringComparer.Ordinal);
+        var unchanged = reply.Changes.Where(one => one.Action == StackAction.Unchanged && !withDetails.Contains($"{one.Kind} {one.Name}"))
+            .ToList();
+        var counts = unchanged.CountBy(change => change.Kind, StringComparer.Ordinal).Select(kind => Humanized.Count(kind.Value, kind.Key));
+        var lines = Describe([.. reply.Changes.Except(unchanged)], plan, Heading);
+        return unchanged.Count > 0 ? lines.Append($"Unchanged: {string.Join(", ", counts)}") : lines;
     }
 
     private static IEnumerable<string> ListDetails(PlannedChange change) =>
