@@ -2,13 +2,13 @@ using System.Text;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Logs;
 
 /// <summary>Reads the last lines of a task's log, for the message about its failure.</summary>
 internal static class TaskLogTail
 {
-    private const int MaxLines = 10;
     private const int MaxLineLength = 500;
 
     /// <summary>The task's node may be unreachable, and the verdict must not wait for it.</summary>
@@ -19,7 +19,7 @@ internal static class TaskLogTail
     {
         using var deadline = new Deadline(Timeout, call.Shell.Time, stop);
         var lines = new List<string>();
-        var path = EngineClient.Query($"/tasks/{task}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{MaxLines}"));
+        var path = EngineClient.Query($"/tasks/{task}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{LogExcerpt.MaxRead}"));
         try
         {
             await LogLines.ReadAsync(call.Client, path, template, (_, bytes) =>
@@ -39,6 +39,6 @@ internal static class TaskLogTail
             lines.Add($"(the log cannot be read: {(deadline.HasPassed ? "its node does not respond" : e.Message)})");
         }
 
-        return lines;
+        return LogExcerpt.Select(lines);
     }
 }

@@ -1,19 +1,30 @@
+using System.Text;
+using Orchestrator.Shared.Model.Formats;
+
 namespace Orchestrator.Worker.Images.Build.Progress;
 
 /// <summary>The end of a command's output, for the error message.</summary>
 internal sealed class StepOutputTail
 {
-    private const int MaxLines = 10;
-    private const int MaxLength = 4000;
+    private const int MaxLength = 64_000;
+    private const int MaxShownLength = 4000;
 
-    private string text = "";
+    private readonly StringBuilder text = new();
 
-    internal string Text => string.Join('\n', text.TrimEnd('\n').Split('\n').TakeLast(MaxLines));
+    internal string Text
+    {
+        get
+        {
+            var lines = text.ToString().TrimEnd('\n').Split('\n');
+            var shown = string.Join('\n', LogExcerpt.Select([.. lines.TakeLast(LogExcerpt.MaxRead)]));
+            return shown[Math.Max(0, shown.Length - MaxShownLength)..];
+        }
+    }
 
     internal void Add(string more)
     {
-        text += more;
+        text.Append(more);
         if (text.Length > MaxLength)
-            text = text[^(MaxLength / 2)..];
+            text.Remove(0, text.Length - (MaxLength / 2));
     }
 }
