@@ -40,19 +40,22 @@ internal sealed class ClusterTaskLogs(NodeId self, WorkerHost own, NodeLinks lin
         }
     }
 
-    /// <summary>An older node ignores the text. It sends all lines then, and all that have the text are passed on.</summary>
+    /// <summary>An older node ignores the text or its context. It is asked for all lines then, and the search happens here.</summary>
     private IAsyncEnumerable<T> SearchAsync<T>(
         NodeId node, LogQuery query, Func<T, LogRecord> recordOf, Func<LogQuery, IAsyncEnumerable<T>> read)
+        where T : class
     {
-        var isOlder = cluster.Current.Nodes.TryGetValue(node, out var known) && !ClusterCapabilities.LogSearch.IsSupportedBy(known);
+        var needed = query.GrepContext > 0 ? ClusterCapabilities.SearchContext : ClusterCapabilities.LogSearch;
+        var isOlder = cluster.Current.Nodes.TryGetValue(node, out var known) && !needed.IsSupportedBy(known);
         return isOlder && query.Grep is { } text ? FilterAsync(new(text)) : read(query);
 
         async IAsyncEnumerable<T> FilterAsync(LogSearch search)
         {
-            await foreach (var line in read(query with { Tail = query.Tail == 0 ? 0 : null }))
+            var context = new SearchContext<T>(query.GrepContext ?? 0);
+            await foreach (var line in read(query with { Grep = null, Tail = query.Tail == 0 ? 0 : null }))
             {
-                if (search.IsIn(recordOf(line).Line.Span))
-                    yield return line;
+                foreach (var shown in context.Add(line, search.IsIn(recordOf(line).Line.Span)))
+                    yield return shown;
             }
         }
     }

@@ -123,12 +123,18 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
             // Any other text means all.
             Tail = int.TryParse(Query("tail"), NumberStyles.None, CultureInfo.InvariantCulture, out var lines) ? lines : null,
             Grep = Query("grep") is { Length: > 0 } text ? text : null,
+            GrepContext = Query("grep-context") is { } context ? ParseContext(context) : null,
         };
         if (query.Grep is { } grep && (grep.Length > LogSearch.MaxLength || grep.Contains('\n', StringComparison.Ordinal)))
             throw new ApiException(400, $"query parameter 'grep': expected one line of at most {LogSearch.MaxLength} characters");
         return query.Stdout || query.Stderr
             ? query
             : throw new ApiException(400, "Bad parameters: you must choose at least one stream");
+
+        static int ParseContext(string text) =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count <= LogSearch.MaxContext
+                ? count
+                : throw new ApiException(400, $"query parameter 'grep-context': expected a number from 0 to {LogSearch.MaxContext}");
     }
 
     /// <summary>The <c>filters</c> parameter; a filter that the resource does not know is refused by name.</summary>

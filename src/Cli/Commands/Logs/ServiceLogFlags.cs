@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Globalization;
 using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Logs;
 
@@ -12,16 +15,32 @@ internal sealed class ServiceLogFlags
     private readonly Option<bool> noTaskIds = Flags.Switch("--no-task-ids", "Do not include task IDs in output");
     private readonly Option<string?> grep = Flags.Text(
         "--grep", "Show only the lines with this text, in upper or lower case. The nodes search all their logs", "text");
+    private readonly Option<int?> context = Flags.Integer(
+        "--grep-context", "With --grep, also show this many lines before and after each match, such as a stack trace", "lines");
 
     internal LogFlags Common { get; init; } = new();
 
-    internal IEnumerable<Option> All => [.. Common.All, grep, raw, noTrunc, noResolve, noTaskIds];
+    internal IEnumerable<Option> All => [.. Common.All, grep, context, raw, noTrunc, noResolve, noTaskIds];
 
     internal bool IsRaw(Invocation call) => call.Get(raw);
 
     internal string Path(Invocation call, string path, LogFlags? common = null) => EngineClient.Query(
         (common ?? Common).Path(call, path, details: !IsRaw(call)), ("notices", "1"), ("names", IsRaw(call) ? null : "1"),
-        ("grep", call.Get(grep) is { Length: > 0 } text ? text : null));
+        ("grep", call.Get(grep) is { Length: > 0 } text ? text : null),
+        ("grep-context", call.Get(context)?.ToString(CultureInfo.InvariantCulture)));
+
+    /// <exception cref="CommandException">The manager would refuse or ignore the context.</exception>
+    internal async Task CheckAsync(Invocation call, CancellationToken stop)
+    {
+        if (call.Get(context) is not { } lines)
+            return;
+        if (lines is < 0 or > LogSearch.MaxContext)
+            throw new CommandException($"--grep-context: expected a number from 0 to {LogSearch.MaxContext}");
+        if (call.Get(grep) is not { Length: > 0 })
+            throw new CommandException("--grep-context needs --grep");
+        if (!await call.Client.HasReleaseOfAsync(ClusterCapabilities.SearchContext, stop))
+            throw new CommandException("--grep-context needs orch 0.14.0 on the manager: upgrade it, or use grep -C");
+    }
 
     /// <summary>Null without a search.</summary>
     internal SearchResult? BeginSearch(Invocation call) => call.Get(grep) is { Length: > 0 } ? new() : null;

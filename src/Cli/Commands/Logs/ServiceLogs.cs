@@ -65,6 +65,7 @@ internal static class ServiceLogs
     private static async Task<int> WriteAsync(
         Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
     {
+        await flags.CheckAsync(call, stop);
         var path = flags.Path(call, source.Path);
         var search = flags.BeginSearch(call);
         var names = flags.IsRaw(call) ? null : flags.Names(call);

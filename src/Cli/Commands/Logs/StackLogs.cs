@@ -31,6 +31,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
 
     internal async Task<int> RunAsync(string stack, CancellationToken stop)
     {
+        await flags.CheckAsync(call, stop);
         var filters = Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}"));
         var services = await call.ServicesAsync(filters, stop);
         if (services.Count == 0)

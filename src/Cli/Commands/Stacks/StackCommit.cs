@@ -1,7 +1,7 @@
+using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -17,8 +17,7 @@ internal static class StackCommit
     {
         if ((FromVariable(call.Shell) ?? FromCheckout(call.Shell, folder)) is not { } commit)
             return null;
-        var daemon = await call.Client.GetAsync<VersionReply>("/version", stop);
-        return Version.TryParse(daemon.Version, out var release) && release >= ClusterCapabilities.GitCommits.Release ? commit : null;
+        return await call.Client.HasReleaseOfAsync(ClusterCapabilities.GitCommits, stop) ? commit : null;
     }
 
     /// <summary>Reads the output of <c>git status --porcelain=v2 --branch</c>. Null: the checkout has no commit.</summary>

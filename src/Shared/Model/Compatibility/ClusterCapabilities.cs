@@ -73,6 +73,9 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Description.Boot", "Status.WentBack"],
     });
 
+    /// <summary>A node returns the lines around the matches of a search in its logs.</summary>
+    public static ClusterCapability SearchContext { get; } = Add(new("the context of a search in logs", Release14, OneNode));
+
     /// <summary>An older manager would write such data as absent, which means the stored data.</summary>
     public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 

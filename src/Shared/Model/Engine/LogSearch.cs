@@ -8,6 +8,7 @@ namespace Orchestrator.Shared.Model.Engine;
 public sealed class LogSearch
 {
     public const int MaxLength = 1000;
+    public const int MaxContext = 1000;
 
     private readonly byte[] text;
     private byte[] folded = [];

@@ -14,6 +14,9 @@ public sealed record LogQuery
     /// <summary>Only the lines with this text (<see cref="LogSearch"/>); <see cref="Tail"/> counts these. Not in Docker's API.</summary>
     public string? Grep { get; init; }
 
+    /// <summary>The number of lines before and after each match that are returned with it.</summary>
+    public int? GrepContext { get; init; }
+
     /// <summary>Whether the query asks for a period. The last lines of a log have no gap that a reader would miss.</summary>
     public bool HasPeriod() => Tail is null || Since is not null || Grep is not null;
 

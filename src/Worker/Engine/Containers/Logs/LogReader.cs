@@ -13,10 +13,25 @@ internal static class LogReader
     /// <param name="ended">Completes when nothing more will be written; a follower then reads to the end and stops.</param>
     /// <param name="codec">The log's format; json-file's by default.</param>
     internal static IAsyncEnumerable<LogRecord> ReadAsync(
-        string path, LogQuery query, LogWatch? watch, Task ended, CancellationToken stop, LogCodec? codec = null) =>
-        query is { Grep: not null, Tail: { } tail }
-            ? ReadLastMatchesAsync(from => ReadLinesAsync(path, from, watch, ended, codec ?? LogCodec.Json, stop), query, tail)
-            : ReadLinesAsync(path, query, watch, ended, codec ?? LogCodec.Json, stop);
+        string path, LogQuery query, LogWatch? watch, Task ended, CancellationToken stop, LogCodec? codec = null)
+    {
+        return query is { Grep: not null, Tail: { } tail } ? ReadLastMatchesAsync(Read, query, tail) : Read(query);
+
+        IAsyncEnumerable<LogRecord> Read(LogQuery part) => part is { Grep: not null, GrepContext: > 0 }
+            ? ReadWithContextAsync(Read(part with { Grep = null, Since = null }), part)
+            : ReadLinesAsync(path, part, watch, ended, codec ?? LogCodec.Json, stop);
+    }
+
+    /// <summary>A match before the period's start has its context too, so that a later start only removes lines.</summary>
+    private static async IAsyncEnumerable<LogRecord> ReadWithContextAsync(IAsyncEnumerable<LogRecord> all, LogQuery query)
+    {
+        var (search, context) = (new LogSearch(query.Grep!), new SearchContext<LogRecord>(query.GrepContext ?? 0));
+        await foreach (var line in all)
+        {
+            foreach (var shown in context.Add(line, search.IsIn(line.Line.Span)).Where(one => !(one.Time < query.Since)))
+                yield return shown;
+        }
+    }
 
     /// <summary>Searches twice, which takes no memory for the lines. Times and not counts join the two, because files may rotate.</summary>
     private static async IAsyncEnumerable<LogRecord> ReadLastMatchesAsync(

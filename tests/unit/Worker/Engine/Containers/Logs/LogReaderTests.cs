@@ -145,6 +145,14 @@ public sealed class LogReaderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_search_with_context_has_the_lines_around_each_match_once()
+    {
+        File.AppendAllText(LogPath, string.Concat("a b hit c hit d e f g hit".Split(' ').Select(word => Line($"{word}\n", "stdout"))));
+        Assert.Equal("b hit c hit d g hit", await ReadAsync(new LogQuery { Grep = "hit", GrepContext = 1 }));
+        Assert.Equal("d g hit", await ReadAsync(new LogQuery { Grep = "hit", GrepContext = 1, Tail = 3 }));
+    }
+
+    [Fact]
     public async Task A_search_finds_a_text_that_spans_two_records()
     {
         File.AppendAllText(LogPath, Line("a nee", "stdout") + Line("other\n", "stderr") + Line("dle\n", "stdout"));
