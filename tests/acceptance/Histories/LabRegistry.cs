@@ -23,10 +23,15 @@ internal sealed class LabRegistry(LabCluster lab)
             await lab.Inside(host).EventuallyAsync("curl -fsS --noproxy * http://127.0.0.1:5000/v2/");
         }
 
-        if (hasImage)
-            return;
+        if (!hasImage)
+            await PushAsync(0);
+    }
+
+    internal async Task PushAsync(int number)
+    {
         var orch = lab.Orch();
-        await orch.WithInput($"FROM {ComposeFile.Image}\nVOLUME /app/db").RunAsync($"build -q -t {ComposeFile.DatabaseImage} -");
+        await orch.WithInput($"FROM {ComposeFile.Image}\nVOLUME /app/db\nENV PUSHED={number}")
+            .RunAsync($"build -q -t {ComposeFile.DatabaseImage} -");
         await orch.RunAsync($"push {ComposeFile.DatabaseImage}");
         await orch.RunAsync($"rmi {ComposeFile.DatabaseImage}");
         hasImage = true;

@@ -50,7 +50,7 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
         foreach (var mount in project.Mounts.Values.Where(mount => mount.Kind == SourceKind.NodePath))
             await lab.ScriptAsync(lab.Hosts[^1], $"mkdir -p {mount.Source}");
         var compose = ComposeFile.Format(project, $"{lab.Root}/backups");
-        Transcript.Append(compose);
+        Transcript.Append(compose.Compose).Append(compose.Settings);
         return await TryAsync($"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app");
     }
 
@@ -64,6 +64,10 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
     public Task CrashDaemonsAsync() => lab.CrashDaemonsAsync([.. lab.Hosts]);
 
     public Task SwitchRegistryAsync(bool isAway) => isAway ? registry.StopAsync() : registry.StartAsync();
+
+    public Task StoreSecretAsync(string value) => RunAsync($"stack env set app SECRET={value}");
+
+    public Task MoveTagAsync(int number) => registry.PushAsync(number);
 
     public Task BackUpAsync(string volume) => RunAsync($"volume backup {volume}");
 
@@ -100,7 +104,7 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
     private async Task<Observation?> ReadContainerAsync(string service)
     {
         var result = await orch.TryAsync(Exec(service, """
-            echo $RELEASE
+            echo $RELEASE ${SECRET##*-} / $PUSHED
             echo $(sed -n "s|^[^ ]* /app/\([^ ]*\) [^ ]* ro[, ].*|\1|p" /proc/mounts)
             for file in $(find /app -type f); do echo ${file#/app/}:$(cat $file); done
             """));
@@ -108,7 +112,14 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
             return null;
         var lines = result.Output.Split('\n');
         var files = lines[2..^1].Select(line => line.Split(':', 2)).ToDictionary(file => file[0], file => file[1]);
-        return new(service, int.Parse(lines[0], CultureInfo.InvariantCulture), files, lines[1].Split(' '));
+        var (variables, image) = (ParseNumbers(lines[0].Split('/')[0]), ParseNumbers(lines[0].Split('/')[1]));
+        return new(service, variables[0], files, lines[1].Split(' '))
+        {
+            Secret = variables.ElementAtOrDefault(1), Image = image is [var pushed] ? pushed : null,
+        };
+
+        static int[] ParseNumbers(string text) =>
+            [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => int.Parse(word, CultureInfo.InvariantCulture))];
     }
 
     public Task WriteAsync(string service, string path, string content) =>

@@ -39,9 +39,15 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
                     let path = mount.Target + file[top.Length..]
                     where FindMount(path) == mount
                     select (path, File.ReadAllText(file).TrimEnd());
-        var release = int.Parse(request.Env.Single()["RELEASE=".Length..], CultureInfo.InvariantCulture);
-        return new(Service, release, files.ToDictionary(), [.. bound.Where(mount => mount.ReadOnly).Select(mount => mount.Target)]);
+        var readOnly = bound.Where(mount => mount.ReadOnly).Select(mount => mount.Target);
+        return new(Service, ReadNumber("RELEASE="), files.ToDictionary(), [.. readOnly])
+        {
+            Secret = ReadNumber($"SECRET={InputModel.SecretPrefix}"), Image = SimulatedRegistry.PushedAt(task.Spec),
+        };
     }
+
+    private int ReadNumber(string prefix) => request.Env.Where(variable => variable.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(variable => int.Parse(variable[prefix.Length..], CultureInfo.InvariantCulture)).FirstOrDefault();
 
     internal void Write(string path, string content)
     {

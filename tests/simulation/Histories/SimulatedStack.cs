@@ -61,7 +61,7 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
         foreach (var mount in project.Mounts.Values.Where(mount => mount.Kind == SourceKind.NodePath))
             Directory.CreateDirectory(cluster.Hosts[^1].Top + mount.Source);
         var compose = ComposeFile.Format(project, "/backups");
-        Transcript.Append(compose);
+        Transcript.Append(compose.Compose).Append(compose.Settings);
         return await TryAsync($"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app");
     }
 
@@ -99,6 +99,10 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
     }
 
     public Task SwitchRegistryAsync(bool isAway) => Task.FromResult(cluster.Registry.IsAway = isAway);
+
+    public async Task StoreSecretAsync(string value) => (await RunAsync(["stack", "env", "set", "app", $"SECRET={value}"])).Succeeded();
+
+    public Task MoveTagAsync(int number) => Task.FromResult(cluster.Registry.Pushed = number);
 
     public async Task<string?> FindVolumeAsync(string target) => (await RequireContainerAsync(Targets.Writer(target))).Mounts
         .FirstOrDefault(mount => mount.Type == "volume" && mount.Target.StartsWith($"/app/{target}", StringComparison.Ordinal))?.Source;

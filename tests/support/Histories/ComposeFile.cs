@@ -18,7 +18,22 @@ internal static class ComposeFile
     private const string BrokenServer =
         """command: ["false"], healthcheck: {test: [CMD, "false"]}, deploy: {restart_policy: {delay: 1s}}""";
 
-    internal static string Format(Project project, string repository)
+    /// <summary>The Compose file, and the text of <c>compose.orch.yml</c> if the checkout has one.</summary>
+    internal static (string Compose, string? Settings) Format(Project project, string repository)
+    {
+        var named = project.Mounts.Values.Select(mount => (mount.Kind == SourceKind.NamedVolume, $"{mount.Source}: {{}}"));
+        var (settings, services) = (FormatSettings(project, repository), $"""
+            services:
+            {string.Join('\n', project.Services.Select(service => $"  {service}: {Format(service, project)}"))}
+            volumes: {Mapping([.. named])}
+
+            """);
+        if (!project.HasInputs)
+            return (settings + services, null);
+        return (services, project.LacksSettings ? null : settings);
+    }
+
+    private static string FormatSettings(Project project, string repository)
     {
         var volumes = Mapping(
             (project.HasCopies, "copies: 1, every: 2s, failover: {max_age: 10m}"),
@@ -26,13 +41,10 @@ internal static class ComposeFile
         var settings = Mapping(
             (project.IsProtected, "protected: true"),
             (project.RollsBack, "on_failure: rollback"),
+            (project.PinsImages, "images: pinned"),
             (volumes != "{}", $"volumes: {volumes}"));
-        var named = project.Mounts.Values.Select(mount => (mount.Kind == SourceKind.NamedVolume, $"{mount.Source}: {{}}"));
         return $"""
             x-orch: {settings}
-            services:
-            {string.Join('\n', project.Services.Select(service => $"  {service}: {Format(service, project)}"))}
-            volumes: {Mapping([.. named])}
             secrets: {Mapping((project.HasBackups, "key: {environment: BACKUP_KEY}"))}
 
             """;
@@ -44,7 +56,8 @@ internal static class ComposeFile
         var (isMigration, isBroken) = (service == "migrate", project.Broken == service);
         string[] dependencies = isMigration ? ["db"] : ["db", "web"];
         return Mapping(
-            (true, $"image: '{(mounts[true].Any() ? DatabaseImage : Image)}', environment: [RELEASE={project.Release}]"),
+            (true, $"image: '{(mounts[true].Any() ? DatabaseImage : Image)}'"),
+            (true, $"environment: [RELEASE={project.Release}{(project.HasInputs ? ", 'SECRET=${SECRET}'" : "")}]"),
             (isMigration, $"command: [sh, -c, exit {(isBroken ? 1 : 0)}], x-orch: {{run: before-deploy}}"),
             (!isMigration, isBroken ? BrokenServer : Server),
             (service is "migrate" or "worker", $"depends_on: [{string.Join(", ", dependencies.Intersect(project.Services))}]"),

@@ -28,6 +28,9 @@ internal sealed class HistoryGenerator(ulong seed)
         topics = Mounts[random.Below(Mounts.Length)];
         foreach (var (topic, percent) in Extras)
             topics |= random.Chance(percent) ? topic : Topics.None;
+        // A stream of its own, so that a history without this topic does not depend on it.
+        var hasInputs = new Doubles.SeededRandom(~seed).Chance(topics.HasFlag(Topics.Registry) ? 70 : 30);
+        topics |= hasInputs ? Topics.Inputs : Topics.None;
         history.AddRange(Steps.Foundations.Where(IsAvailable));
         history.AddRange(Steps.Options.Where(IsAvailable).Where(_ => random.Chance(60)));
 

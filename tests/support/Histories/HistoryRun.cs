@@ -16,6 +16,7 @@ internal sealed record Failure(ImmutableArray<Step> History, Violation Violation
 internal sealed class HistoryRun(IStackDriver stack)
 {
     private readonly StackModel model = new();
+    private readonly InputModel inputs = new();
     private readonly HashSet<SourceKind> deployedKinds = [];
     private Project project = new();
     private int number;
@@ -38,13 +39,66 @@ internal sealed class HistoryRun(IStackDriver stack)
         return null;
     }
 
-    internal async Task DeployAsync(string? only = null, string? broken = null)
+    internal async Task<ShellResult> DeployAsync(string? only = null, string? broken = null, bool pulls = false)
     {
         project = broken is null ? project : project.WithService(broken);
         var sent = broken is null ? project : project with { Broken = broken, Release = number };
         deployedKinds.UnionWith(sent.Mounts.Values.Select(mount => mount.Kind));
         await SwitchRegistryAsync(model.IsRegistryAway);
-        violation = model.RecordDeploy(sent, only, await stack.DeployAsync(sent, only is null ? "" : $"--only {only}"));
+        var earlier = await stack.ReadNumberAsync();
+        var result = await stack.DeployAsync(sent, (only is null ? "" : $"--only {only}") + (pulls ? "--pull" : ""));
+        violation = InputModel.JudgeOutput(result) ?? model.RecordDeploy(sent, only, result);
+        if (result.ExitCode == 0)
+            violation ??= inputs.RecordDeploy(sent, only is null ? sent.Services : [only], pulls, model.IsRegistryAway);
+        else
+            inputs.Forget();
+        // After an automatic rollback, the newest version is that rollback's.
+        if (broken is not null && !sent.RollsBack && await stack.ReadNumberAsync() is { } version && version != earlier)
+            inputs.RecordFailedVersion(version);
+        return result;
+    }
+
+    internal async Task DryRunAsync() => violation = InputModel.JudgeOutput(await stack.DeployAsync(project, "--dry-run"));
+
+    /// <summary>Any other stack goes on with a warning.</summary>
+    internal async Task DeployWithoutSettingsAsync()
+    {
+        if (!model.Holds("web", version => version is { IsProtected: true, HasInputs: true }))
+            return;
+        if ((await stack.DeployAsync(project with { LacksSettings = true }, "")).ExitCode == 0)
+            violation = new("exit:dropped", "a protected stack has lost one of its files");
+    }
+
+    internal async Task StopAndDeployAsync()
+    {
+        if (!model.Running.Any())
+            return;
+        (await stack.TryAsync("stack stop app")).Succeeded();
+        var result = await DeployAsync();
+        if (result.ExitCode != 0)
+            (await stack.TryAsync("stack start --detach app")).Succeeded();
+        else if (!(result.Output + result.Error).Contains("stopped", StringComparison.Ordinal))
+            violation ??= new("exit:stopped", "the deploy has started a stopped stack in silence");
+    }
+
+    internal Task StoreSecretAsync()
+    {
+        inputs.Secret = project.HasInputs ? number : 0;
+        return stack.StoreSecretAsync($"{InputModel.SecretPrefix}{number}");
+    }
+
+    internal async Task MoveTagAsync()
+    {
+        if (model.IsRegistryAway || !deployedKinds.Contains(SourceKind.ImageVolume))
+            return;
+        await stack.MoveTagAsync(number);
+        inputs.Tag = number;
+    }
+
+    internal async Task RollBackAndBackUpAsync()
+    {
+        await RollBackAsync();
+        await BackUpAsync(Targets.Uploads);
     }
 
     internal async Task RollBackAsync()
@@ -54,13 +108,15 @@ internal sealed class HistoryRun(IStackDriver stack)
         if (hasNoTarget)
             return;
         var target = Regex.Match(result.Output, @"(?<=^Rolling app back to version )\d+");
-        violation = model.RecordRollback(target.Success ? int.Parse(target.Value, CultureInfo.InvariantCulture) : null, result);
+        int? version = target.Success ? int.Parse(target.Value, CultureInfo.InvariantCulture) : null;
+        violation = InputModel.JudgeOutput(result) ?? inputs.RecordRollback(version) ?? model.RecordRollback(version, result);
     }
 
     internal async Task RemoveAsync()
     {
         (await stack.TryAsync("stack rm --force --detach=false app")).Succeeded();
         model.RecordRemoval();
+        inputs.RecordRemoval();
     }
 
     /// <param name="path">The step's number replaces a <c>#</c>.</param>
@@ -162,7 +218,7 @@ internal sealed class HistoryRun(IStackDriver stack)
         foreach (var service in model.Running.Concat(model.Running.SkipLast(1)))
         {
             var seen = await stack.ObserveAsync(service);
-            if (seen is not null && model.Judge(seen) is not null)
+            if (seen is not null && Judge(seen) is not null)
             {
                 // A violation has to last, because the cluster may still work when a command has failed.
                 await stack.PauseAsync();
@@ -171,14 +227,17 @@ internal sealed class HistoryRun(IStackDriver stack)
 
             if (seen is null)
                 return new(symptom, $"{service} does not run: {await stack.DescribeProblemsAsync()}");
-            if (model.Judge(seen) is { } found)
+            if (Judge(seen) is { } found)
                 return found;
             observations.Add(seen);
         }
 
         model.Accept(observations);
+        inputs.Accept(observations);
         return null;
     }
+
+    private Violation? Judge(Observation seen) => model.Judge(seen) ?? inputs.Judge(seen);
 
     private async Task<List<string>> ListVolumesAsync()
     {

@@ -16,6 +16,12 @@ internal interface IStackDriver : IAsyncDisposable
 
     Task<ShellResult> DeployAsync(Project project, string flags);
 
+    /// <summary>Sets the stored variable <c>SECRET</c>.</summary>
+    Task StoreSecretAsync(string value);
+
+    /// <summary>Pushes another image of the database under the same tag. The registry is not away.</summary>
+    Task MoveTagAsync(int number);
+
     /// <summary>The number of the stack's version; null if it has none.</summary>
     Task<int?> ReadNumberAsync();
 

@@ -11,12 +11,14 @@ internal sealed class Laptop(string folder) : IDisposable
     private (string Checkout, string Names) committed;
 
     /// <summary>Changes only the files that differ, as an editor would. Returns the path of the Compose file.</summary>
-    internal async Task<string> SaveAsync(Project project, string compose)
+    internal async Task<string> SaveAsync(Project project, (string Compose, string? Settings) texts)
     {
         var checkout = $"{top}/checkout{project.CheckoutNumber}";
         var composePath = project.IsFileMoved ? "deploy/compose.yml" : "compose.yml";
         var files = project.MountedFiles.ToDictionary(file => $"{checkout}/{Locate(project, file.Key)}", file => $"{file.Value}\n");
-        files[$"{checkout}/{composePath}"] = compose;
+        files[$"{checkout}/{composePath}"] = texts.Compose;
+        if (texts.Settings is not null)
+            files[$"{checkout}/{Path.ChangeExtension(composePath, "orch.yml")}"] = texts.Settings;
         if (project.HasGit)
             files[$"{checkout}/.gitignore"] = string.Join('\n', ListIgnored(project));
 

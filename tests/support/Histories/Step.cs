@@ -19,6 +19,9 @@ internal enum Topics
 
     /// <summary>These steps need two workers beside the manager.</summary>
     Nodes = 512,
+
+    /// <summary>A stored variable, a second Compose file, and a tag that moves.</summary>
+    Inputs = 1024,
 }
 
 /// <summary>One event of a history: an edit of the project, or an operation in the cluster.</summary>

@@ -16,6 +16,7 @@ internal static class Steps
         Edit("mount-assets", Settings, (p, at) => BuildAssets(p.WithMount(Local(Targets.Assets, "dist") with { IsReadOnly = true }), at)),
         Edit("mount-uploads", Uploads, (p, _) => p.WithMount(Local(Targets.Uploads, "data"))),
         Edit("backups", Backups, (p, _) => p with { HasBackups = true }),
+        Operate("inputs", Inputs, run => run.StoreSecretAsync()) with { Edit = (p, _) => p with { HasInputs = true } },
     ];
 
     /// <summary>The sources of the database.</summary>
@@ -36,6 +37,7 @@ internal static class Steps
         Edit("protect", None, (p, _) => p with { IsProtected = true }),
         Edit("auto-rollback", Failures, (p, _) => p with { RollsBack = true }),
         Edit("copies", Nodes, (p, _) => p with { HasCopies = true }),
+        Edit("pin-images", Database | Registry | Inputs, (p, _) => p with { PinsImages = true }),
         Edit("add-worker", Code, (p, _) => p.WithService("worker")),
         Edit("old-uploads", Uploads, (p, at) => p.WithFiles(at.Content, "uploads/.gitkeep", "uploads/logo", "uploads/photo")),
         Edit("old-rows", Database, (p, at) => p.WithFiles(at.Content, "db/rows")),
@@ -70,6 +72,9 @@ internal static class Steps
         Edit("revert-mounts", Renames, RevertMounts, weight: 2),
         Operate("registry-away", Database | Registry, run => run.SwitchRegistryAsync(isAway: true), weight: 6),
         Operate("registry-back", Database | Registry, run => run.SwitchRegistryAsync(isAway: false), weight: 6),
+        Operate("move-tag", Database | Registry | Inputs, run => run.MoveTagAsync(), weight: 14),
+        Operate("store-secret", Inputs, run => run.StoreSecretAsync(), weight: 6),
+        Edit("add-backups", Inputs, (p, _) => p with { HasBackups = true }, weight: 3),
     ];
 
     internal static ImmutableArray<Step> Deploys { get; } =
@@ -78,6 +83,7 @@ internal static class Steps
         Operate("deploy-only-web", Code, run => run.DeployAsync(only: "web"), weight: 2),
         Operate("deploy-bad-migration", Failures, run => run.DeployAsync(broken: "migrate"), weight: 2),
         Operate("deploy-bad-worker", Failures, run => run.DeployAsync(broken: "worker"), weight: 2),
+        Operate("deploy-pull", Database | Registry | Inputs, run => run.DeployAsync(pulls: true), weight: 2),
     ];
 
     /// <summary>Writes by the application. Without a pause, the next command may come before the node has reported them.</summary>
@@ -107,6 +113,10 @@ internal static class Steps
         Operate("backup-uploads", Uploads | Backups, run => run.BackUpAsync(Targets.Uploads), weight: 8),
         Operate("backup-db", Database | Backups, run => run.BackUpAsync(Targets.Database), weight: 8),
         Operate("restore", Backups, run => run.RestoreAsync(), weight: 12),
+        Operate("dry-run", Inputs, run => run.DryRunAsync(), weight: 2),
+        Operate("deploy-without-settings", Inputs, run => run.DeployWithoutSettingsAsync(), weight: 2),
+        Operate("stop-deploy", Inputs, run => run.StopAndDeployAsync()),
+        Operate("rollback-backup", Uploads | Inputs, run => run.RollBackAndBackUpAsync(), weight: 4),
         Operate("power-cut", Nodes, run => run.CutPowerAsync(), weight: 4),
     ];
 

@@ -44,6 +44,16 @@ internal sealed record Project
 
     internal bool HasBackups { get; init; }
 
+    /// <summary>All services get a stored variable, and the stack's settings are in <c>compose.orch.yml</c>.</summary>
+    internal bool HasInputs { get; init; }
+
+    /// <summary>The checkout lacks its <c>compose.orch.yml</c>.</summary>
+    internal bool LacksSettings { get; init; }
+
+    internal bool PinsImages { get; init; }
+
+    internal bool HasDatabaseImage => Mounts.Values.Any(mount => mount.Kind == SourceKind.ImageVolume);
+
     /// <summary>The files that lie in a mounted part of the checkout.</summary>
     internal IEnumerable<KeyValuePair<string, string>> MountedFiles => Files.Where(file =>
         Mounts.Values.Where(mount => mount.Kind == SourceKind.Checkout).Any(mount => mount.Contains(file.Key)));

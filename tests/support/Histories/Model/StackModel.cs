@@ -79,7 +79,7 @@ internal sealed class StackModel
     /// <param name="number">The version to which the command says that it goes; null if it was refused.</param>
     internal Violation? RecordRollback(int? number, ShellResult result)
     {
-        var target = number is { } known ? numbered[known] : allowed;
+        var target = number is { } known ? WithPresentSettings(numbered[known]) : allowed;
         foreach (var version in number is null ? [] : target.Values.SelectMany(versions => versions))
             Files.RecordRollback(version);
         if (result.ExitCode == 0)
@@ -129,7 +129,7 @@ internal sealed class StackModel
         if (only is not null && lacksDatabase)
             return null;
 
-        var lacksImage = IsRegistryAway && project.Mounts.Values.Any(mount => mount.Kind == SourceKind.ImageVolume);
+        var lacksImage = IsRegistryAway && project.HasDatabaseImage;
         if (project.Broken is null && !lacksImage)
             return Files.Endangers(project) ? null : new("E:deploy", "the deploy has failed, and endangers no data");
 
@@ -155,6 +155,14 @@ internal sealed class StackModel
 
         return null;
     }
+
+    /// <summary>A rollback takes back code, and keeps the backups and copies that every version in use has.</summary>
+    private Versions WithPresentSettings(Versions target) => target.ToImmutableDictionary(service => service.Key, service => service.Value
+        .ConvertAll(version => version with
+        {
+            HasBackups = allowed[service.Key].TrueForAll(present => present.HasBackups),
+            HasCopies = allowed[service.Key].TrueForAll(present => present.HasCopies),
+        }));
 
     /// <summary>A deploy updates the database before it runs the migration.</summary>
     private void AllowPreparedDatabase(Project project) => Allow("db", project.Services.Contains("migrate") ? [project] : []);
