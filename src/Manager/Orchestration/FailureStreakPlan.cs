@@ -13,7 +13,7 @@ internal static class FailureStreakPlan
         if (slot.Tasks is not [.., var last] || !ReferenceEquals(last.Spec, template)
             || !slot.Context.Has(ClusterCapabilities.FailureStreaks))
             return null;
-        if (!TaskFaults.HasFailed(last, slot.Service.Spec))
+        if (!TaskFaults.HasFailed(last, slot.Service.Spec) || TaskFaults.EndedWithNode(last))
             return last.RunningSince is null ? last.EarlierFailures : null;
         return Completion.IsPeriodicRun(slot.Service, last) ? null : FailureStreak.EndingWith(last);
     }

@@ -3,6 +3,8 @@ namespace Orchestrator.Shared.Model.Failures;
 /// <summary>The faults of a single task.</summary>
 public static class TaskFaults
 {
+    private const int UnknownExitCode = 255;
+
     /// <summary>The task's error; else the reason why no published port leads to its program; else its lost processes.</summary>
     public static string? Describe(ServiceTaskStatus status) => status.Err is { Length: > 0 } error ? error
         : status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch } ? mismatch.Describe()
@@ -24,6 +26,11 @@ public static class TaskFaults
     /// <summary>The task has ended with an error, or although it was not meant to end.</summary>
     public static bool HasFailed(ServiceTask task, ServiceSpec service) => task.Status.State is TaskState.Failed or TaskState.Rejected
         || (task.Status.State == TaskState.Complete && !Completion.MayEnd(service));
+
+    /// <summary>Nothing saw the container end, as after a crash or a power cut of its node. That is no fault of the program.</summary>
+    public static bool EndedWithNode(ServiceTask task) =>
+        task.Status is { State: TaskState.Failed, ContainerStatus.ExitCode: UnknownExitCode }
+        && Problems.SlotJudge.CauseOf(task.Status) == Problems.ProblemTypes.TaskFailed;
 
     /// <summary>The task is meant to run on a node that is down. Its state is the last that the node reported.</summary>
     public static bool IsLost(ServiceTask task, IReadOnlyDictionary<NodeId, Node> downNodes) =>

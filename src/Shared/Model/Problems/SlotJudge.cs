@@ -107,6 +107,7 @@ public sealed class SlotJudge(string slot)
         [
             .. failures.Concat(tasks).Where(t => t.SpecVersion == newest.SpecVersion && t.JobIteration == newest.JobIteration
                     && TaskFaults.HasFailed(t, service.Spec))
+                .Where(t => newest.Status.State != TaskState.Running || !TaskFaults.EndedWithNode(t))
                 .DistinctBy(t => t.Id).OrderByDescending(t => t.Status.Timestamp)
                 .TakeWhile(t => !Completion.IsPeriodicRun(service, t)).Take(MaxFailures),
         ];
