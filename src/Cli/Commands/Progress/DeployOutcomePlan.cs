@@ -71,6 +71,18 @@ internal static class DeployOutcomePlan
         ];
     }
 
+    /// <summary>A migration may have failed because it needs a new service that nothing has started for it.</summary>
+    /// <param name="created">The services that the deploy was to create.</param>
+    internal static IReadOnlyList<string> DescribeUnstarted(DeployStatus deploy, IEnumerable<string> created)
+    {
+        if (deploy.Steps.All(step => step is not { State: DeployState.Migrating, Failure.IsTakenOver: false }))
+            return [];
+        var early = deploy.Steps.Where(step => step.IsEarly).SelectMany(step => step.Services).Select(service => service.Name);
+        return string.Join(", ", created.Except(early, StringComparer.Ordinal)) is { Length: > 0 } names
+            ? [$"The migration ran before {names} had started. If it needs such a service, name that in the migration's depends_on."]
+            : [];
+    }
+
     /// <summary>A console of the failed migration has its files, which the tools for a repair of the schema's state need.</summary>
     private static IEnumerable<string> DescribeRepair(DeployStatus deploy) =>
         deploy is { Step.State: DeployState.Migrating, Failure.Service: { } name } && deploy.Step.Services.Any(job => job.Name == name)

@@ -33,6 +33,9 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     /// <summary>The names of the services that had ended. They cannot fail the deploy, so only this client waits for them.</summary>
     internal IReadOnlyList<string> StartedAgain { get; init; } = [];
 
+    /// <summary>The names of the services that the stack did not have.</summary>
+    internal IReadOnlyList<string> Created { get; init; } = [];
+
     /// <summary>Returns whether the deploy has succeeded.</summary>
     internal async Task<bool> RunAsync(CancellationToken stop)
     {
@@ -131,6 +134,7 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     {
         foreach (var failure in status.Steps.Select(step => step.Failure).OfType<DeployFailure>())
             await services.Verdicts().ExplainAsync(failure, stop);
+        await call.WarnAsync(DeployOutcomePlan.DescribeUnstarted(status, Created));
         await call.WarnAsync(DeployOutcomePlan.Describe(stack, status));
         return false;
     }

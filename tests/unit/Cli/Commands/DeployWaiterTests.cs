@@ -26,6 +26,18 @@ public sealed class DeployWaiterTests
     }
 
     [Fact]
+    public async Task A_failed_migration_names_the_new_services_that_were_not_started_for_it()
+    {
+        var failure = Step("migrating", ""","Failure":{"Message":"hello_web: task: non-zero exit (1)"}""");
+        await using var engine = await StartAsync($"[{Deploy(7, "failed", failure, """{"State":"updating"}""")}]");
+        engine.On(
+            "PUT /orch/stacks/hello", Accepted.Replace("]}", """,{"Kind":"service","Name":"hello_db","Id":"db","Action":"created"}]}"""));
+        Assert.Contains(
+            "The migration ran before hello_db had started. If it needs such a service, name that in the migration's depends_on.\n",
+            (await DeployAsync(engine)).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_deploy_that_was_rolled_back_fails_although_all_services_run()
     {
         var failed = Step("updating", ""","Failure":{"Message":"hello_web: task: non-zero exit (1)"}""");
