@@ -22,7 +22,7 @@ internal static class RouteOverviews
     {
         if (state.RouteIndex.IsEmpty)
             return [];
-        var nodes = ProxyNodes.List(state).ToList();
+        var (nodes, closed) = (ProxyNodes.List(state).ToList(), ProxyPorts.ListClosed(state));
         var proxies = DescribeProxies(state, nodes, isRedacted: request.IsRedacted || request.Deployer is not null);
         return
         [
@@ -47,6 +47,7 @@ internal static class RouteOverviews
                 Route = found.Route, ServiceId = service.Id, ServiceName = service.Name, Url = Url(state.RouteIndex.Config, found.Route),
                 Backends = found.Backends, IsScaledToZero = isIdle, Certificate = CertificateOverviews.Build(state, found.Route, now),
                 Problems = [.. problems.OfType<string>(), .. labels], LabelProblems = labels,
+                IsBlocked = ProxyPorts.Block(state.RouteIndex.Config, found.Route, closed),
             };
         }
     }

@@ -187,6 +187,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             ? task with { DesiredState = TaskState.Running }
             : task),
         OthersListen = task.Status.State < TaskState.Running ? dispatch.Listening.For(task.ServiceId) : [],
+        MustListen = task.Status.State < TaskState.Running && ListenerRule.MustListen(state, task, dispatch.Listening.For(task.ServiceId)),
         StopGracePeriod = task.IsLive ? null
             : SharedAddresses.IsTaken(state, task) ? TimeSpan.Zero // its node was lost, and another task runs with its address
             : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),

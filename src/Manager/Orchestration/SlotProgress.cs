@@ -71,7 +71,7 @@ internal readonly record struct SlotProgress
 
     internal UpdateStage Stage { get; private init; }
 
-    /// <summary>A new task ended by itself, and so early that this counts as a failure of the update.</summary>
+    /// <summary>A new task does not listen, or ended by itself so early that this counts as a failure of the update.</summary>
     internal bool HasFailed { get; private init; }
 
     /// <summary>The new task runs, but could still fail the update.</summary>
@@ -125,7 +125,8 @@ internal readonly record struct SlotProgress
         task is { IsLive: true, Status: { State: TaskState.Pending, Err: not null }, Replaces: null };
 
     internal static ServiceTask? FailedTask(Slot slot) => slot.Tasks
-        .Where(t => EndedEarly(slot, t) && !(t.CreatedAt < slot.Context.ResumedAt) && !TriesOtherNode(slot, t))
+        .Where(t => EndedEarly(slot, t) || (ListenerRule.IsOverdue(t) && IsOfThisUpdate(slot.Context, t)))
+        .Where(t => !(t.CreatedAt < slot.Context.ResumedAt) && !TriesOtherNode(slot, t))
         .Where((task, earlier) => !IsRetriedFirstStart(slot, task, earlier)).FirstOrDefault();
 
     /// <summary>The update does not wait for what runs on a lost node.</summary>
@@ -167,7 +168,7 @@ internal readonly record struct SlotProgress
     /// <param name="earlier">The number of the slot's failures before this one.</param>
     private static bool IsRetriedFirstStart(Slot slot, ServiceTask task, int earlier) =>
         slot.Service is { PreviousSpec: null, AutoscaleStatus: not null } && !slot.Context.IsRollingBack
-        && earlier < FirstStartRetries && task.Status.State != TaskState.Rejected && !slot.IsGivenUp(task)
+        && earlier < FirstStartRetries && task.Status.State is TaskState.Failed or TaskState.Complete && !slot.IsGivenUp(task)
         && RestartRule.Delay(task) <= MaxRetryDelay
         && slot.Context.State.Swarm?.Spec.Orchestration.TaskHistoryRetentionLimit is null or < 0 or > FirstStartRetries + 1;
 

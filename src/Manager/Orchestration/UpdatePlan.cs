@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
@@ -138,8 +139,12 @@ internal static class UpdatePlan
         return (rollout.OnFailure == FailureAction.Continue && !isCanary) || progress.Failed.Count == 0
             || (double)progress.Failed.Count / slots <= rollout.MaxFailureRatio
             ? null
-            : $"due to failure or early termination of task {SlotProgress.FailedTask(new(context, progress.Failed.First()))!.Id}";
+            : Blame(SlotProgress.FailedTask(new(context, progress.Failed.First()))!);
     }
+
+    private static string Blame(ServiceTask task) => ListenerRule.IsOverdue(task)
+        ? $"due to task {task.Id}: {task.Status.Err}"
+        : $"due to failure or early termination of task {task.Id}";
 
     /// <summary>
     /// Writes into the update's status that it waits, and when it goes on. Any other message, such as the cause of a rollback, stays.

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
@@ -10,13 +11,15 @@ namespace Orchestrator.Manager.Problems;
 /// <summary>Judges the published ports that other programs hold, or that the service's program does not use.</summary>
 internal static class PortProblems
 {
-    /// <summary>Whether every ready node has a conflict. Only then can a service be blocked.</summary>
-    internal static bool AreEverywhere(ClusterState state) =>
-        Troubled(state).Count() is > 0 and var count && count == state.NodeIndex.ByState.GetValueOrDefault((int)NodeState.Ready);
+    /// <summary>Passes over the services only if every ready node has a conflict, or every proxy a closed port.</summary>
+    internal static IEnumerable<Service> ListBlocked(ClusterState state) =>
+        AreEverywhere(state) || ProxyPorts.ListClosed(state).Count > 0 ? state.Services.Values.Where(service => Block(state, service)) : [];
 
-    /// <summary>Whether the service has only ports of the routing mesh, and each of them is held on every ready node.</summary>
-    internal static bool Block(ClusterState state, Service service) => service.Endpoint.Ports.Count > 0 && AreEverywhere(state)
-        && service.Endpoint.Ports.All(port => port.PublishMode == "ingress" && Troubled(state).All(node => node.HasConflictAt(port)));
+    /// <summary>Whether each of the service's published ports is held on every ready node. Without any, its routes count.</summary>
+    internal static bool Block(ClusterState state, Service service) => service.Endpoint.Ports.Count == 0
+        ? BlockRoutes(state, service)
+        : AreEverywhere(state)
+            && service.Endpoint.Ports.All(port => port.PublishMode == "ingress" && Troubled(state).All(node => node.HasConflictAt(port)));
 
     /// <summary>Whether a task that is being stopped holds one of the service's ports.</summary>
     internal static bool AreAboutToEnd(ClusterState state, Service service) => Troubled(state).Any(node => node.Status.Conditions.Any(
@@ -41,6 +44,13 @@ internal static class PortProblems
             .Any(task => task.Status.Listens.Intersect(ports.Closed, StringComparer.Ordinal).Any());
         return RestartRule.FollowsCompose(service) && servesPeers && !wasOpen;
     }
+
+    private static bool AreEverywhere(ClusterState state) =>
+        Troubled(state).Count() is > 0 and var count && count == state.NodeIndex.ByState.GetValueOrDefault((int)NodeState.Ready);
+
+    private static bool BlockRoutes(ClusterState state, Service service) =>
+        state.RouteIndex.ByService.GetValueOrDefault(service.Id) is { Routes: [_, ..] routes, IsStopped: false }
+        && ProxyPorts.ListClosed(state) is [_, ..] closed && routes.All(route => ProxyPorts.Block(state.RouteIndex.Config, route, closed));
 
     private static IEnumerable<Node> Troubled(ClusterState state) => state.NodeIndex.WithConditions.Values.Where(
         node => node.Status.State == NodeState.Ready && node.Status.Conditions.Any(c => c.Type == ConditionTypes.PortConflict));

@@ -31,6 +31,8 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
             nameof(RoutePortClosed) or nameof(RoutePortUnknown) => OfTasks(service.Id) is
                 { Code: nameof(TaskWrongPort) or nameof(TaskOnLocalhost) or nameof(TaskNotListening) } port ? port : null,
             nameof(AddressRecordsNotAdopted) or nameof(AddressRecordsFailing) => all.WithCode(effect.Code).First(),
+            nameof(PortsBlocked) when effect.Argument("routes") is not null => all.WithCode(ConditionTypes.ProxyFailing)
+                .FirstOrDefault(proxy => proxy.Argument("part")?.EndsWith("/tcp", StringComparison.Ordinal) == true),
             nameof(PortsBlocked) => all.WithCode(ConditionTypes.PortConflict).FirstOrDefault(conflict => Holds(conflict, service)),
             nameof(RequestsFailing) => OfTasks(service.Id) ?? OfRoutes(service) ?? OfDependency(service) ?? OfNetwork(service, effect),
             nameof(TaskNodeDown) => First(nodes, all.FindAbsence),
@@ -42,7 +44,8 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
                 .FirstOrDefault(other => state.Services.GetValueOrDefault(new(other.SubjectId)) is { } user
                     && Image(user) == Image(service)),
             nameof(TaskExited) or nameof(TaskFailed) or nameof(TaskRejected) or nameof(TaskUnhealthy) or nameof(TaskNeverHealthy)
-                or nameof(TaskNotReady) or nameof(TaskNotListening) or nameof(TaskNotStarted) or nameof(TaskAwaitsService) =>
+                or nameof(TaskNotReady) or nameof(TaskNotListening) or nameof(TaskNotStarted) or nameof(TaskAwaitsService)
+                or nameof(TaskNeverListens) =>
                 First(nodes, all.FindOutage) ?? OfDependency(service),
             _ => null,
         };

@@ -21,11 +21,12 @@ internal sealed class ServiceProblems(VolumeDeadlines volumes)
     internal List<ClusterProblem> List(ClusterState state, DateTimeOffset now, ISet<string> unknown)
     {
         Follow(state);
-        var blocked = PortProblems.AreEverywhere(state) ? state.Services.Values.Where(s => PortProblems.Block(state, s)) : [];
+        var blocked = PortProblems.ListBlocked(state);
         var recorded = AlertKeys.Subjects(state, ProblemSubject.Service).Select(id => new ServiceId(id));
         foreach (var id in recorded.Concat(blocked.Select(service => service.Id)))
             Suspect(id);
         var (problems, statuses) = (new List<ClusterProblem>(), new ServiceStatuses(state));
+        var stopped = new List<Service>();
         foreach (var (id, suspect) in suspects.ToList())
         {
             var before = problems.Count;
@@ -39,11 +40,13 @@ internal sealed class ServiceProblems(VolumeDeadlines volumes)
                     problems.Add(stalled);
             }
 
-            if (service is null || (problems.Count == before && suspect.HasNothingToRemember(now)))
+            if (service is { IsStopped: true })
+                stopped.Add(service);
+            else if (service is null || (problems.Count == before && suspect.HasNothingToRemember(now)))
                 suspects.Remove(id);
         }
 
-        return problems;
+        return [.. problems, .. ServiceProblemPlan.ListStoppedStacks(stopped)];
     }
 
     /// <param name="scope">Null for the service's last change.</param>

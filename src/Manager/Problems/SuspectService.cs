@@ -96,7 +96,10 @@ internal sealed class SuspectService
     internal ClusterProblem? FindBlockedPorts(ClusterState state, Service service, DateTimeOffset now)
     {
         blockedSince = !PortProblems.Block(state, service) ? null : PortProblems.AreAboutToEnd(state, service) ? now : blockedSince ?? now;
-        return blockedSince is null ? null : ProblemTypes.PortsBlocked.On(ProblemSubject.For(service)) with { Since = blockedSince };
+        return blockedSince is null
+            ? null
+            : ProblemTypes.PortsBlocked.On(ProblemSubject.For(service), ("routes", service.Endpoint.Ports.Count == 0))
+                with { Since = blockedSince };
     }
 
     private static bool HasNoTask(Service service) => service is

@@ -137,6 +137,9 @@ public sealed record TaskAssignment
     /// <summary>The ports on which another task of the service listens or listened, on whichever node, such as <c>80/tcp</c>.</summary>
     public IReadOnlyList<string> OthersListen { get; init => field = value ?? []; } = [];
 
+    /// <summary>The task replaces one that listens, so it gets no traffic until it does. Releases before 0.14.0 do not read it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool MustListen { get; init; }
+
     /// <summary>For a task that has to stop: its service's present grace period, if that differs from the task's own.</summary>
     public TimeSpan? StopGracePeriod { get; init; }
 

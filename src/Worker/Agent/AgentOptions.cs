@@ -158,4 +158,11 @@ internal sealed record AgentOptions
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMinutes(2);
+
+    /// <summary>The time after which an idle program that has to listen fails its update.</summary>
+    public TimeSpan MustListenTimeout
+    {
+        get;
+        init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
+    } = Shared.Model.Settings.LongWaits.FromSeconds(120);
 }

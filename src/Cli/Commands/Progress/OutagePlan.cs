@@ -36,6 +36,7 @@ internal static class OutagePlan
     /// <summary>A task that listens on a wrong port or is not ready; else the newest one that failed during the wait.</summary>
     internal static ServiceTask? FindCulprit(IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> endedBefore) =>
         tasks.FirstOrDefault(t => t.Status is { PortMismatch.IsWrongPort: true } or { NotReady: true })
+        ?? tasks.FirstOrDefault(t => t.Status.Cause == ProblemTypes.TaskNeverListens.Code && !endedBefore.Contains(t.Id))
         ?? tasks.Where(t => ProgressLine.Ended(t) && !endedBefore.Contains(t.Id))
             .MaxBy(t => (t.Status.State != TaskState.Complete, t.Version.Index));
 

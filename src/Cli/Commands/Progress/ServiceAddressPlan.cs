@@ -43,6 +43,7 @@ internal static class ServiceAddressPlan
     internal static IEnumerable<string> Describe(IReadOnlyList<RouteOverview> routes)
     {
         var served = routes.Where(route => route.Backends.Count > 0 || route.IsScaledToZero || route.Route.Redirect is not null)
+            .Where(route => !route.IsBlocked)
             .ToLookup(route => route.Certificate is { NotAfter: null, Source: not CertificateSource.Private }, route => route.Url);
         if (List(served[false].Distinct()) is { } ready)
             yield return $"{routes[0].ServiceName} answers at {ready}";

@@ -32,7 +32,9 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             .ToLookup(t => t.ServiceId);
         var services = watch.Services.Where(s => tasksOf[s.Id].Any()).OrderBy(s => s.Spec.Name, StringComparer.Ordinal).ToList();
         var nodes = await ReadNodesAsync(services, watch.Nodes, stop);
-        foreach (var line in Quiet ? [] : services.SelectMany(s => ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes)))
+        var blocked = services.FindAll(s => s.ServiceStatus?.Verdict?.Problem?.Type == ProblemTypes.PortsBlocked);
+        var reachable = services.ExceptBy(blocked.Select(s => s.Id), s => s.Id);
+        foreach (var line in Quiet ? [] : reachable.SelectMany(s => ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes)))
             await call.Shell.Out.WriteLineAsync($"{line}");
         await WriteRoutesAsync(watch.Services, stop);
         await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
@@ -41,8 +43,9 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         await call.WarnAsync(RestartWarningPlan.List(watch.Services, watch.Tasks.Where(t => !baseline.Ended.Contains(t.Id))));
         var silent = services.Where(s => tasksOf[s.Id].All(t => t.Status.PortMismatch is { IsTotal: true } && !ServesPeers(s, t)));
         await call.WarnAsync(silent.Select(s => $"{s.Spec.Name} runs, but does NOT answer yet. {Remedy(s, watch)}"));
-        var blocked = services.FindAll(s => s.ServiceStatus?.Verdict?.Problem?.Type == ProblemTypes.PortsBlocked);
-        await call.WarnAsync(blocked.Select(s => $"{s.Spec.Name} is DOWN: no node can publish its ports. {Remedy(s, watch)}"));
+        await call.WarnAsync(blocked.Select(s => s.Endpoint.Ports.Count == 0
+            ? $"{s.Spec.Name} is DOWN: no node can open the proxy's ports for its routes. See: orch route ls"
+            : $"{s.Spec.Name} is DOWN: no node can publish its ports. {Remedy(s, watch)}"));
         return blocked.Count == 0;
     }
 

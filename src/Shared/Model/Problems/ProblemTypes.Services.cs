@@ -41,6 +41,10 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskNotListening { get; } = OfTasks("the program has not opened its port yet", "log ports", Logs, 10);
 
+    /// <summary>The task is not killed, and gets traffic if it listens later.</summary>
+    public static ProblemType TaskNeverListens { get; } = OfTasks(
+        "its log may say what it waits for. If it starts slowly, or is not meant to listen, give it a health check", "log ports", Logs);
+
     /// <summary>No task reports an error, and none serves.</summary>
     public static ProblemType TaskNotStarted { get; } = OfTasks("", "log restart", Logs);
 
@@ -116,9 +120,11 @@ public static partial class ProblemTypes
         Command = "orch volume ls", Remedies = "volumes", Aspect = "copy", Delay = TimeSpan.FromSeconds(10),
     });
 
-    public static ProblemType PortsBlocked { get; } = Add(new(Critical, "service {name} is down", "no node can publish its ports")
+    public static ProblemType PortsBlocked { get; } = Add(new(
+        Critical, "service {name} is down", "no node can [routes!publish its ports][routes?open the proxy's ports for its routes]")
     {
-        Advice = "stop the program that holds them, or publish others", Command = "orch node ls", Remedies = "ports nodes",
+        Advice = "stop the program that holds them, or [routes!publish others][routes?give the proxy others with \"orch swarm update\"]",
+        Command = "[routes!orch node ls][routes?orch route ls]", Remedies = "[routes!ports] nodes",
         Delay = TimeSpan.FromSeconds(10),
     });
 

@@ -8,6 +8,9 @@ public static partial class ProblemTypes
 {
     private const string DeployAgain = "if that was not meant, deploy the stack with all of its files, or roll it back";
 
+    /// <summary>For the settings that a rollback keeps.</summary>
+    private const string DeployAllFiles = "if that was not meant, deploy the stack with all of its files";
+
     // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
     private static Dictionary<string, ProblemType>? rows;
 
@@ -142,11 +145,12 @@ public static partial class ProblemTypes
     // The losses of a change. The message of a loss is true before the change and after it.
     public static ProblemType BackupsEnded { get; } = Loss(
         "has taken backups from " + Title,
-        Title + " [all?gets no more backups][schedule?gets no more scheduled backups][keep?keeps fewer snapshots of its backups]");
+        Title + " [all?gets no more backups][schedule?gets no more scheduled backups][keep?keeps fewer snapshots of its backups]",
+        DeployAllFiles);
 
     public static ProblemType StandbysRemoved { get; } = Loss(
         "has taken standby copies from " + Title,
-        Title + " has {copies} standby copies instead of {former}[until?; it keeps the others until {until}]");
+        Title + " has {copies} standby copies instead of {former}[until?; it keeps the others until {until}]", DeployAllFiles);
 
     public static ProblemType VolumeUnmounted { get; } = Loss(
         $"has left {Title} behind",
@@ -161,14 +165,15 @@ public static partial class ProblemTypes
         "copy the version's files over them with \"orch volume cp\"");
 
     public static ProblemType RouteUnprotected { get; } = Loss(
-        "has opened route {name}{path}", "route {name}{path} is served without {protections}");
+        "has opened route {name}{path}", "route {name}{path} is served without {protections}", DeployAllFiles);
 
     public static ProblemType ReplicasReset { get; } = Loss(
         "has undone the scaling of service {name}",
         "service {name} has {replicas} replicas instead of the {former} to which it was scaled by hand",
         "scale it again, and write the number into the stack's file");
 
-    public static ProblemType StackUnprotected { get; } = Loss("has unprotected stack {name}", "stack {name} is not protected");
+    public static ProblemType StackUnprotected { get; } = Loss(
+        "has unprotected stack {name}", "stack {name} is not protected", DeployAllFiles);
 
     public static ProblemType DatabaseDowngraded { get; } = Loss(
         "has rolled back the image of service {name}",
@@ -192,6 +197,12 @@ public static partial class ProblemTypes
     {
         Advice = "if the stack runs the version that you want, run the migration. The next deploy runs it too",
         Command = "[job?orch service run {name}][job!orch service restart {name}]", Remedies = "[job?run][job!restart]", Aspect = "schema",
+    });
+
+    public static ProblemType StackStopped { get; } = Add(new(
+        Notice, "stack {name} is stopped", "an operator has stopped {services}, and the next deploy starts what it sends")
+    {
+        Command = "orch stack start {name}",
     });
 
     public static ProblemType ServiceAwaitsRemoval { get; } = Add(new(

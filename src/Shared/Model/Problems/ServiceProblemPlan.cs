@@ -85,6 +85,12 @@ public static class ServiceProblemPlan
     public static ClusterProblem DescribeNoTask(Service service) => ServiceWithoutNode.On(
         ProblemSubject.For(service), ("constraints", string.Join(", ", service.Spec.TaskTemplate.Placement?.Constraints ?? [])));
 
+    public static IEnumerable<ClusterProblem> ListStoppedStacks(IEnumerable<Service> stopped) =>
+        from service in stopped
+        group service by ProblemSubject.For(service).Stack ?? "" into stack
+        let names = string.Join(", ", stack.Select(service => service.Spec.Name).Order(StringComparer.Ordinal))
+        select StackStopped.On(new(ProblemSubject.StackKind, stack.Key, stack.Key, stack.Key), ("services", names));
+
     public static ClusterProblem? FindStoppedSchedule(Service service) =>
         service.ScheduleStatus?.Problem is { } error ? JobScheduleStopped.On(ProblemSubject.For(service), ("error", error)) : null;
 

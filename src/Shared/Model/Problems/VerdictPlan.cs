@@ -139,7 +139,7 @@ public static class VerdictPlan
             (nameof(TaskNotReady), _) => !isJob && lasted - ReadinessGrace >= SlotJudge.StartPeriod(slot),
             (nameof(TaskNeverHealthy), _) => lasted >= SlowStartGrace,
             (nameof(TaskVolumeFailing), _) => lasted >= VolumeGrace,
-            (nameof(TaskStopped), _) => lasted >= ReadinessGrace,
+            (nameof(TaskStopped) or nameof(TaskNeverListens), _) => lasted >= ReadinessGrace,
             (nameof(TaskAwaitsCopy), _) => false,
             (_, TaskState.Preparing) => !isUpdating,
 

@@ -21,6 +21,9 @@ public sealed record RouteOverview
     /// <summary>Autoscaling has stopped the service's tasks, and the next request starts one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsScaledToZero { get; init; }
 
+    /// <summary>Other programs hold the route's port on every node with a proxy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsBlocked { get; init; }
+
     /// <summary>Null for a route without HTTPS.</summary>
     public CertificateOverview? Certificate { get; init; }
 

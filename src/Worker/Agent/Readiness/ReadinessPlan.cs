@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Network;
@@ -118,6 +120,21 @@ internal static class ReadinessPlan
     /// <param name="lastBusy">The value of <paramref name="waited"/> when the program was last seen using CPU.</param>
     internal static bool MayStillListen(TimeSpan waited, TimeSpan lastBusy, AgentOptions options) =>
         waited < options.IdleListenTimeout || (waited < options.BusyListenTimeout && waited - lastBusy < IdleThreshold(options));
+
+    /// <summary>Whether every client of the task would be refused.</summary>
+    internal static bool RefusesAll(ImmutableHashSet<ContainerPort> published, RoutePorts? routes, ImmutableHashSet<ContainerPort> open)
+    {
+        var takesAnyPort = published.IsEmpty || routes is { HasUnnamed: true };
+        return !published.Overlaps(open) && !(takesAnyPort && StablePorts(open).Any(port => port.Protocol == PortProtocol.Tcp));
+    }
+
+    /// <summary>Whether a program that has to listen has had its time. One that computes gets as long as any slow start.</summary>
+    internal static bool IsOverdue(TimeSpan waited, TimeSpan lastBusy, AgentOptions options) =>
+        waited >= options.MustListenTimeout && (waited - lastBusy >= IdleThreshold(options) || waited >= VerdictPlan.SlowStartGrace);
+
+    internal static string OverdueMessage(IReadOnlyCollection<ContainerPort> missing, TimeSpan waited) =>
+        $"the program has not listened on {(missing.Count == 0 ? "any port" : $"port {List(missing)}")} in "
+        + $"{GoDuration.Format(TimeSpan.FromSeconds(Math.Floor(waited.TotalSeconds)))}, although the former task listened";
 
     /// <summary>The time without CPU use after which a program counts as idle.</summary>
     internal static TimeSpan IdleThreshold(AgentOptions options) => options.IdleListenTimeout / 2;

@@ -15,6 +15,9 @@ internal sealed record ReadinessUpdate(string? WaitReason, IReadOnlyList<string>
 {
     /// <summary>Set if the task waits without a time limit, because its program listens on a wrong port.</summary>
     public PortMismatch? Mismatch { get; init; }
+
+    /// <summary>The task waits on, but its update has failed.</summary>
+    public bool IsOverdue { get; init; }
 }
 
 /// <summary>Checks a started task until its program listens on the ports that clients will use.</summary>
@@ -35,6 +38,7 @@ internal sealed class ReadinessProbe(
     private TimeSpan lastBusy;
     private TimeSpan? lastOpened;
     private int openCount;
+    private ReadinessUpdate? overdue;
     private (IReadOnlyList<PublishedEndpoint>? From, ImmutableHashSet<ContainerPort>? Ports) known;
 
     private TimeSpan Waited => before + services.Time.GetElapsedTime(began);
@@ -53,7 +57,8 @@ internal sealed class ReadinessProbe(
             ReadinessPlan.ChangedTargets(task.Task, services.Endpoints()).Where(c => expectedPorts.Contains(c.Former)).Select(c => c.Own));
         var age = services.Time.GetUtcNow() - started;
         var watch = new ReadinessProbe(services, task, expectedPorts, age > TimeSpan.Zero ? age : TimeSpan.Zero);
-        return watch.Published() is { IsEmpty: true } && expectedPorts.IsEmpty && task.RoutePorts is null ? null : watch;
+        var hasNoTarget = watch.Published() is { IsEmpty: true } && task.RoutePorts is null;
+        return hasNoTarget && expectedPorts.IsEmpty && !task.MustListen ? null : watch;
     }
 
     /// <summary>
@@ -93,6 +98,13 @@ internal sealed class ReadinessProbe(
                 continue;
             }
 
+            if (task.MustListen && ReadinessPlan.RefusesAll(published ?? [], task.RoutePorts, listened))
+            {
+                yield return await HoldAsync(missing ?? [], stop);
+                await Task.Delay(WrongPortInterval, services.Time, stop);
+                continue;
+            }
+
             if (missing is { IsEmpty: false })
                 services.Log.NotListening(task.Task.Id, TaskContainerPlan.NameOf(task.Task), ReadinessPlan.List(missing), Waited);
             yield return new(null, expectedPorts.IsEmpty ? [] : ReadinessPlan.Reported(listened));
@@ -100,12 +112,26 @@ internal sealed class ReadinessProbe(
         }
     }
 
+    /// <summary>An overdue task keeps its text, so that the managers store it once.</summary>
+    private async Task<ReadinessUpdate> HoldAsync(ImmutableHashSet<ContainerPort> missing, CancellationToken stop)
+    {
+        await ReadCpuTimeAsync(stop);
+        if (ReadinessPlan.IsOverdue(Waited, lastBusy, services.Options))
+            overdue ??= new(ReadinessPlan.OverdueMessage(missing, Waited), []) { IsOverdue = true };
+        return overdue ?? new(ReadinessPlan.WaitMessage(missing), []);
+    }
+
     private async Task<bool> MayStillListenAsync(CancellationToken stop)
+    {
+        await ReadCpuTimeAsync(stop);
+        return overdue is null && ReadinessPlan.MayStillListen(Waited, lastBusy, services.Options);
+    }
+
+    private async Task ReadCpuTimeAsync(CancellationToken stop)
     {
         if (Waited >= services.Options.IdleListenTimeout - ReadinessPlan.IdleThreshold(services.Options)
             && await services.Executor.ReadCpuTimeAsync(task, stop) is var now && now > cpuTime)
             (cpuTime, lastBusy) = (now, Waited);
-        return ReadinessPlan.MayStillListen(Waited, lastBusy, services.Options);
     }
 
     /// <summary>Read at every check, because the service's ports may change during the wait. Null: no manager has sent them yet.</summary>

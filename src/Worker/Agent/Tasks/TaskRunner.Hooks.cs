@@ -139,7 +139,11 @@ internal sealed partial class TaskRunner
             await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
         drains = false;
         var container = await StopContainerAsync(stop);
-        await ReportAsync(Status(TaskState.Shutdown, "shutdown") with { ContainerStatus = container ?? status.ContainerStatus }, stop);
+        var stopped = Status(TaskState.Shutdown, "shutdown") with { ContainerStatus = container ?? status.ContainerStatus };
+
+        // After a rollback, nothing else says why the update has failed.
+        var hasFailedUpdate = status.Cause == ProblemTypes.TaskNeverListens.Code;
+        await ReportAsync(hasFailedUpdate ? stopped.With(status.Err, ProblemTypes.TaskNeverListens) : stopped, stop);
     }
 
     /// <summary>

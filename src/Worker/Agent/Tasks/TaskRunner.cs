@@ -22,6 +22,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     /// Large: one step may take as long as a pull or a grace period, and a full inbox would hold up the node's other tasks.
     /// </summary>
     private readonly Mailbox<TaskMessage> inbox = new(4096, OverflowPolicy.Wait);
+
+    /// <summary>As of the time before the former task has stopped: a standby then still shows that it does not listen.</summary>
+    private readonly bool mustListen = first.MustListen;
     private TaskAssignment assignment = first;
     private ServiceTaskStatus status = first.Task.Status;
     private TaskState desired = first.Task.DesiredState;
@@ -31,7 +34,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private TaskHealth health = TaskHealth.Unchecked;
     private ReadinessVerdict readiness = ReadinessVerdict.From(first.Task);
     private ReadinessProbe? listening;
-    private string? listenWait;
+    private ReadinessUpdate? listenWait;
     private IReadOnlyList<string> listens = first.Task.Status.Listens;
     private PortMismatch? mismatch = first.Task.Status.PortMismatch;
     private Task? portWatch;
@@ -144,7 +147,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                     health = await HealthAsync(stop);
                     hookState = TaskHookPlan.AtStart(Hooks.PostStart.Count, status, start.Earlier);
                     listening = health.State == HealthState.Unchecked && readiness.IsReady // else its readiness check decides
-                        ? await ReadinessProbe.BeginAsync(services, assignment, start.At, stop)
+                        ? await ReadinessProbe.BeginAsync(services, assignment with { MustListen = mustListen }, start.At, stop)
                         : null;
                     await ReportStartAsync(start.Container, stop);
                 }, stop);
@@ -231,8 +234,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             return;
         }
 
-        var cause = TaskOutcome.CauseOfWait(health);
-        if (status.State != TaskState.Starting || (TaskOutcome.NotYetHealthy(health) ?? listenWait) is not { } waitReason
+        var cause = listenWait is { IsOverdue: true } ? ProblemTypes.TaskNeverListens : TaskOutcome.CauseOfWait(health);
+        if (status.State != TaskState.Starting || (TaskOutcome.NotYetHealthy(health) ?? listenWait?.WaitReason) is not { } waitReason
             || status.Err == waitReason
             || (status.Err is not null && status.Cause == cause.Code && now - notReadyReportedAt < NotReadyReportInterval))
             return;
@@ -334,7 +337,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             else if (message.Exit is { } exit)
                 pendingExit = exit;
             if (message.Listening is { } update)
-                (listening, listenWait) = (update.WaitReason is null ? null : listening, update.WaitReason);
+                (listening, listenWait) = (update.WaitReason is null ? null : listening, update);
             if ((message.Listening?.Ports ?? message.Scan?.Listens) is { Count: > 0 } ports)
                 listens = ports;
             if (message.Scan is not null || message.Listening is { Mismatch: not null })

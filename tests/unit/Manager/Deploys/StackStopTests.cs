@@ -26,7 +26,7 @@ public sealed class StackStopTests
     }
 
     [Fact]
-    public async Task A_stopped_stack_runs_nothing_has_no_problem_and_starts_as_it_was()
+    public async Task A_stopped_stack_runs_nothing_has_only_a_notice_and_starts_as_it_was()
     {
         lab.Scale("web", 3);
         var version = lab.State.StackHistories[Stack].NewestNumber;
@@ -35,11 +35,13 @@ public sealed class StackStopTests
         lab.Started.Clear();
         lab.Pass(200);
         Assert.DoesNotContain(lab.State.Tasks.Scan(), task => !task.Status.State.IsTerminal());
-        Assert.Empty(lab.Finder.Report().Problems);
+        var notice = Assert.Single(lab.Finder.Report().Problems).Rendered();
+        Assert.Equal(("stack app is stopped", "orch stack start app", false), (notice.Summary, notice.Command, notice.NeedsPerson));
         Assert.True(ServedRoutes.From(lab.State, lab.State.RouteIndex.ByService[lab.Service("web").Id]).IsInMaintenance);
 
         Set(isStopped: false);
         Assert.Equal(["agent:1", "agent:1", "db:1", "web:1", "web:1", "web:1"], lab.Started.Order());
+        Assert.DoesNotContain(lab.Finder.Report().Problems, problem => problem.Code == notice.Code);
         Assert.Equal(version, lab.State.StackHistories[Stack].NewestNumber);
         lab.Pass(60);
         Assert.Single(lab.Started, "minutely:1");

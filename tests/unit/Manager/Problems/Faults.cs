@@ -40,6 +40,7 @@ internal static class Faults
         ["a failing health check"] = OfTasks(TaskUnhealthy, TaskState.Failed, "no response"),
         ["a slow start"] = OfTasks(
             TaskNeverHealthy, new() { State = TaskState.Starting, Err = "migrating", Cause = TaskNeverHealthy.Code }, seconds: 400),
+        ["a program that never listens"] = OfTasks(TaskNeverListens, TaskState.Starting, "the program has not listened"),
         ["a missing image"] = OfTasks(TaskImageMissing, TaskState.Preparing, "denied"),
         ["a rejected task"] = OfTasks(TaskRejected, TaskState.Rejected, "no such directory"),
         ["a failing readiness check"] = OfTasks(TaskNotReady, new() { State = TaskState.Starting, NotReady = true, Err = "no quorum" }),

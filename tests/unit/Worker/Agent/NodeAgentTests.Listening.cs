@@ -4,6 +4,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Readiness;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
@@ -57,6 +58,47 @@ public sealed partial class NodeAgentTests
         node.Manager.Send(complete: true, [TestNode.Assign(1)], TestNode.Table(1));
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
     }
+
+    [Fact]
+    public async Task A_task_that_has_to_listen_is_reported_as_overdue_and_runs_only_when_it_listens()
+    {
+        await using var node = new TestNode(
+            wrap: executor => FaultyProxy<ITaskExecutor>.Wrap(executor, nameof(ITaskExecutor.ReadCpuTimeAsync)),
+            listenTimeout: TimeSpan.FromMilliseconds(20));
+        node.Host.Networks.Listened = _ => [];
+        node.Manager.Send(complete: true, [TestNode.Assign(1) with { OthersListen = ["80/tcp"], MustListen = true }], TestNode.Table(1));
+        await FakeHost.UntilAsync(() => node.Manager.Last.GetValueOrDefault(TestNode.Id(1))?.Cause == "TaskNeverListens", "it is overdue");
+        Assert.Matches("^the program has not listened on port 80/tcp in .*s, although", node.Manager.Last[TestNode.Id(1)].Err);
+        Assert.DoesNotContain(TaskState.Running, node.Manager.History[TestNode.Id(1)]);
+        node.Host.Networks.Listened = _ => [Http];
+        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Running, "it runs");
+        Assert.Null(node.Manager.Last[TestNode.Id(1)].Err);
+    }
+
+    [Fact]
+    public async Task An_overdue_task_keeps_its_error_when_it_is_stopped()
+    {
+        await using var node = new TestNode(
+            wrap: executor => FaultyProxy<ITaskExecutor>.Wrap(executor, nameof(ITaskExecutor.ReadCpuTimeAsync)),
+            listenTimeout: TimeSpan.FromMilliseconds(20));
+        node.Host.Networks.Listened = _ => [];
+        node.Manager.Send(complete: true, [Named(1) with { OthersListen = ["80/tcp"], MustListen = true }]);
+        await FakeHost.UntilAsync(() => node.Manager.Last.GetValueOrDefault(TestNode.Id(1))?.Cause == "TaskNeverListens", "it is overdue");
+        node.Manager.Send(complete: false, [Named(1, TaskState.Shutdown)]);
+        await FakeHost.UntilAsync(() => node.Manager.States[TestNode.Id(1)] == TaskState.Shutdown, "it is stopped");
+        Assert.StartsWith("the program has not listened", node.Manager.Last[TestNode.Id(1)].Err, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(119, 0, false)]
+    [InlineData(120, 0, true)]
+    [InlineData(200, 199, false)]
+    [InlineData(300, 299, true)]
+    public void A_program_that_computes_is_overdue_later(int waited, int lastBusy, bool isOverdue) => Assert.Equal(
+        isOverdue,
+        ReadinessPlan.IsOverdue(
+            TimeSpan.FromSeconds(waited), TimeSpan.FromSeconds(lastBusy),
+            new() { Node = new("node"), Description = new(), RecordsRoot = "/", Jitter = () => 0.5 }));
 
     [Fact]
     public async Task A_program_that_ends_before_it_listens_is_reported_with_its_exit()

@@ -135,6 +135,7 @@ internal sealed class TestNode : IAsyncDisposable
                 BusyDrainTimeout = TimeSpan.FromHours(1),
                 MinDrainDelay = minDrain,
                 IdleListenTimeout = listenTimeout,
+                MustListenTimeout = listenTimeout * 5,
                 Retry = new Backoff { First = TimeSpan.FromMilliseconds(5), Max = TimeSpan.FromMilliseconds(50) },
             },
             attached: null, new(TimeProvider.System, Log));

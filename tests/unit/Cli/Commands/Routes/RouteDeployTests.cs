@@ -18,6 +18,8 @@ public sealed class RouteDeployTests
               "URL":"https://shop.example","Backends":["a:80"],"Certificate":{"Source":"acme"}},
              {"Route":{"Host":"b.test"},"ServiceID":"svc1svc1svc1svc1svc1svc1s","ServiceName":"hello_web",
               "URL":"https://b.test","Problems":["the program has opened several ports"]},
+             {"Route":{"Host":"held.test"},"ServiceID":"svc1svc1svc1svc1svc1svc1s","ServiceName":"hello_web",
+              "URL":"http://held.test","Backends":["a:80"],"IsBlocked":true},
              {"Route":{"Host":"c.test"},"ServiceID":"other","ServiceName":"other","URL":"https://c.test","Problems":["no task"]}]
             """);
         var ran = await DeployAsync(engine);
