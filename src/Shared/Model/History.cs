@@ -24,6 +24,9 @@ public sealed record HistoryEntry
     /// <summary>Null for a service's version, and from a manager of an older release.</summary>
     public VersionKind? Kind { get; init; }
 
+    /// <summary>It has changed only settings that a rollback keeps. Released clients cannot read another <see cref="Kind"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasOnlySettings { get; init; }
+
     /// <summary>Null for a service's version, and for one that an older release has recorded.</summary>
     public VersionVerdict? Verdict { get; init; }
 

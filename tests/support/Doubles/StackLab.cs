@@ -29,6 +29,7 @@ internal sealed class StackLab : TimeProvider
 
     private WorkQueue queue = new();
     private OpenDeploys deploys;
+    private WatchedReleases releases = new();
     private ulong counter;
 
     internal StackLab(int nodes = 1)
@@ -219,8 +220,22 @@ internal sealed class StackLab : TimeProvider
             Started.Add(task.Spec.ContainerSpec!.Image!);
         var error = state == TaskState.Failed ? "task: non-zero exit (1)" : null;
         var status = new ServiceTaskStatus { State = state, Timestamp = Now, Err = error };
+        if (state == TaskState.Shutdown && task.Status.Cause == "TaskNeverListens")
+            status = status with { Err = task.Status.Err, Cause = task.Status.Cause };
         Apply(new ReportTasks([new(task.NodeId, [new() { TaskId = task.Id, Status = status }])]) { At = Now });
     }
+
+    /// <summary>One turn of the leader's loop that judges releases.</summary>
+    /// <param name="failing">The services of which most requests fail at present.</param>
+    internal void JudgeReleases(params string[] failing)
+    {
+        var errors = failing.ToDictionary(name => Service(name).Id, _ => Now);
+        foreach (var command in releases.Plan(State, Finder.Report().Problems, errors, Now))
+            Assert.Null(Apply(command).Refusal);
+    }
+
+    /// <summary>Moves the clock without the steps of nodes and plans.</summary>
+    internal void Skip(TimeSpan time) => Now += time;
 
     /// <summary>The new leader knows only the snapshot.</summary>
     internal async Task ChangeLeaderAsync()
@@ -228,7 +243,7 @@ internal sealed class StackLab : TimeProvider
         using var snapshot = new MemoryStream([.. StateSnapshot.Lines(State).SelectMany(line => line)]);
         var loaded = await StateSnapshot.ReadAsync(snapshot, CancellationToken.None);
         Assert.Equal(StateSnapshot.Digest(State), StateSnapshot.Digest(loaded));
-        (State, queue, (Finder, deploys)) = (loaded, new(), NewLeader());
+        (State, queue, releases, (Finder, deploys)) = (loaded, new(), new(), NewLeader());
     }
 
     private static bool LacksFiles(OwnedVolume volume) => volume.Files is { } order && order.Number != volume.Status.Files?.Number;

@@ -35,7 +35,7 @@ internal static class HistoryCommand
                     new("CreatedAt", "CREATED AT", e => CellFormat.Time(e.At)),
                     new("By", "BY", e => e.By ?? ""),
                     new("Action", "ACTION", Action),
-                    new("Kind", "KIND", e => e.Kind?.ToWireName() ?? ""),
+                    new("Kind", "KIND", e => e.HasOnlySettings ? "settings" : e.Kind?.ToWireName() ?? ""),
                     new("Verdict", "VERDICT", e => e.Verdict?.ToWireName() ?? "")
                     {
                         Severity = e => e.Verdict == VersionVerdict.Failed ? Severity.Bad : Severity.Plain,

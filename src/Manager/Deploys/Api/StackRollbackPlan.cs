@@ -18,9 +18,10 @@ internal sealed record StackRollbackPlan(RestoreStack Command, IReadOnlyList<str
     /// <exception cref="ApiException">400: there is no such release.</exception>
     internal static StackRollbackPlan Create(ClusterState state, StackHistory history, int? asked, DateTimeOffset now)
     {
+        history = history with { KeepsSettings = ClusterCapabilities.ServedReleases.IsAvailable(state.NodeIndex.Outdated.Values) };
         var number = asked ?? (history.Revisions.Count > 0 ? RollbackTarget.Find(state, history) : null) ?? throw Refuse(history);
 
-        // The version of a release that runs already can only be meant for its scale.
+        // The version of a release that runs already can only be meant for its scale and its settings.
         var keepsScale = asked is null || !ReleaseContent.IsSame(history, number, history.NewestNumber);
         var command = new RestoreStack(history.Name, number)
         {
@@ -41,6 +42,9 @@ internal sealed record StackRollbackPlan(RestoreStack Command, IReadOnlyList<str
             yield return string.Create(CultureInfo.InvariantCulture, $"WARNING: version {number} was replaced before it was known to work");
         if (verdict == VersionVerdict.Failed)
             yield return string.Create(CultureInfo.InvariantCulture, $"WARNING: version {number} has failed before");
+        var failed = history.Revisions.Select(revision => revision.Stamp).LastOrDefault(stamp => stamp.FailedBy is not null);
+        if (!isAsked && failed?.Number > number)
+            yield return string.Create(CultureInfo.InvariantCulture, $"version {failed.Number} has not worked: it had {failed.FailedBy}");
         if (!isAsked && number == history.NewestNumber && RollbackTarget.FindEarlierRelease(history, number) is { } earlier)
         {
             var command = string.Create(CultureInfo.InvariantCulture, $"orch stack rollback {ShellQuoting.Quote(history.Name)} --to {earlier}");

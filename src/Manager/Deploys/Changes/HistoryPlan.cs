@@ -27,6 +27,7 @@ internal sealed class HistoryPlan(ClusterState state)
            select Entry(revision.Stamp, revision.Changes.Select(item => Change(before.GetValueOrDefault(item.Key), item))) with
            {
                Kind = ReleaseContent.KindOf(history, revision), Verdict = revision.Stamp.Verdict,
+               HasOnlySettings = ReleaseContent.HasOnlySettings(history, revision),
            },
     ];
 

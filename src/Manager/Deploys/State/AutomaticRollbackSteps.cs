@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 
@@ -23,6 +24,11 @@ internal static class AutomaticRollbackSteps
             status = status with { KeptWriters = kept.Writers.Count > 0 ? kept.Writers.ConvertAll(service => service.Spec.Name) : null };
         }
 
+        // The way back may pass over releases that have failed. The settings that came with those stay, unlike the deploy's own.
+        var history = StackHistory.Read(before, deploy.Name);
+        var last = status.Version - 1 ?? history.NewestNumber;
+        if (draft.Has(ClusterCapabilities.ServedReleases) && last > status.PreviousVersion && history.Has(last))
+            target = target.Keeping([.. history.ItemsAt(last).Values]);
         var changes = RestoreSteps.Restore(draft, target);
         PruneSteps.Defer(draft, before, changes);
         var step = DeploySteps.RollbackStep(draft, deploy.Changed, changes);

@@ -7,6 +7,10 @@ namespace Orchestrator.Manager.Deploys.State;
 /// <param name="Waited">See <see cref="DeployStack.Waited"/>.</param>
 internal sealed record RepeatDeploy(string Stack, TimeSpan Waited) : Command;
 
+/// <summary>Changes the verdict of a release whose deploy has succeeded: of its versions from the first to the last.</summary>
+/// <param name="FailedBy">The code of its problem; null: it has worked after all.</param>
+internal sealed record JudgeRelease(string Stack, int First, int Last, string? FailedBy) : LeaderCommand;
+
 /// <summary>Fails a migration's run, unless this task of it has ended.</summary>
 internal sealed record StopMigration(TaskId Task, string Reason) : LeaderCommand;
 

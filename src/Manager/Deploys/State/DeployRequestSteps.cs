@@ -78,7 +78,7 @@ internal static class DeployRequestSteps
 
         // The services of a first deploy that has failed must work too before a later one succeeds, although that leaves them alone.
         var changed = (draft.Has(ClusterCapabilities.ChangePlans) ? failed : unproven)?.Changed ?? [];
-        var worked = draft.Has(ClusterCapabilities.Releases) ? RollbackTarget.FindLastWorked(history) ?? 0 : history.NewestNumber;
+        var worked = draft.Has(ClusterCapabilities.Releases) ? RollbackTarget.FindWayBack(history) ?? 0 : history.NewestNumber;
         var items = worked switch
         {
             0 => [],

@@ -47,6 +47,17 @@ internal static class StackHistorySteps
         ? VersionVerdicts.Judge(before, StackHistory.Read(before, stack), draft.State.Deploys.GetValueOrDefault(stack))
         : StackHistory.Read(before, stack);
 
+    internal static void SetVerdict(Draft draft, JudgeRelease command)
+    {
+        if (!draft.State.StackHistories.TryGetValue(command.Stack, out var history))
+            return;
+        var verdict = command.FailedBy is null ? VersionVerdict.Worked : VersionVerdict.Failed;
+        var revisions = history.Revisions.Select(revision => revision.Stamp.Number >= command.First && revision.Stamp.Number <= command.Last
+            ? revision with { Stamp = revision.Stamp with { Verdict = verdict, FailedBy = command.FailedBy } }
+            : revision);
+        draft.Put(StoredKinds.StackHistories, history with { Revisions = [.. revisions] });
+    }
+
     private static StackHistory Next(Draft draft, ClusterState before, Command command, ChangedStack changed)
     {
         var (stack, items, written) = changed;
@@ -85,7 +96,8 @@ internal static class StackHistorySteps
     {
         if (!draft.Has(ClusterCapabilities.Releases))
             return (history with { Revisions = [.. history.Revisions, revision] }).Trim(_ => []);
-        revision = revision with { Stamp = revision.Stamp with { Verdict = VersionVerdict.Unfinished } };
+        revision = revision with { Stamp = revision.Stamp with { Verdict = VersionVerdict.Unfinished, FailedBy = null } };
+        history = history with { KeepsSettings = draft.Has(ClusterCapabilities.ServedReleases) };
         return (history with { Revisions = [.. history.Revisions, revision] }).Trim(RollbackTarget.ListKept);
     }
 

@@ -21,6 +21,8 @@ internal sealed class RequestMonitor(LeaderContext leader)
     private readonly Mailbox<RequestSample> samples = new(1 << 14, OverflowPolicy.DropNewest);
     private readonly LeaderLoop loop = new("failing requests", StateParts.None, leader);
 
+    internal RequestErrors Errors { get; } = new();
+
     internal void Add(HeartbeatRequest heartbeat)
     {
         foreach (var sample in heartbeat.Requests ?? [])
@@ -46,6 +48,8 @@ internal sealed class RequestMonitor(LeaderContext leader)
                 windows[sample.ServiceId].Add(sample, now);
             }
 
+            Errors.Set(windows.Where(entry => state.Services.GetValueOrDefault(entry.Key)?.FailingRequests is { AffectsMost: true })
+                .ToDictionary(entry => entry.Key, entry => entry.Value.MostlyFailedAt));
             return new([.. Judge(state, windows, now)], windows.Count > 0 ? now + Interval : null);
         }, stop);
     }

@@ -23,6 +23,10 @@ internal sealed class RequestWindow(DateTimeOffset began)
 
     private readonly List<Bucket> buckets = [];
 
+    /// <summary>The time of the last samples in which at least half of the requests have failed.</summary>
+    internal DateTimeOffset MostlyFailedAt =>
+        buckets.FindLast(bucket => bucket.Errors > 0 && 2 * bucket.Errors >= bucket.Requests)?.At ?? default;
+
     /// <summary>Samples of the same second are summed, so a window's size does not grow with the number of proxies.</summary>
     internal void Add(RequestSample sample, DateTimeOffset now)
     {

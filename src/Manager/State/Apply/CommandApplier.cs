@@ -212,6 +212,7 @@ internal static class CommandApplier
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;
             case AdvanceDeploy advance: DeploySteps.Advance(draft, advance); break;
+            case JudgeRelease judge: StackHistorySteps.SetVerdict(draft, judge); break;
             case RepeatDeploy repeat: DeployRequestSteps.Repeat(draft, repeat); break;
             case StopMigration stop: MigrationRunSteps.Stop(draft, stop); break;
             case RepeatMigration repeat: MigrationRunSteps.Repeat(draft, repeat); break;

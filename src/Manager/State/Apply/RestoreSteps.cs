@@ -3,6 +3,7 @@ using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -13,6 +14,13 @@ internal sealed record StackTarget(
     string Name, IReadOnlyList<StackItem> Items, IReadOnlyDictionary<string, string> ServiceIds, UpdateStatus Status)
 {
     internal RollbackSpecs Specs { get; init; } = new();
+
+    /// <summary>The target with the backups, standby copies and protections of these items.</summary>
+    internal StackTarget Keeping(IReadOnlyList<StackItem> today)
+    {
+        var settings = new KeptSettings(today, Items);
+        return this with { Items = settings.ListItems(), Specs = Specs with { Settings = settings } };
+    }
 }
 
 /// <summary>Rolls a service or a stack back to a version of its history. The old specs are checked as new ones are.</summary>
@@ -33,7 +41,8 @@ internal static class RestoreSteps
             return;
         }
 
-        revision = revision with { Spec = new RollbackSpecs { Constraints = command.Constraints }.Fit(service, revision.Spec) };
+        var specs = new RollbackSpecs { Constraints = command.Constraints, Settings = FindKeptSettings(draft, service, revision) };
+        revision = revision with { Spec = specs.Fit(service, revision.Spec) };
         Put(draft, service, revision, UpdateSteps.ManualRollback(draft), "");
         ServiceSteps.RefuseTakenPorts(draft, service.Id, revision.Spec, "");
         DependencySteps.Refuse(draft, revision.Spec, "");
@@ -58,6 +67,8 @@ internal static class RestoreSteps
                 Scales = command.KeepsScale ? history.ItemsAt(worked ?? history.NewestNumber) : null, Constraints = command.Constraints,
             },
         };
+        if (command.KeepsScale && draft.Has(ClusterCapabilities.ServedReleases))
+            target = target.Keeping(StackHistory.ReadItems(draft.Finish(), command.Name));
         return new() { Changes = Restore(draft, target) };
     }
 
@@ -81,6 +92,16 @@ internal static class RestoreSteps
         changes.AddRange(RetiredPayloadSteps.UpdateUsers(draft, RetiredPayloadSteps.Successors(draft, changes), target.Name));
         changes.AddRange(StackPayloads.Prune(draft, target.Name, payloads.Select(m => (m.Kind, m.Name))));
         return changes;
+    }
+
+    /// <summary>A version of the release that runs can only be meant for its settings.</summary>
+    private static KeptSettings? FindKeptSettings(Draft draft, Service service, ServiceRevision revision)
+    {
+        var present = StackItem.From(draft.State, service);
+        List<StackItem> today = [present], earlier = [present with { Service = revision }];
+        return draft.Has(ClusterCapabilities.ServedReleases) && !ReleaseContent.DifferOnlyInSettings(earlier, today)
+            ? new(today, earlier)
+            : null;
     }
 
     private static StackChange Payload(Draft draft, string stack, StackItem item)

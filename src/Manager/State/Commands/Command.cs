@@ -34,6 +34,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(DeployStack), "stack-deploy")]
 [JsonDerivedType(typeof(AdvanceDeploy), "deploy-advance")]
 [JsonDerivedType(typeof(RepeatDeploy), "deploy-repeat")]
+[JsonDerivedType(typeof(JudgeRelease), "release-judged")]
 [JsonDerivedType(typeof(StopMigration), "migration-stop")]
 [JsonDerivedType(typeof(RepeatMigration), "migration-repeat")]
 [JsonDerivedType(typeof(SetStackStopped), "stack-stopped-set")]
@@ -291,6 +292,9 @@ internal sealed record DeployStack(
 
     /// <summary>The services of the file that the request leaves out. Only the plan reads them, so they are not stored.</summary>
     internal IReadOnlyList<string> Skipped { get; init => field = value ?? []; } = [];
+
+    /// <summary>The services of the file whose profiles are not enabled. Only the plan's texts read them.</summary>
+    internal IReadOnlyList<string> Disabled { get; init => field = value ?? []; } = [];
 
     private static readonly IReadOnlyDictionary<string, RegistryAuth> NoRegistries =
         System.Collections.Frozen.FrozenDictionary<string, RegistryAuth>.Empty;

@@ -14,7 +14,7 @@ internal sealed record RestoreService(ServiceId Id, int Number) : Command
 /// <summary>Brings back the services, secrets and configs of a version in a stack's history, all of them or none.</summary>
 internal sealed record RestoreStack(string Name, int Number) : Command
 {
-    /// <summary>The services keep their numbers of replicas.</summary>
+    /// <summary>The services keep their numbers of replicas, and their backups, standby copies and protections.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool KeepsScale { get; init; }
 
     /// <summary>A deployer's placement constraints, which every spec that changes gets.</summary>

@@ -12,6 +12,9 @@ internal sealed record RevisionStamp(int Number, DateTimeOffset At, RevisionCaus
 
     /// <summary>As of the stack's last change. Read it through <c>VersionVerdicts</c>.</summary>
     public VersionVerdict? Verdict { get; init; }
+
+    /// <summary>The code of the problem by which a stack's version has failed after its deploy had succeeded.</summary>
+    public string? FailedBy { get; init; }
 }
 
 /// <summary>One version of a service: everything that a rollback to it needs.</summary>

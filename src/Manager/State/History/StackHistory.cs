@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.History;
@@ -50,6 +51,9 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
 
     /// <summary>The requests that a further one may continue.</summary>
     public RequestSeries? Series { get; init; }
+
+    /// <summary>The settings that a rollback keeps make no release. Apply sets it with the first version under such rules.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool KeepsSettings { get; init; }
 
     internal int NewestNumber => Revisions.Count == 0 ? 0 : Revisions[^1].Stamp.Number;
 

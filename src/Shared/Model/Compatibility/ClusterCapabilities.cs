@@ -36,6 +36,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Changes[].StartsAgain"],
     });
 
+    /// <summary>Without it, a release has worked when its deploy has, and a rollback also takes back backups and protections.</summary>
+    public static ClusterCapability ServedReleases { get; } = Add(new("a rollback to a release that has served", Release14, Managers)
+    {
+        StoredProperties = ["(kind=release-judged)", "Stamp.FailedBy", "KeepsSettings"],
+    });
+
     public static ClusterCapability SharedNamespaces { get; } = Add(new("the PID or IPC namespace of another service", Release14, AllNodes)
     {
         IsUsedBy = JoinedServices.HasPidOrIpc,

@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Deploys.State.Versions;
 
 /// <summary>
 /// Tells a release from a scaling or a restart. Two versions are the same release if they differ at most in their numbers of replicas, in
-/// forced updates, and in their migrations, which no rollback runs.
+/// forced updates, in their migrations, which no rollback runs, and in the <see cref="KeptSettings"/>.
 /// </summary>
 /// <remarks>Apply depends on the results, so a change here needs a capability.</remarks>
 internal static class ReleaseContent
@@ -14,7 +14,7 @@ internal static class ReleaseContent
     internal static bool IsSame(StackHistory history, int first, int second)
     {
         var (old, now) = (ListItems(history, first), ListItems(history, second));
-        return old.Count == now.Count && old.Zip(now).All(pair => IsSame(pair.First, pair.Second));
+        return IsSame(old, now) || (history.KeepsSettings && DifferOnlyInSettings(old, now));
     }
 
     internal static bool IsSame(ServiceSpec a, ServiceSpec b) => SpecEquivalence.IsSame(WithRestarts(WithScale(a, b), b), b);
@@ -27,6 +27,12 @@ internal static class ReleaseContent
         var earlier = history.ItemsAt(number - 1);
         var kinds = revision.Changes.Select(item => KindOf(earlier.GetValueOrDefault(item.Key)?.Service?.Spec, item.Service?.Spec));
         return kinds.DefaultIfEmpty().Max();
+    }
+
+    internal static bool HasOnlySettings(StackHistory history, StackRevision revision)
+    {
+        var (old, now) = (ListItems(history, revision.Stamp.Number - 1), ListItems(history, revision.Stamp.Number));
+        return history.KeepsSettings && !IsSame(old, now) && DifferOnlyInSettings(old, now);
     }
 
     /// <summary>The spec with the other's replicas, and with its range if both are autoscaled.</summary>
@@ -61,6 +67,19 @@ internal static class ReleaseContent
         return [.. items.Where(item => item.Service is null || !IsMigration(item.Service.Spec))];
 
         bool IsMigration(ServiceSpec spec) => spec.Orch?.RunsBeforeDeploy == true || awaited.Contains(spec.Name);
+    }
+
+    private static bool IsSame(List<StackItem> old, List<StackItem> now) =>
+        old.Count == now.Count && old.Zip(now).All(pair => IsSame(pair.First, pair.Second));
+
+    /// <summary>Each version gets the settings that only the other one has.</summary>
+    internal static bool DifferOnlyInSettings(List<StackItem> old, List<StackItem> now)
+    {
+        var secrets = KeptSettings.ListSecrets(old.Concat(now)).ToList();
+        var fitted = new KeptSettings(now, old).ListItems();
+        return IsSame(WithoutSecrets(fitted), WithoutSecrets(new KeptSettings(fitted, now).ListItems()));
+
+        List<StackItem> WithoutSecrets(List<StackItem> items) => items.FindAll(item => !secrets.Contains(item.Key));
     }
 
     private static VersionKind KindOf(ServiceSpec? old, ServiceSpec? spec)

@@ -18,9 +18,12 @@ internal sealed record RollbackSpecs
     /// <summary>A deployer's placement constraints.</summary>
     internal IReadOnlyList<string>? Constraints { get; init; }
 
+    internal KeptSettings? Settings { get; init; }
+
     /// <param name="present">Null if the service has to be created again.</param>
     internal ServiceSpec Fit(Service? present, ServiceSpec earlier)
     {
+        earlier = Settings?.Fit(earlier) ?? earlier;
         var spec = present is null || Scales is null ? earlier : KeepScale(present, earlier);
         return present is not null && SpecEquivalence.IsSame(present.Spec, spec) ? spec : UserConstraints.AddTo(spec, Constraints);
     }

@@ -29,6 +29,10 @@ internal static class RollbackTarget
     internal static int? FindLastWorked(StackHistory history) =>
         ListAncestors(history, history.NewestNumber).FirstOrDefault(HasWorked)?.Stamp.Number;
 
+    /// <summary>The way back from a failed deploy. If no release has worked, one whose deploy has succeeded is still better.</summary>
+    internal static int? FindWayBack(StackHistory history) => FindLastWorked(history)
+        ?? ListAncestors(history, history.NewestNumber).FirstOrDefault(revision => revision.Stamp.FailedBy is not null)?.Stamp.Number;
+
     /// <summary>The last version that has worked before the release that this version has.</summary>
     internal static int? FindEarlierRelease(StackHistory history, int number) => FindEarlierRelease(history, number, HasWorked);
 

@@ -7,6 +7,7 @@ namespace Orchestrator.Manager.Deploys.State.Versions;
 /// <summary>
 /// Finds the verdicts of a stack's versions. A deploy's version has the result of that deploy. Any other version, such as one of
 /// <c>service update</c> or <c>docker stack deploy</c>, is judged by its services for as long as it is the newest.
+/// A problem that shows later comes as a <see cref="JudgeRelease"/>.
 /// </summary>
 /// <remarks>Apply stores the results before their evidence goes, so a change here needs a capability.</remarks>
 internal static class VersionVerdicts
@@ -34,6 +35,7 @@ internal static class VersionVerdicts
     /// <param name="deploys">Those that have made or repeated the version, newest first.</param>
     private static VersionVerdict? FromDeploys(RevisionStamp stamp, List<DeployStatus> deploys) => deploys switch
     {
+        _ when stamp.FailedBy is not null => VersionVerdict.Failed,
         _ when stamp.Verdict == VersionVerdict.Worked || deploys.Exists(status => status.HasSucceeded) => VersionVerdict.Worked,
         [] => stamp.Verdict,
         [{ Failure.IsTakenOver: false }, ..] => VersionVerdict.Failed,

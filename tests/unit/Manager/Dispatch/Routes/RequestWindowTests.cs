@@ -21,6 +21,16 @@ public sealed class RequestWindowTests
     }
 
     [Fact]
+    public void The_time_of_the_last_errors_does_not_follow_a_finding_that_outlasts_them()
+    {
+        Run(30, requests: 100, errors: 100);
+        var last = window.MostlyFailedAt;
+        Run(10, requests: 100, errors: 1);
+        Assert.Equal((true, last), (stored!.AffectsMost, window.MostlyFailedAt));
+        Assert.InRange((now - last).TotalSeconds, 10, 15);
+    }
+
+    [Fact]
     public void The_errors_of_a_restart_are_no_finding()
     {
         Run(10, requests: 1000, errors: 1000);
