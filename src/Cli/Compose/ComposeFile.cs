@@ -24,6 +24,9 @@ internal sealed record ComposeFile
     /// <summary>The effects of the variables that other deployers have stored; null if the files use none.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
     public IReadOnlyList<ComposeService> Services { get; init; } = [];
+
+    /// <summary>The keys of the services whose profiles are not enabled.</summary>
+    public IReadOnlyList<string> Disabled { get; init; } = [];
     public IReadOnlyList<ComposeNetwork> Networks { get; init; } = [];
     public IReadOnlyList<ComposePayload> Secrets { get; init; } = [];
     public IReadOnlyList<ComposePayload> Configs { get; init; } = [];

@@ -37,6 +37,13 @@ public sealed class ServiceSelectionTests
     }
 
     [Fact]
+    public void The_manager_learns_which_services_have_no_enabled_profile()
+    {
+        var reduced = ComposeReader.Read(FileScene.Inputs(Text, "services: {cache: {profiles: [fast]}}")).File!;
+        Assert.Equal("/path?disabled=shop_cache", new ServiceSelection(reduced, "shop", []).WithSkipped("/path"));
+    }
+
+    [Fact]
     public void An_unknown_service_is_refused_with_the_choices() => Assert.StartsWith(
         "--only: the file has no service 'wbe': choose from ",
         Assert.Throws<CommandException>(() => ServiceSelection.ListSkipped(file, "shop", ["wbe"])).Message, StringComparison.Ordinal);

@@ -34,7 +34,12 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         .Select(job => $"WARNING: the migration {job.Name} does not run: add \"--only {job.Name}\" if this release needs it");
 
     /// <summary>The manager must not take the other services for ones that have left the file.</summary>
-    internal string WithSkipped(string path) => EngineClient.Query(path, [.. SkippedNames.Select(name => ("skipped", (string?)name))]);
+    internal string WithSkipped(string path) => EngineClient.Query(
+        path,
+        [
+            .. SkippedNames.Select(name => ("skipped", (string?)name)),
+            .. file.Disabled.Select(key => ("disabled", (string?)$"{stack}_{key}")),
+        ]);
 
     /// <summary>New data of a secret or a config updates all its users, so only those of the chosen services are sent.</summary>
     internal StackSpec Apply(StackSpec spec)

@@ -55,6 +55,7 @@ internal static class StackCommands
                 : await ProblemCommands.ReadAsync(call.Client, all: false, stop);
             var stacks = found is null ? [] : await call.Client.GetAsync<IReadOnlyList<StackSummary>>("/orch/stacks", stop);
             await call.WriteAsync(StackRow.Listing, StackRow.From(services, found?.Problems ?? [], stacks), call.Get(format));
+            await call.WarnAsync(call.Has(format) ? [] : StackStopCommands.DescribeStops(services));
             return 0;
         });
     }
@@ -88,15 +89,18 @@ internal static class StackCommands
             var (rows, warnings) = await call.TaskRowsAsync(
                 Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), call.Get(noResolve), stop);
             if (rows.Count == 0)
-                throw new CommandException($"nothing found in stack: {call.Get(name)}");
+                throw new CommandException(string.Join('\n', [$"nothing found in stack: {call.Get(name)}", .. await ReadStopsAsync()]));
             await call.WriteAsync(TaskRow.Listing(rows, call.Get(noTrunc), call.Now), rows,
                 call.FormatOf("tasksFormat", format, quiet));
             if (call.Has(format) || call.Get(quiet))
                 return 0;
-            await call.WarnAsync(warnings);
+            await call.WarnAsync([.. warnings, .. await ReadStopsAsync()]);
             if (await call.Client.DeploysAsync(call.Get(name), stop) is [var deploy, ..])
                 await call.WarnAsync(DeployOutcomePlan.Summarize(call.Get(name), deploy));
             return 0;
+
+            async Task<IEnumerable<string>> ReadStopsAsync() => StackStopCommands.DescribeStops(
+                await call.ServicesAsync(Flags.Filters(null, ("label", NamespaceLabel(call.Get(name)))), stop));
         });
     }
 

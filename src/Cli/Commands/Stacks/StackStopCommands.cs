@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Scheduling;
 
@@ -66,6 +67,14 @@ internal static class StackStopCommands
             throw new CommandException("a stopped stack needs orch 0.13.0 on every manager: upgrade the managers first");
         }
     }
+
+    /// <summary>The lines below a table, one for each stack with a stopped service.</summary>
+    internal static IEnumerable<string> DescribeStops(IEnumerable<Service> services) =>
+        from service in services
+        where service.IsStopped
+        group service.Spec.Name by service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel, "") into stack
+        select $"Stack {stack.Key} is stopped ({string.Join(", ", stack.Order(StringComparer.Ordinal))}). "
+            + $"To start it: orch stack start {ShellQuoting.Quote(stack.Key)}";
 
     private static async Task PrintAsync(Invocation call, string verb, StackReply reply, CancellationToken stop)
     {

@@ -164,7 +164,8 @@ internal sealed class PlannedRequest
             || CommandApplier.DryRun(Before, deploy with { Spec = deploy.Spec with { Prune = true } }).Outcome.Refusal is not null)
             return null;
         var names = string.Join(", ", DifferencePlan.ListOrphans(Before, deploy).Select(service => service.Spec.Name));
-        return refusal with { Problems = [.. refusal.Problems, new("", $"the file no longer has {names}: deploy with --prune to remove it")] };
+        var lacks = deploy.Disabled.Count > 0 ? "this deploy leaves out" : "the file no longer has";
+        return refusal with { Problems = [.. refusal.Problems, new("", $"{lacks} {names}: deploy with --prune to remove it")] };
     }
 
     private static void Require(RefusalKind kind, List<Problem> problems)

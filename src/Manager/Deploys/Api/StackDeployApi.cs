@@ -163,7 +163,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
             SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
             ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
             ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
-            Registries = Credentials(request, spec), Skipped = request.Queries("skipped"),
+            Registries = Credentials(request, spec), Skipped = request.Queries("skipped"), Disabled = request.Queries("disabled"),
             UserId = request.User?.User.Id, // dry runs check the user's rights too
         };
         if (ClusterCapabilities.Deploys.IsAvailable(access.State.NodeIndex.Outdated.Values))

@@ -40,7 +40,7 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         List<Problem> problems =
         [
             .. from loss in plan.Losses
-               where LossPlan.IsProtected(state, loss.Stack)
+               where LossPlan.IsProtected(state, loss.Stack) && !IsRepair(loss)
                select new Problem("", $"stack {loss.Stack} is protected, and {Describe(loss)}"),
             .. from loss in plan.Losses
                where loss.Argument(Alternative) is not null && !LossPlan.IsProtected(state, loss.Stack)
@@ -66,7 +66,7 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
     internal IEnumerable<string> ListWarnings() =>
     [
         .. plan.Losses.Select(loss => $"WARNING: after this change {ToEvent(loss).Rendered().Message}"),
-        .. plan.Orphans.Select(name => $"service {name} is no longer in the file, and stays: deploy with --prune to remove it"),
+        .. plan.Orphans.Select(DescribeOrphan),
         .. plan.Notices,
     ];
 
@@ -93,6 +93,13 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
             ],
         };
     }
+
+    /// <summary>A service that was scaled to zero has nothing that its start could take away.</summary>
+    private static bool IsRepair(ClusterProblem loss) => loss.Type == ProblemTypes.ReplicasReset && loss.Argument("former") == "0";
+
+    private string DescribeOrphan(string name) => command is DeployStack deploy && deploy.Disabled.Contains(name)
+        ? $"service {name} has no enabled profile, and stays as it is: deploy with its --profile to update it, or with --prune to remove it"
+        : $"service {name} is no longer in the file, and stays: deploy with --prune to remove it";
 
     private static string Describe(ClusterProblem loss) =>
         $"after this change {loss.Message}{(loss.Argument(Alternative) is { } advice ? $"; {advice}" : "")}";

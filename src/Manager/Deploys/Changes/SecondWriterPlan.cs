@@ -52,7 +52,11 @@ internal sealed class SecondWriterPlan(ClusterState before, ClusterState after, 
 
     private string? ExplainOrphan(Service former) => !WrittenData.BySpec(after.Services[former.Id]).Any()
         ? null
-        : "which is no longer in the file and still runs. Deploy with --prune, which stops it first, or keep it in the file if both may write";
+        : $"which {DescribeAbsence(former)} and still runs. "
+            + "Deploy with --prune, which stops it first, or keep it in the file if both may write";
+
+    private string DescribeAbsence(Service former) =>
+        deploy.Disabled.Contains(former.Spec.Name) ? "has no enabled profile" : "is no longer in the file";
 
     private string? ExplainLeaving(Service former, Service writer, string data)
     {

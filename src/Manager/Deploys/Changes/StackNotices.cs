@@ -7,13 +7,13 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
-/// <summary>Says what a change leaves as it is: a stack's stop, a replaced network, and the data of a stack that is removed.</summary>
+/// <summary>Says what a change does to a stack's stop, to a replaced network, and to the data of a stack that is removed.</summary>
 internal static class StackNotices
 {
     internal static IEnumerable<string> List(ClusterState before, ClusterState after, Command command) =>
         command is RemoveStack remove
             ? ListKept(before, remove.Name).Concat(ListSharedNetworks(after, remove.Name))
-            : ListStopped(before, after).Concat(ListReplacedNetworks(before, after));
+            : ListStopped(before, after).Concat(ListStarted(before, after)).Concat(ListReplacedNetworks(before, after));
 
     private static IEnumerable<string> ListSharedNetworks(ClusterState after, string stack) =>
         from network in after.Networks.Values
@@ -31,6 +31,14 @@ internal static class StackNotices
         where change.After is { IsStopped: true, PendingDelete: false } && change.After.SpecVersion != change.Before?.SpecVersion
         group change by StackNames.FromLabels(change.After!.Spec.Labels) ?? "" into stack
         select $"stack {stack.Key} is stopped, so the change takes effect with: orch stack start {ShellQuoting.Quote(stack.Key)}";
+
+    private static IEnumerable<string> ListStarted(ClusterState before, ClusterState after) =>
+        from change in after.Services.ChangesSince(before.Services)
+        where change is { Before.IsStopped: true, After: { IsStopped: false, PendingDelete: false } }
+        group change.After!.Spec.Name by StackNames.FromLabels(change.After!.Spec.Labels) ?? "" into stack
+        let isPartial = after.ServiceIndex.InStack(stack.Key).Any(service => service.IsStopped)
+        let started = isPartial ? string.Join(", ", stack.Order(StringComparer.Ordinal)) : "it"
+        select $"stack {stack.Key} is stopped, and this deploy starts {started}";
 
     private static IEnumerable<string> ListKept(ClusterState state, string stack)
     {

@@ -106,6 +106,16 @@ public sealed class TerminalOutputTests
     }
 
     [Fact]
+    public async Task A_stop_shows_beside_what_scripts_read()
+    {
+        const string Line = "Stack hello is stopped (hello_web). To start it: orch stack start hello\n";
+        await using var engine = (await StartAsync()).On("GET /services", $"[{{\"IsStopped\":true,{ListedService.Json.TrimStart()[1..]}]")
+            .On("GET /tasks", "[]");
+        Assert.Equal(new CliResult(0, "NAME      SERVICES\nhello     1\n", Line), await engine.RunAsync("stack", "ls"));
+        Assert.Equal(new CliResult(1, "", $"nothing found in stack: hello\n{Line}"), await engine.RunAsync("stack", "ps", "hello"));
+    }
+
+    [Fact]
     public async Task A_manager_without_backups_says_so_on_a_terminal()
     {
         await using var engine = (await StartAsync()).On("GET /orch/health", "{}")

@@ -154,6 +154,28 @@ public sealed class LossTests
     }
 
     [Fact]
+    public async Task A_protected_stack_accepts_the_deploy_that_starts_a_service_at_zero()
+    {
+        await scene.RunAsync(FileScene.Read(Base, Protected));
+        await scene.ScaleAsync(null, "shop_db", 0);
+        await scene.RunAsync(FileScene.Read(Base, Protected));
+        Assert.Equal(1UL, scene.State.ServiceIndex.Named("shop_db")!.Spec.Mode.Replicated!.Replicas);
+        await scene.ScaleAsync(null, "shop_web", 3);
+        Assert.Equal(409, (await scene.DeployAsync(null, FileScene.Read(Base, Protected))).Status);
+    }
+
+    [Fact]
+    public async Task A_deploy_says_that_it_starts_a_stopped_stack_and_that_a_profile_is_off()
+    {
+        await scene.RunAsync(FileScene.Read(Base));
+        await scene.Users.AdminAsync("POST", "/orch/stacks/shop/stop");
+        var partial = await scene.RunAsync(FileScene.Read(Base, "services: {web: {profiles: [site]}}"), "&disabled=shop_web");
+        Assert.Contains("stack shop is stopped, and this deploy starts shop_db", partial.Warnings);
+        Assert.Contains(partial.Warnings, line => line.StartsWith("service shop_web has no enabled profile", StringComparison.Ordinal));
+        Assert.Contains("stack shop is stopped, and this deploy starts it", (await scene.RunAsync(FileScene.Read(Base))).Warnings);
+    }
+
+    [Fact]
     public async Task A_rename_that_only_its_predecessor_blocks_is_told_to_prune_and_that_works()
     {
         await scene.RunAsync(FileScene.Read(Base));
