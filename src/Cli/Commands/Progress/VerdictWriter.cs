@@ -105,7 +105,8 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
     private async Task ExplainAsync(Service service, ProgressLine progress, ServiceTask? culprit, CancellationToken stop)
     {
         var reason = progress.Reason!;
-        if (culprit is not null && ProgressLine.Ended(culprit) && TaskFaults.FailureReason(culprit) is var cause
+        var hasCause = culprit is not null && (ProgressLine.Ended(culprit) || culprit.Status.Cause == ProblemTypes.TaskNeverListens.Code);
+        if (hasCause && TaskFaults.FailureReason(culprit!) is var cause
             && !reason.Contains(cause, StringComparison.Ordinal))
             reason += $": {cause}";
         await call.WarnAsync([reason]);
