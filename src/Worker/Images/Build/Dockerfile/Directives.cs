@@ -11,8 +11,6 @@ internal sealed record Directives
     /// <summary>The names of lint rules that the author does not want; <c>all</c> means every one.</summary>
     public IReadOnlyList<string> SkippedChecks { get; init; } = [];
 
-    public bool WarningsAreErrors { get; init; }
-
     internal static Directives Read(string[] lines, DockerfileProblems problems)
     {
         var found = new Directives();
@@ -32,6 +30,20 @@ internal sealed record Directives
         return found;
     }
 
+    /// <summary>The rules that the comments directly above an instruction skip for it.</summary>
+    /// <param name="line">The instruction's first line, counted from 1.</param>
+    internal static IEnumerable<string> ListSkippedAbove(string[] lines, int line)
+    {
+        for (var i = line - 2; i >= 0 && lines[i].Trim() is ['#', .. var comment]; i--)
+        {
+            if (comment.Split('=', 2, StringSplitOptions.TrimEntries) is not ["check", var value])
+                continue;
+            foreach (var rule in new Directives().With("check", value, _ => { }).SkippedChecks)
+                yield return rule;
+        }
+    }
+
+    /// <remarks><c>error=true</c> has no effect: these checks differ from BuildKit's, so they could fail a build that it accepts.</remarks>
     private Directives With(string name, string value, Action<string> report)
     {
         if (name == "escape" && value is "`" or "\\" && name == "escape")
@@ -48,9 +60,7 @@ internal sealed record Directives
                 {
                     SkippedChecks = names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
                 };
-            else if (part.Split('=', 2, StringSplitOptions.TrimEntries) is ["error", var text] && bool.TryParse(text, out var error))
-                result = result with { WarningsAreErrors = error };
-            else
+            else if (part.Split('=', 2, StringSplitOptions.TrimEntries) is not ["error", var text] || !bool.TryParse(text, out _))
                 report($"invalid check directive '{part}': use skip=NAME,NAME or error=true");
         }
         return result;

@@ -12,13 +12,16 @@ internal static class DockerfileLinter
     private static readonly string[] secretWords = ["apikey", "auth", "credential", "credentials", "key", "password", "pword", "passwd",
         "secret", "token"];
 
+    private static readonly string[] harmlessWords = ["public", "file", "version"];
+
     internal static ImmutableArray<DockerfileProblem> Check(ImmutableArray<Instruction> instructions, string[] lines, Directives directives)
     {
         var found = new DockerfileProblems(lines);
-        var skipped = directives.SkippedChecks.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var skipped = directives.SkippedChecks;
         void Report(Instruction at, string rule, string message, string? part = null)
         {
-            if (!skipped.Contains(rule) && !skipped.Contains("all"))
+            var skips = skipped.Concat(Directives.ListSkippedAbove(lines, at.Line));
+            if (!skips.Intersect([rule, "all"], StringComparer.OrdinalIgnoreCase).Any())
                 found.Add(at, $"{rule}: {message}", part);
         }
 
@@ -134,8 +137,8 @@ internal static class DockerfileLinter
         foreach (var word in step.Keyword is "ENV" or "ARG" ? InstructionWords.SplitQuoted(step.Rest, step.Escape) : [])
         {
             var name = word.Split('=')[0];
-            if (name.ToLowerInvariant().Split('_').Intersect(secretWords).Any()
-                && !name.Contains("public", StringComparison.OrdinalIgnoreCase))
+            var parts = name.ToLowerInvariant().Split('_');
+            if (parts.Intersect(secretWords).Any() && !parts.Intersect(harmlessWords).Any())
                 report(step, "SecretsUsedInArgOrEnv",
                     $"Do not use ARG or ENV instructions for sensitive data ({step.Keyword} \"{name}\"): use RUN --mount=type=secret",
                     name);

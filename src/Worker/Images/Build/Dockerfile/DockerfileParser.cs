@@ -38,7 +38,7 @@ internal sealed class DockerfileParser
         var instructions = new DockerfileParser(all, directives.Escape, found).Instructions().ToImmutableArray();
         StageSplitter.Check(instructions, found);
         var warnings = found.IsEmpty ? DockerfileLinter.Check(instructions, all, directives) : [];
-        return new(instructions, directives.WarningsAreErrors && found.IsEmpty ? warnings : found.InOrder, warnings);
+        return new(instructions, found.InOrder, warnings);
     }
 
     /// <summary>Parses the instructions that a base image brings with ONBUILD.</summary>

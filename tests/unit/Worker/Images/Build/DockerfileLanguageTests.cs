@@ -126,8 +126,24 @@ public sealed class DockerfileLanguageTests
             DockerfileParser.Parse(text).Warnings.Select(h => h.ToString()));
         Assert.Equal(["5:1: ConsistentInstructionCasing: Command 'maintainer' should match the case of the command majority (uppercase)"],
             DockerfileParser.Parse(
-            "#check=skip=MaintainerDeprecated;error=true\nFROM a\nRUN a\nRUN a\nmaintainer me\n").Problems.Select(h => h.ToString()));
+            "#check=skip=MaintainerDeprecated;error=true\nFROM a\nRUN a\nRUN a\nmaintainer me\n").Warnings.Select(h => h.ToString()));
         Assert.Empty(DockerfileParser.Parse("# check=skip=all\n" + text).Warnings);
+    }
+
+    [Fact]
+    public void A_check_never_fails_a_build_and_can_be_skipped_for_one_instruction()
+    {
+        var parsed = DockerfileParser.Parse("""
+            # check=error=true
+            FROM a
+            ENV DB_PASSWORD_FILE=/run/secrets/db KEY_VERSION=2
+            # check=skip=SecretsUsedInArgOrEnv
+            # It is a sample.
+            ENV SECRET_KEY=sample
+            ENV API_TOKEN=t
+            """);
+        Assert.Empty(parsed.Problems);
+        Assert.StartsWith("7:5: SecretsUsedInArgOrEnv", Assert.Single(parsed.Warnings).ToString(), StringComparison.Ordinal);
     }
 
     [Theory]
