@@ -18,6 +18,9 @@ internal sealed record ComposeFile
 
     public bool IsProtected { get; init; }
 
+    /// <summary>The file has <c>x-orch: {images: pinned}</c>.</summary>
+    public bool PinsImages { get; init; }
+
     /// <summary>Null if the file is not read for a deploy.</summary>
     public DialectChoice? Dialect { get; init; }
 

@@ -324,6 +324,7 @@ public sealed class DaemonHost
         new UsageParts(worker, proxy, membership, options.DataRoot, new(time, log)).Start(router, StartLoop);
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
+        ImageLookupApi.MapNode(router, worker.Images);
         var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log);
         var node = new SwarmNode(
             new()
@@ -350,6 +351,7 @@ public sealed class DaemonHost
         new StorageApi(node, () => membership.Engines, time).Map(router);
         new VolumeRemovalApi(node, () => membership.Engines, worker.Volumes, clusterVolumes, time).Map(router);
         paths.Map(router);
+        new ImageLookupApi(node, () => membership.Engines, worker.Images, time).Map(router);
         new ClusterPruneApi(node, () => membership.Engines, time).Map(router);
         new RouteTrafficApi(node, () => membership.Engines, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);

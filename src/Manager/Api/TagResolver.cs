@@ -88,17 +88,17 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
 
     private ServiceSpec Pin(ServiceSpec spec, ServiceSpec? old, ResolvedTag? resolved, bool intoName)
     {
-        var (tag, digest) = (Tag(spec)!, resolved?.Digest);
-        if (resolved is null or { IsOutdated: true } && PresentDigest(old, tag) is { } present)
+        var (tag, digest) = (Tag(spec)!, resolved is { IsOutdated: false } ? resolved.Digest : null);
+        if (digest is null && PresentDigest(old, tag) is { } present)
         {
             digest = present;
             warnings.Add($"{spec.Name}: the registry did not resolve {tag}, so the service keeps the image that it has ({present})");
         }
-        else if (resolved is { IsOutdated: true })
-            warnings.Add($"{spec.Name}: the registry of {tag} does not respond, so the service gets this manager's copy ({digest})");
-        else if (resolved is null && RefuseUnresolved(tag) is { } refusal)
+        else if (digest is null && RefuseUnresolved(tag) is { } refusal)
             throw new ApiException(403, $"{spec.Name}: {refusal}");
-        else if (resolved is null && state.Nodes.Count > 1)
+        else if (resolved is { IsOutdated: true })
+            warnings.Add($"{spec.Name}: the registry did not resolve {tag}, so each node runs the copy that it has, which may be old");
+        else if (digest is null && state.Nodes.Count > 1)
             warnings.Add($"{spec.Name}: neither this manager nor a registry that it can read has {tag}, so nodes may run different images");
         spec = WithDigest(spec, digest);
         return intoName ? spec with { TaskTemplate = spec.TaskTemplate.WithPinnedImage() } : spec;

@@ -202,6 +202,14 @@ public sealed class ImageStore : IImageLayers, IDisposable
     public Task<ResolvedTag?> PinAsync(string reference, RegistryAuth credentials, CancellationToken stop) =>
         Registries.PinAsync(reference, credentials, stop);
 
+    /// <inheritdoc cref="ImageLookups.LookUpAsync"/>
+    public Task<ImageLookup> LookUpAsync(string reference, RegistryAuth credentials, string? known, CancellationToken stop) =>
+        Registries.Lookups.LookUpAsync(reference, credentials, known, ImageLookups.DefaultTimeout, stop);
+
+    /// <summary>A lookup that asks no registry.</summary>
+    public ImageLookup LookUpLocally(string reference) =>
+        Registries.Lookups.FindLocal(reference) ?? new() { Outcome = LookupOutcome.NotFound };
+
     /// <summary>
     /// The IDs of the image with this name or ID and of all images that were built on it; empty: this host has no such image.
     /// </summary>

@@ -9,7 +9,7 @@ public sealed class BadDeployTests(ITestOutputHelper output)
     [Fact]
     public Task A_fault_that_is_known_before_the_program_runs_fails_no_request() => RunAsync(
         (_, _) => true,
-        new("image", new() { Image = "localhost:1/nope" }),
+        new("image", new() { Image = "localhost:1/nope", Keys = "pull_policy: never" }),
         new("memory", new() { Resources = "{reservations: {memory: 9000G}}" }),
         new("mount", new() { Keys = "volumes: [{type: bind, source: /no/such/folder, target: /data}]" }),
         new("disk", new() { Host = "host2" }),

@@ -9,7 +9,7 @@ public sealed class RefusalTests : IAsyncLifetime
     public ValueTask DisposeAsync() => host?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     [Theory]
-    [InlineData("image: 127.0.0.1:1/nothere:9", "No such image: 127.0.0.1:1/nothere:9 (registry 127.0.0.1:1 at ")]
+    [InlineData("image: 127.0.0.1:1/nothere:9\n    pull_policy: never", "No such image: 127.0.0.1:1/nothere:9 (registry 127.0.0.1:1 at ")]
     [InlineData("image: busybox:latest\n    command: [/no/such]\n    deploy: {restart_policy: {condition: none}}", "exec: \"/no/such\"")]
     [InlineData("image: busybox:latest\n    deploy: {placement: {constraints: [node.labels.disk == ssd]}}",
         "scheduling constraints not satisfied on 1 node: node.labels.disk == ssd")]

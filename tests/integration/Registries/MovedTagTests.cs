@@ -9,7 +9,7 @@ public sealed class MovedTagTests
     private static readonly RegistryAuth Ann = new() { Username = "ann", Password = RegistryServer.Password };
 
     [Fact]
-    public async Task A_tag_is_resolved_by_the_registry_and_else_by_the_copy_of_the_host()
+    public async Task A_tag_is_resolved_by_the_registry_and_the_copy_of_the_host_counts_as_outdated()
     {
         using var builder = await StoreFixture.StartAsync();
         using var host = await StoreFixture.StartAsync();
@@ -22,7 +22,7 @@ public sealed class MovedTagTests
             Assert.False(builder.Store.Registries.IsPulledTag(tag));
             await builder.Store.Registries.PushAsync($"{registry.Address}/box", "1", Ann, builder, default);
             await registries.PullAsync(tag, Ann, host, default);
-            var first = (await registries.AskRegistryAsync(tag, Ann, default)).Manifest.Digest;
+            var first = (await registries.Lookups.DescribeAsync(tag, Ann, default)).Manifest.Digest;
 
             // Another format gives the same layers another manifest, and so another digest.
             var archive = Path.Combine(builder.Root, "busybox.tar");
@@ -37,7 +37,7 @@ public sealed class MovedTagTests
             Assert.NotEqual(first, second!.Digest);
             await Shell.EventuallyAsync(
                 "the host's copy", () => registries.PinAsync(tag, RegistryAuth.Anonymous, default),
-                resolved => resolved == new ResolvedTag(first));
+                resolved => resolved == new ResolvedTag(first, IsOutdated: true));
 
             Assert.True(registries.IsPulledTag(tag));
             await Shell.EventuallyAsync("the new image", async () =>

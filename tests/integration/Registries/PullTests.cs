@@ -98,7 +98,7 @@ public sealed class PullTests
         Assert.Equal([id], store.Store.DescendantsOf($"{registry.Address}/box@{indexDigest}"));
         Assert.Empty(store.Store.DescendantsOf($"other@{indexDigest}"));
         Assert.Equal(
-            2, (await store.Store.Registries.AskRegistryAsync($"{registry.Address}/box:all", RegistryAuth.Anonymous,
+            2, (await store.Store.Registries.Lookups.DescribeAsync($"{registry.Address}/box:all", RegistryAuth.Anonymous,
                 default)).Platforms.Length);
         Assert.Empty(await store.RestartAsync());
         Assert.Equal(id, (await store.Store.ResolveAsync($"{registry.Address}/box@{indexDigest}", default))?.Id);

@@ -27,8 +27,7 @@ internal sealed class SimulatedRegistry
 
     internal void Map(ApiRouter router)
     {
-        Map("/distribution/{name*}/json", image => !IsUnreachable(image),
-            _ => new DistributionReply { Descriptor = new() { Digest = Digest } });
+        Map("/orch/images/{name*}/lookup", _ => true, LookUp);
         Map("/orch/images/{name*}/volumes", image => Resolve(image) is not null, ListVolumes);
         Map("/images/{name*}/json", image => Has(SimulatedLeader.Id, image), image => new ImageInspect
         {
@@ -40,6 +39,10 @@ internal sealed class SimulatedRegistry
                 ? request.ReplyAsync(describe(request.Argument("name")))
                 : throw new ApiException(404, "no such image"));
     }
+
+    private ImageLookup LookUp(string image) => IsUnreachable(image)
+        ? new() { Outcome = LookupOutcome.Unavailable, Error = "the registry is away", IsSilent = true }
+        : new() { Digest = Digest, IsLocal = !IsDatabase(image), Manifests = [new() { Digest = Digest }], Volumes = ListVolumes(image) };
 
     private static bool IsDatabase(string image) => !image.StartsWith(ComposeFile.Image, StringComparison.Ordinal);
 

@@ -57,6 +57,8 @@ internal static class ResponseList
         ["GET /orch/stacks/{name}/files"] = typeof(FileManifest),
         ["POST /orch/stacks/{name}/files"] = typeof(FileUploadReply),
         ["POST /orch/node/paths"] = typeof(PathReport),
+        ["GET /orch/images/{name}/lookup"] = typeof(ImageLookup),
+        ["GET /orch/node/image"] = typeof(ImageLookup),
         ["GET /orch/images/{name}/volumes"] = typeof(IReadOnlyList<string>),
         ["GET /orch/stacks/{name}/env"] = typeof(StackEnv),
         ["POST /orch/stacks/{name}/preview"] = typeof(StackPreview),

@@ -54,6 +54,8 @@ internal static class RouteList
         new VolumeRemovalApi(null!, null!, null!, null!, time).Map(router);
         new StackPathApi(null!, null!, null!, time).Map(router);
         StackPathApi.MapNode(router, null!);
+        new ImageLookupApi(null!, null!, null!, time).Map(router);
+        ImageLookupApi.MapNode(router, null!);
         new SnapshotApi(null!, null!).Map(router);
         new SwarmSnapshotApi(null!, null!, null!, time).Map(router);
         new NetworkTraceApi(null!, null!, time).Map(router);

@@ -12,7 +12,7 @@ namespace Orchestrator.Cli.Commands.Changes;
 internal sealed class LossPrompt(Invocation call, bool isForced)
 {
     /// <summary>CI systems set the variable, and some give their jobs a terminal.</summary>
-    private bool Asks => !isForced && call.Shell is { InputIsTerminal: true, IsTerminal: true, ErrorIsTerminal: true }
+    internal bool Asks => !isForced && call.Shell is { InputIsTerminal: true, IsTerminal: true, ErrorIsTerminal: true }
         && string.IsNullOrEmpty(call.Shell.Environment.GetValueOrDefault("CI"));
 
     internal static Option<bool> ForceFlag() =>

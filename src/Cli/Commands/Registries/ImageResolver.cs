@@ -53,7 +53,7 @@ internal static class ImageResolver
     {
         var request = await call.RegistryRequestAsync(image, stop);
         var reply = await call.Client.GetAsync<DistributionReply>(request.Path, stop, request.Credentials);
-        return new($"{RegistryCalls.Name(image).Familiar}@{reply.Descriptor.Digest}", [.. reply.Platforms.Select(PlatformOf)]);
+        return new($"{RegistryCalls.Name(image).Familiar}@{reply.Descriptor.Digest}", PlatformsOf(reply.Platforms));
     }
 
     internal static async Task<GetRequest> RegistryRequestAsync(this Invocation call, string image, CancellationToken stop) => new(
@@ -95,12 +95,10 @@ internal static class ImageResolver
     internal static bool IsPinned(string image) =>
         image.Contains('@') || image.StartsWith("sha256:", StringComparison.Ordinal) || RegistryCalls.Name(image).Digest is not null;
 
-    /// <summary>
-    /// As the stock client sends it: nodes name their kind of ARM in more detail than images do, so <c>arm</c> fits every node.
-    /// </summary>
-    private static Platform PlatformOf(DistributionPlatform platform) => new()
-    {
-        Os = platform.Os,
-        Architecture = platform.Architecture.Equals("arm", StringComparison.OrdinalIgnoreCase) ? "" : platform.Architecture,
-    };
+    /// <summary>The platforms of an image as a placement. An attestation has the platform <c>unknown</c>.</summary>
+    internal static List<Platform> PlatformsOf(IEnumerable<DistributionPlatform> platforms) =>
+    [
+        .. platforms.Where(platform => platform.Os != "unknown")
+            .Select(platform => new Platform { Os = platform.Os, Architecture = platform.Architecture }).Distinct(),
+    ];
 }

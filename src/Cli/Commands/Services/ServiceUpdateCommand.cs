@@ -57,7 +57,7 @@ internal static class ServiceUpdateCommand
             }, []));
             spec = AutoscaleFlags.KeepCount(service, await routes.ApplyAsync(call, spec, stop), flags.StatesReplicas(call));
             if (call.Get(image) is { } wanted && !call.Get(resolve))
-                spec = spec.WithImage(await call.ResolveAsync(wanted, stop));
+                spec = spec.WithImage(await ChooseImageAsync(call, service.Spec, wanted, stop));
             var asked = call.Get(auth)
                 ? RegistryHeader.From(await call.CredentialsAsync(spec.TaskTemplate.ContainerSpec!.Image, stop))
                 : null;
@@ -83,6 +83,14 @@ internal static class ServiceUpdateCommand
             EngineClient.Query($"/services/{service.Id.Value}/update", ("version", $"{service.Version.Index}")),
             path => call.Client.SendAsync<ServiceSpec, ServiceUpdateReply>(HttpMethod.Post, path, spec, stop, asked), stop);
         await PlanText.WarnAsync(call, reply.Warnings);
+    }
+
+    private static async Task<ServiceImage> ChooseImageAsync(Invocation call, ServiceSpec deployed, string image, CancellationToken stop)
+    {
+        if (image.StartsWith("sha256:", StringComparison.Ordinal))
+            return new(image);
+        var wanted = new WantedImage(deployed.Name, image, deployed) { IsDemanded = true, SkipFlag = "--no-resolve-image" };
+        return (await new ImageChooser(call).ChooseAsync([wanted], stop))[deployed.Name].Image;
     }
 
     private static IReadOnlyList<string> Words(string text)

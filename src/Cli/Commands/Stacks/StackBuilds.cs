@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Compose;
@@ -13,7 +12,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// Builds the images of services with <c>build</c>, once for all services with the same settings. Uses an existing image instead if the
 /// file names it and it does not come from a build on this host.
 /// </summary>
-internal sealed class StackBuilds(Invocation call, ComposeFile file, string stack, TerminalWriter output, bool asksRegistries)
+internal sealed class StackBuilds(Invocation call, ComposeFile file, string stack, TerminalWriter output, StackTags registry)
 {
     /// <returns>The results by the image's name. Null: the daemon reported none.</returns>
     internal async Task<Dictionary<string, BuiltImage?>> RunAsync(IEnumerable<ComposeService> chosen, CancellationToken stop)
@@ -66,7 +65,7 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         return ordered;
     }
 
-    private static bool IsAlwaysBuilt(ComposeService service) => service.Image is null || service.Pull == PullPolicy.Build;
+    internal static bool IsAlwaysBuilt(ComposeService service) => service.Image is null || service.Pull == PullPolicy.Build;
 
     /// <summary>
     /// Whether a deploy builds an image that this host has: one that was built here, and whose Dockerfile is here. An image from a
@@ -87,7 +86,7 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
     {
         var image = ImageOf(service);
         var exists = here is null
-            ? await IsInRegistryAsync(image, service.Pull, stop)
+            ? await registry.IsInRegistryAsync(service, stop)
             : blockers.Count > 0 || !IsBuiltAgain(service, service.Build!, here);
         if (exists)
         {
@@ -102,21 +101,6 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         }
 
         return exists;
-    }
-
-    private async Task<bool> IsInRegistryAsync(string image, PullPolicy policy, CancellationToken stop)
-    {
-        if (!asksRegistries || policy == PullPolicy.Never)
-            return false;
-        try
-        {
-            await call.QueryRegistryAsync(image, stop);
-            return true;
-        }
-        catch (EngineException)
-        {
-            return false; // the caller builds the image
-        }
     }
 
     /// <param name="here">The image of the first service that this host has.</param>

@@ -51,6 +51,7 @@ internal static class StackDeploy
         var force = LossPrompt.ForceFlag();
         var only = Flags.List("--only", "Deploy only this service of the file, with the migration that it needs", "list");
         var prune = Flags.Switch("--prune", "Prune services, secrets and configs that are no longer referenced");
+        var pull = Flags.Switch("--pull", "Move every tag to its present image, also a pinned one; fail if a registry does not say which");
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
             "--resolve-image", "Query the registry to resolve image digest and supported platforms (\"always\", \"changed\", \"never\")");
@@ -60,13 +61,18 @@ internal static class StackDeploy
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
-            shell, [files.Files, detach, dryRun, files.EnvFiles, force, only, files.Profiles, prune, quiet, resolve, auth, name],
+            shell, [files.Files, detach, dryRun, files.EnvFiles, force, only, files.Profiles, prune, pull, quiet, resolve, auth, name],
             async (call, stop) =>
         {
             var began = shell.Time.GetTimestamp();
             if (call.Has(only) && call.Get(prune))
                 throw new CommandException("conflicting options: --only cannot be used with --prune");
-            var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
+            var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth))
+            {
+                Pulls = call.Get(pull), Asks = !call.Get(dryRun) && new LossPrompt(call, call.Get(force)).Asks,
+            };
+            if (images is { Pulls: true, AsksRegistries: false })
+                throw new CommandException("conflicting options: --pull cannot be used with --resolve-image never");
             var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), call.Get(name), stop);
             var stack = Name(call.Get(name) ?? file.Name);
             file = file with { Commit = await StackCommit.FindAsync(call, folder, stop) };
@@ -93,7 +99,10 @@ internal static class StackDeploy
         await images.BuildAsync(file, stack, output, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         await DialectLine.WriteAsync(output, file, stack);
-        var mounts = new MountPreparer(call, file, stack, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };
+        var mounts = new MountPreparer(call, file, stack, options.Project)
+        {
+            Output = output, AsksRegistries = images.AsksRegistries, KnownVolumes = images.Volumes,
+        };
         spec = await mounts.PrepareAsync(spec, selection, stop);
         var path = EngineClient.Query(
             selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack)), ("steps", "1"),

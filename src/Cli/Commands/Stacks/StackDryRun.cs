@@ -21,7 +21,7 @@ internal static class StackDryRun
         await DialectLine.WriteAsync(call.Shell.Out, file, stack);
         var mounts = new MountPreparer(call, file, stack, options.Project)
         {
-            Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, IsDryRun = true,
+            Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, KnownVolumes = images.Volumes, IsDryRun = true,
         };
         spec = await mounts.PrepareAsync(spec, selection, stop);
         var path = EngineClient.Query(

@@ -33,7 +33,16 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// <summary>The images of the services that the deploy leaves out, by the service's name.</summary>
     private readonly Dictionary<string, ServiceImage> skipped = new(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="TagOptions.Pulls"/>
+    internal bool Pulls { get; init; }
+
+    /// <inheritdoc cref="TagOptions.Asks"/>
+    internal bool Asks { get; init; }
+
     internal bool AsksRegistries => resolve != "never";
+
+    /// <summary>The volumes that the resolved images declare, as far as their lookups have read them.</summary>
+    internal IReadOnlyDictionary<string, IReadOnlyList<string>>? Volumes { get; private set; }
 
     /// <summary>These services get no build and no registry's digest. Their mounts are planned with the images that they have.</summary>
     internal async Task SkipAsync(IReadOnlyList<ComposeService> services, string stack, CancellationToken stop)
@@ -51,13 +60,15 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// <summary>For a dry run: the last build of each image that every deploy builds stands for the next one.</summary>
     internal async Task SkipBuildsAsync(ComposeFile file, string stack, CancellationToken stop)
     {
-        foreach (var service in file.Services.Where(s => s.Build is not null && (s.Image is null || s.Pull == PullPolicy.Build)))
+        var tags = CreateTags(file, stack);
+        foreach (var service in file.Services.Where(s => s.Build is not null))
         {
-            var image = StackConversion.ImageOf(service, stack);
-            if (await call.FindLocalAsync(image, stop) is null)
-                unbuilt.Add(image);
-            else
+            var (image, isAlwaysBuilt) = (StackConversion.ImageOf(service, stack), StackBuilds.IsAlwaysBuilt(service));
+            var isHere = await call.FindLocalAsync(image, stop) is not null;
+            if (isHere && isAlwaysBuilt)
                 built[image] = null;
+            else if (!isHere && (isAlwaysBuilt || !await tags.IsInRegistryAsync(service, stop)))
+                unbuilt.Add(image);
         }
 
         var names = file.Services.Where(s => s.Build is not null).Select(s => StackConversion.ImageOf(s, stack)).ToList();
@@ -72,20 +83,22 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     internal async Task BuildAsync(ComposeFile file, string stack, TerminalWriter output, CancellationToken stop)
     {
         var chosen = file.Services.Where(service => !skipped.ContainsKey(StackConversion.NameOf(service, stack)));
-        foreach (var (image, result) in await new StackBuilds(call, file, stack, output, AsksRegistries).RunAsync(chosen, stop))
+        foreach (var (image, result) in await new StackBuilds(call, file, stack, output, CreateTags(file, stack)).RunAsync(chosen, stop))
             built[image] = result;
     }
 
     internal async Task<StackSpec> ResolveAsync(StackSpec spec, ComposeFile file, string stack, CancellationToken stop)
     {
+        var tags = CreateTags(file, stack);
+        var lookups = await tags.PrepareAsync(file.Services.Where(service => NeedsTag(service, stack)), stop);
         if (call.Client.CanPrefetch)
-            await PrefetchAsync(file, stack, stop);
+            await PrefetchAsync(file, stack, lookups, stop);
         await VolumeQueries.RequireSupportAsync(call.Client, file, spec, stop);
         if (file.Services.Any(service => service.Routes.Count > 0))
             await call.Client.RequireRoutesAsync(stop);
-        var policies = file.Services.ToDictionary(s => StackConversion.NameOf(s, stack), s => s.Pull, StringComparer.Ordinal);
-        var pinned = resolve == "always" ? [] : await PinnedAsync(stack, stop);
-        var images = new Dictionary<(string Image, PullPolicy Policy), ServiceImage>();
+        var chosen = await tags.ChooseAsync(stop);
+        Volumes = tags.Volumes;
+        var builds = new Dictionary<string, ServiceImage>(assumed, StringComparer.Ordinal);
         var services = new List<ServiceSpec>();
         foreach (var service in spec.Services)
         {
@@ -97,15 +110,9 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
 
             var name = service.TaskTemplate.ContainerSpec!.Image;
             RegistryCalls.Name(name); // throws if the name is invalid, for example because a variable is empty
-            var isBuilt = built.TryGetValue(name, out var result);
-            // In the registry, the tag of an image that was just built may mean another one.
-            var policy = isBuilt ? PullPolicy.Missing : policies[service.Name];
-            if (!assumed.TryGetValue(name, out var image) && (isBuilt || !pinned.TryGetValue((service.Name, name), out image)))
-            {
-                var isLeft = (resolve == "never" && !isBuilt) || unbuilt.Contains(name);
-                if (!images.TryGetValue((name, policy), out image))
-                    images[(name, policy)] = image = isLeft ? new(name) : await ResolveAsync(name, policy, stop);
-            }
+            var result = built.GetValueOrDefault(name);
+            if (!chosen.TryGetValue(service.Name, out var image) && !builds.TryGetValue(name, out image))
+                builds[name] = image = built.ContainsKey(name) ? await ResolveBuiltAsync(name, stop) : new(name);
 
             // Another deploy may have built the same name since.
             if (result?.Digest is { } digest && !image.Name.EndsWith($"@{digest}", StringComparison.Ordinal)
@@ -116,6 +123,16 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             services.Add(WithSource(service, result?.Source, image).WithImage(image));
         }
         return spec with { Services = services };
+    }
+
+    private StackTags CreateTags(ComposeFile file, string stack) => new(call, file, stack, new(resolve) { Pulls = Pulls, Asks = Asks });
+
+    /// <summary>Whether the service gets an image that this deploy does not build.</summary>
+    private bool NeedsTag(ComposeService service, string stack)
+    {
+        var image = StackConversion.ImageOf(service, stack);
+        var comesFromBuild = built.ContainsKey(image) || unbuilt.Contains(image) || assumed.ContainsKey(image);
+        return !comesFromBuild && !skipped.ContainsKey(StackConversion.NameOf(service, stack));
     }
 
     private static ServiceSpec WithSource(ServiceSpec service, string? source, ServiceImage image) =>
@@ -154,9 +171,9 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     }
 
     /// <summary>The requests that certainly follow, up to the plan of the mounts. No registry is asked in vain.</summary>
-    private async Task PrefetchAsync(ComposeFile file, string stack, CancellationToken stop)
+    private async Task PrefetchAsync(ComposeFile file, string stack, List<GetRequest> lookups, CancellationToken stop)
     {
-        List<GetRequest> requests = [new(new StackPathClient(call, stack).MountsPath)];
+        List<GetRequest> requests = [new(new StackPathClient(call, stack).MountsPath), .. lookups];
         if (file.Volumes.Any(volume => volume.Settings.Count > 0))
             requests.Add(new(VolumeQueries.All));
         if (file.Services.Any(service => service.Routes.Count > 0))
@@ -164,44 +181,22 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         foreach (var service in file.Services.Where(service => !skipped.ContainsKey(StackConversion.NameOf(service, stack))))
         {
             var image = StackConversion.ImageOf(service, stack);
-            if (unbuilt.Contains(image) || assumed.ContainsKey(image) || ImageResolver.IsPinned(image))
+            if (!built.ContainsKey(image) || assumed.ContainsKey(image) || ImageResolver.IsPinned(image))
                 continue;
-            var prefersLocal = service.Pull is PullPolicy.Missing or PullPolicy.Never;
-            var wasBuilt = built.ContainsKey(image);
-            if (wasBuilt || prefersLocal)
-                requests.Add(new(ImageResolver.LocalPath(image)));
-            var isOnlyOnManager = wasBuilt && service.Image is null;
-            var isLookedUp = !wasBuilt && !prefersLocal && resolve == "always";
-            if (isOnlyOnManager || isLookedUp)
+            requests.Add(new(ImageResolver.LocalPath(image)));
+            if (service.Image is null)
                 requests.Add(await call.RegistryRequestAsync(image, stop));
         }
 
         await call.Client.PrefetchAsync(requests, stop);
     }
 
-    private async Task<ServiceImage> ResolveAsync(string image, PullPolicy policy, CancellationToken stop)
-    {
-        if (policy is PullPolicy.Missing or PullPolicy.Never)
-        {
-            var here = await call.FindLocalAsync(image, stop);
-            if (here is null && policy == PullPolicy.Never)
-                return new(image);
-            if (here is not null && ImageResolver.Pinned(image, here) is { } pinned)
-                return pinned;
-        }
-
-        return await call.ResolveAsync(image, stop);
-    }
+    /// <summary>In the registry, the tag of an image that was just built may mean another one.</summary>
+    private async Task<ServiceImage> ResolveBuiltAsync(string image, CancellationToken stop) =>
+        await call.FindLocalAsync(image, stop) is { } here && ImageResolver.Pinned(image, here) is { } pinned
+            ? pinned
+            : await call.ResolveAsync(image, stop);
 
     private Task<IReadOnlyList<Service>> DeployedAsync(string stack, CancellationToken stop) =>
         call.ServicesAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
-
-    /// <summary>The images with the digests of the last deploy, by service and by the image's name in the file.</summary>
-    private async Task<Dictionary<(string Service, string Image), ServiceImage>> PinnedAsync(string stack, CancellationToken stop)
-    {
-        var services = await DeployedAsync(stack, stop);
-        return services.ToDictionary(
-            s => (s.Spec.Name, s.Spec.Labels.GetValueOrDefault(StackSpec.ImageLabel) ?? ""),
-            s => ImageOf(s.Spec));
-    }
 }

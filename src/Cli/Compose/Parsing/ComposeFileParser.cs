@@ -63,7 +63,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         {
             Name = name, Services = services, Networks = networks, Volumes = volumes, Secrets = secrets, Configs = configs, Source = source,
             OnFailure = own.OnFailure, IsProtected = own.IsProtected, VolumeDefaults = own.Volumes, Paths = context.Paths.All,
-            Dialect = dialect,
+            Dialect = dialect, PinsImages = own.PinsImages,
         };
     }
 

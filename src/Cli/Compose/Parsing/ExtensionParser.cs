@@ -11,6 +11,8 @@ namespace Orchestrator.Cli.Compose.Parsing;
 internal sealed record StackExtension(DeployFailureAction? OnFailure, bool IsProtected, Dictionary<string, ComposeSetting> Volumes)
 {
     internal Dialect? Dialect { get; init; }
+
+    internal bool PinsImages { get; init; }
 }
 
 /// <summary>
@@ -28,12 +30,16 @@ internal static class ExtensionParser
             return new(null, IsProtected: false, []);
         var action = map.OneOf("on_failure", "rollback", "pause");
         var dialect = Dialect.Find(map.OneOf("dialect", Dialect.Compose.Name, Dialect.Swarm.Name));
+        var pinsImages = map.OneOf("images", "pinned", "follow") == "pinned";
         var isProtected = map.Flag("protected") == true;
         var volumes = VolumeExtensionParser.Read(map, "volumes");
         foreach (var setting in volumes.Where(pair => VolumeLabels.NamesCommand(pair.Key)).Select(pair => pair.Value))
             map.Problems.Add(setting.At, $"{setting.Subject} suits one volume only: give it in that volume's own {ComposeNames.Extension}");
         map.Close();
-        return new(action == "rollback" ? DeployFailureAction.Rollback : null, isProtected, volumes) { Dialect = dialect };
+        return new(action == "rollback" ? DeployFailureAction.Rollback : null, isProtected, volumes)
+        {
+            Dialect = dialect, PinsImages = pinsImages,
+        };
     }
 
     /// <returns>The service with everything that the key sets.</returns>

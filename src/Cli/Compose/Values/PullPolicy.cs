@@ -11,10 +11,10 @@ internal enum PullPolicy
     /// </summary>
     Unspecified,
 
-    /// <summary>As <see cref="Unspecified"/>, but an image that this host has is not built again.</summary>
+    /// <summary>As <see cref="Unspecified"/>, but a failed lookup fails the deploy, and an existing image is not built again.</summary>
     Always,
 
-    /// <summary>The deploy asks the registry only if this host does not have the image.</summary>
+    /// <summary>The deploy asks the registry only if neither the service nor this host has the image.</summary>
     Missing,
 
     /// <summary>The deploy never asks the registry: this host must have the image.</summary>

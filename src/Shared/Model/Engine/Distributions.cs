@@ -10,7 +10,7 @@ public sealed record DistributionReply
 }
 
 /// <summary>The digest that a tag leads to.</summary>
-/// <param name="IsOutdated">The registry did not respond: this is the digest with which the host last pulled or pushed the tag.</param>
+/// <param name="IsOutdated">The lookup has failed: the host last pulled or pushed the tag with this digest, which no service gets.</param>
 public sealed record ResolvedTag(string Digest, bool IsOutdated = false);
 
 /// <summary>An OCI content descriptor.</summary>

@@ -39,6 +39,9 @@ public sealed class ImageException(ImageFault fault, string message, Exception? 
     /// <summary>The delay that the registry asks clients to wait; null if it named none.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>The registry has responded with 429.</summary>
+    public bool IsRateLimit { get; init; }
+
     /// <summary>The Dockerfile location that the message already names, as in <c>Dockerfile:3</c>; null: none.</summary>
     public string? Location { get; init; }
 

@@ -21,7 +21,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(TraceReport), typeof(NetworkCheckReport), typeof(Protocol.NetworkProbe), typeof(Protocol.NetworkProbeResult),
     typeof(IReadOnlyList<HistoryEntry>), typeof(PayloadData), typeof(IReadOnlyList<StackSummary>), typeof(ErrorReply),
     typeof(CreatedReply), typeof(IdReply), typeof(ServiceCreateReply), typeof(RegistryAuth),
-    typeof(IReadOnlyDictionary<string, RegistryAuth>), typeof(RegistryLoginReply), typeof(DistributionReply),
+    typeof(IReadOnlyDictionary<string, RegistryAuth>), typeof(RegistryLoginReply), typeof(DistributionReply), typeof(ImageLookup),
     typeof(ContainerCreateRequest), typeof(ContainerInspect), typeof(ContainerSummary), typeof(IReadOnlyList<ContainerSummary>),
     typeof(ContainerTopReply), typeof(ContainerStats), typeof(ContainerUpdateRequest), typeof(ContainerUpdateReply),
     typeof(IReadOnlyList<FilesystemChange>), typeof(IReadOnlyList<InstalledPlugin>), typeof(IReadOnlyList<PluginPrivilege>),

@@ -100,13 +100,14 @@ internal sealed class DistributionApi(EngineDependencies parts)
     {
         var name = request.Argument("name");
         ApiUser.Demand(request.Deployer?.RefuseImageUse(name));
-        await request.ReplyAsync(await parts.Images.Registries.ListVolumesAsync(name, request.RegistryCredentials(), request.Stop));
+        await request.ReplyAsync(await parts.Images.Registries.Lookups.ListVolumesAsync(name, request.RegistryCredentials(), request.Stop));
     }
 
     private async Task DistributionAsync(ApiRequest request)
     {
         ApiUser.Demand(request.Deployer?.RefuseImageUse(request.Argument("name")));
-        var response = await parts.Images.Registries.DescribeAsync(request.Argument("name"), request.RegistryCredentials(), request.Stop);
+        var response = await parts.Images.Registries.Lookups.DescribeAsync(
+            request.Argument("name"), request.RegistryCredentials(), request.Stop);
         var reply = new DistributionReply
         {
             Descriptor =

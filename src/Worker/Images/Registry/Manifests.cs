@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model.Engine;
@@ -41,7 +42,9 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
     /// <summary>As <see cref="DigestAsync"/>, but repeats the question while the registry is busy, and a refusal is an error.</summary>
     internal async Task<string?> DemandDigestAsync(CancellationToken stop)
     {
-        using var response = await session.SendAsync(HttpMethod.Head, $"v2/{name.Path}/manifests/{name.Tag}", Accept, stop);
+        using var response = await session.SendAsync(HttpMethod.Head, $"v2/{name.Path}/manifests/{name.Digest ?? name.Tag}", Accept, stop);
+        if (response.StatusCode is HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
+            return null;
         await session.CheckAsync(response, Subject, stop);
         return DigestIn(response);
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
@@ -19,10 +18,11 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
     /// </summary>
     private static readonly TimeSpan MaxTaskRetryAfter = TimeSpan.FromSeconds(2);
 
-    /// <summary>
-    /// The time that a deploy may wait for a registry that does not respond. It then uses what this host knows.
-    /// </summary>
-    private static readonly TimeSpan PinTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>The time that a request without a digest may wait for a registry.</summary>
+    private static readonly TimeSpan PinTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time that a task may wait to learn whether its tag has moved.</summary>
+    private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
 
     private readonly BlobDownloads downloads = new(atStart.Options.MaxDownloads);
     private readonly Lock setting = new();
@@ -30,6 +30,8 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
 
     /// <summary>The present settings.</summary>
     internal RegistryClientSettings Host => host;
+
+    internal ImageLookups Lookups => LazyInitializer.EnsureInitialized(ref field, () => new(content, this));
 
     /// <summary>Calls after this one use the new settings.</summary>
     internal void Use(RegistryOptions options)
@@ -145,34 +147,14 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
         }
     }
 
-    /// <summary>
-    /// Returns the digest that the name leads to, and the platforms of the image. An image that was built or loaded on this host and never
-    /// pushed is described from the local copy. For others the registry is asked.
-    /// </summary>
-    internal async Task<RegistryImage> DescribeAsync(string reference, RegistryAuth credentials, CancellationToken stop)
-    {
-        var state = content.Catalog.State;
-        return state.ContentOf(reference) is { } here && DigestIn(state, here, ImageReference.Parse(reference)) is null
-            ? new(here.Manifest, [.. here.AllPlatforms])
-            : await AskRegistryAsync(reference, credentials, stop);
-    }
-
     /// <summary>Returns the digest that the tag leads to now; null if neither the registry nor this host knows it.</summary>
     internal async Task<ResolvedTag?> PinAsync(string reference, RegistryAuth credentials, CancellationToken stop)
     {
         if (content.Find(reference) is { } found && (found.Id == reference || found.Id == Digests.Sha256 + reference))
             return null; // the name is the image's ID, which needs no digest
-        using var deadline = new Deadline(PinTimeout, host.Time, stop);
-        try
-        {
-            return new((await DescribeAsync(reference, credentials, deadline.Token)).Manifest.Digest);
-        }
-        catch (Exception e) when (e is ImageException or OperationCanceledException && !stop.IsCancellationRequested)
-        {
-            // If the registry refuses the service's login, the operator pulls the image with another one, so this host's copy is current.
-            var isOutdated = e is not ImageException { Fault: ImageFault.Denied };
-            return PulledDigest(reference) is { } digest ? new(digest, isOutdated) : null;
-        }
+        if (await Lookups.LookUpAsync(reference, credentials, known: null, PinTimeout, stop) is { IsFound: true } lookup)
+            return new(lookup.Digest);
+        return PulledDigest(reference) is { } digest ? new(digest, IsOutdated: true) : null;
     }
 
     /// <summary>Whether the name is a tag without a digest, and this host's image of that name is one that a registry had.</summary>
@@ -182,7 +164,9 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
     /// <summary>Pulls a tag that this host has from its registry, if it has moved there.</summary>
     internal async Task RefreshAsync(string reference, RegistryAuth credentials, CancellationToken stop)
     {
-        if (await PinAsync(reference, credentials, stop) is { } now && now.Digest != PulledDigest(reference))
+        var pulled = PulledDigest(reference);
+        var now = await Lookups.LookUpAsync(reference, credentials, pulled, RefreshTimeout, stop);
+        if (now.IsFound && now.Digest != pulled)
             await PullForTaskAsync(reference, [], credentials, stop);
     }
 
@@ -193,35 +177,9 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
     }
 
     /// <summary>The digest with which this host pulled the image from a repository or pushed it there; null if it did neither.</summary>
-    private static string? DigestIn(CatalogState state, StoredImage image, ImageReference repository) =>
+    internal static string? DigestIn(CatalogState state, StoredImage image, ImageReference repository) =>
         state.NamesOf(image.Id).Select(ImageReference.Parse)
             .FirstOrDefault(n => n.Digest is not null && n.Repository == repository.Repository)?.Digest;
-
-    /// <summary>Asks the image's registry for the digest that the name leads to, and for which platforms the image exists.</summary>
-    internal async Task<RegistryImage> AskRegistryAsync(string reference, RegistryAuth credentials, CancellationToken stop)
-    {
-        var name = ImageReference.Parse(reference);
-        return await ForPull(name, credentials).RunAsync(async session =>
-        {
-            var head = await new Manifests(session, name).HeadAsync(stop);
-            return new RegistryImage(head.Descriptor, head.IsIndex
-                ? [.. head.Index(name.Familiar).Manifests.Select(m => m.Platform).OfType<OciPlatform>()]
-                : [new() { Os = HostPlatform.Os, Architecture = HostPlatform.Architecture }]);
-        }, stop);
-    }
-
-    /// <summary>The paths that an image declares as volumes. The registry is asked only for an image that this host lacks.</summary>
-    internal async Task<IReadOnlyList<string>> ListVolumesAsync(string reference, RegistryAuth credentials, CancellationToken stop)
-    {
-        var name = ImageReference.Parse(reference);
-        var document = content.Find(reference)?.Here.Document ?? await ForPull(name, credentials).RunAsync(async session =>
-        {
-            var manifests = new Manifests(session, name);
-            var own = await manifests.ForAsync(Platforms.Host, await manifests.HeadAsync(stop), stop);
-            return await manifests.ConfigAsync(own, ImageJson.ImageDocument, stop);
-        }, stop);
-        return [.. document.Config?.Volumes?.Keys ?? []];
-    }
 
     /// <summary>Asks whether a name with a digest can be pulled, from one of the managers or else from its registry.</summary>
     /// <exception cref="ImageException">It cannot.</exception>
@@ -332,7 +290,7 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
         }));
     }
 
-    private RegistryCall ForPull(ImageReference name, RegistryAuth credentials) =>
+    internal RegistryCall ForPull(ImageReference name, RegistryAuth credentials) =>
         new(host, host.ForPull(name.Domain), Scope(name, "pull"), credentials);
 
     /// <summary>A call for the cluster's mirror of a registry. It is anonymous, because the mirror gives everybody what it gets.</summary>
@@ -348,6 +306,3 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
 
     private static ImmutableArray<string> Scope(ImageReference name, string actions) => [$"repository:{name.Path}:{actions}"];
 }
-
-/// <summary>An image as its registry describes it.</summary>
-internal sealed record RegistryImage(Descriptor Manifest, ImmutableArray<OciPlatform> Platforms);

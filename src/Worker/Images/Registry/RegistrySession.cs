@@ -183,7 +183,10 @@ internal sealed partial class RegistrySession : IDisposable
         var later = wait > TimeSpan.Zero
             ? string.Create(CultureInfo.InvariantCulture, $"; try again in {Math.Ceiling(wait.Value.TotalSeconds)} s")
             : "";
-        return new(ImageFault.Busy, message + later) { RetryAfter = wait };
+        return new(ImageFault.Busy, message + later)
+        {
+            RetryAfter = wait, IsRateLimit = response.StatusCode == HttpStatusCode.TooManyRequests,
+        };
     }
 
     /// <summary>The delay that the registry asks clients to wait; null: it named none.</summary>

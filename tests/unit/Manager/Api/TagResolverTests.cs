@@ -100,6 +100,14 @@ public sealed class TagResolverTests : AppliedApiScene
     }
 
     [Fact]
+    public async Task A_new_service_is_not_bound_to_the_manager_s_old_copy()
+    {
+        tag = new(One, IsOutdated: true);
+        Assert.EndsWith("which may be old", Warning(await CreateAsync(Scene.Spec("web"))), StringComparison.Ordinal);
+        Assert.Equal("web:1", Image("web"));
+    }
+
+    [Fact]
     public async Task An_image_that_only_nodes_have_keeps_its_tag_with_a_warning()
     {
         tag = null;

@@ -20,6 +20,9 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
     /// <summary>Whether a registry may be asked for the volumes that an image declares.</summary>
     internal bool AsksRegistries { get; init; } = true;
 
+    /// <summary>The volumes of the images that have been looked up, by the image's name.</summary>
+    internal IReadOnlyDictionary<string, IReadOnlyList<string>>? KnownVolumes { get; init; }
+
     /// <summary>Receives a line for each path that is new or has changed.</summary>
     internal TerminalWriter Output { get; init; } = TerminalWriter.Discard;
 
@@ -130,7 +133,7 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
             where !service.Mode.IsJob
             where former?.HasVolumesOf(image) != true || HasFurtherTargets(former, service)
             select (Image: image, Former: former)).ToList();
-        await cluster.PrefetchVolumesAsync(changed.Select(one => one.Image).Where(IsLookedUp), stop);
+        await cluster.PrefetchVolumesAsync(changed.Select(one => one.Image).Where(IsLookedUp).Except(KnownVolumes?.Keys ?? []), stop);
         foreach (var (image, former) in changed)
         {
             if (await ReadAsync(image) is not [] && former is { HasUnreadImage: false })
@@ -140,7 +143,9 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
         return [.. read.Where(pair => pair.Value is not null).Select(pair => new DeclaredVolumes(pair.Key) { Targets = pair.Value! })];
 
         async Task<IReadOnlyList<string>?> ReadAsync(string image) =>
-            read.TryGetValue(image, out var known) ? known : read[image] = await cluster.ListVolumesAsync(image, IsLookedUp(image), stop);
+            read.TryGetValue(image, out var known)
+                ? known
+                : read[image] = KnownVolumes?.GetValueOrDefault(image) ?? await cluster.ListVolumesAsync(image, IsLookedUp(image), stop);
 
         bool IsLookedUp(string image) => AsksRegistries && image.Contains('@', StringComparison.Ordinal);
     }

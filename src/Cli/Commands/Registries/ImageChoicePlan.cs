@@ -1,0 +1,111 @@
+using System.Diagnostics;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Cli.Commands.Registries;
+
+/// <summary>The image that a file or a flag names for a service.</summary>
+/// <param name="Deployed">Null for a new service.</param>
+internal sealed record WantedImage(string Service, string Name, ServiceSpec? Deployed)
+{
+    /// <summary>The user has asked for the tag's present image, so the one that runs is no substitute.</summary>
+    internal bool IsDemanded { get; init; }
+
+    /// <summary>The flag that leaves the name to the nodes.</summary>
+    internal string SkipFlag { get; init; } = "--resolve-image never";
+
+    /// <summary>The service's image, if it has this name already.</summary>
+    internal ServiceImage? Running =>
+        Deployed?.TaskTemplate.WithPinnedImage() is { ContainerSpec.Image: var image } task && IsNameOf(image)
+            ? new(image, task.Placement?.Platforms ?? [])
+            : null;
+
+    internal string? RunningDigest => Running?.Name.Split('@') is [_, var digest] ? digest : null;
+
+    private bool IsNameOf(string image) =>
+        ImageReference.TryParse(image, out var present, out _) && ImageReference.TryParse(Name, out var wanted, out _)
+        && (present!.Repository, present.Tag) == (wanted!.Repository, wanted.Tag) && (wanted.Digest ?? present.Digest) == present.Digest;
+}
+
+/// <summary>The image that a service gets.</summary>
+internal sealed record ImageChoice(ServiceImage Image)
+{
+    /// <summary>The image replaces a running one only because a registry's tag has moved.</summary>
+    internal bool HasMoved { get; init; }
+
+    internal string? Warning { get; init; }
+
+    /// <summary>The reason why the command must change nothing.</summary>
+    internal string? Error { get; init; }
+}
+
+/// <summary>Chooses a service's image by the lookup of its name. A failed lookup never selects another image.</summary>
+internal static class ImageChoicePlan
+{
+    /// <param name="equivalent">The running digest, if <see cref="HasSameImages"/> holds for it.</param>
+    internal static ImageChoice Plan(WantedImage wanted, ImageLookup lookup, string? equivalent = null)
+    {
+        if (!lookup.IsFound)
+            return PlanFailure(wanted, lookup);
+        var name = RegistryCalls.Name(wanted.Name);
+        var platforms = ImageResolver.PlatformsOf(lookup.Platforms);
+        var found = new ServiceImage(name.Digest is null ? $"{name.Familiar}@{lookup.Digest}" : wanted.Name, platforms);
+        if (wanted is not { Running: { } running, RunningDigest: { } digest })
+            return new(found);
+        if (digest != lookup.Digest && digest != equivalent)
+            return new(found) { HasMoved = !lookup.IsLocal };
+
+        // Other platforms would restart the tasks. A single one may come from a key "platform" that has left the file.
+        var lacksPlatforms = running.Platforms.Count <= 1 && platforms.Count > running.Platforms.Count;
+        return new(lacksPlatforms ? running with { Platforms = platforms } : running);
+    }
+
+    /// <summary>Whether two indexes give each of the nodes' architectures the same image.</summary>
+    internal static bool HasSameImages(ImageLookup first, ImageLookup second, IReadOnlyCollection<string> architectures)
+    {
+        var images = ListImages(first);
+        return images.Count > 0 && images.SetEquals(ListImages(second));
+
+        HashSet<string> ListImages(ImageLookup lookup) =>
+        [
+            .. lookup.Manifests.Where(manifest => manifest.Platform is not { } platform
+                || (platform.Os == HostPlatform.Os && architectures.Contains(platform.Architecture))).Select(manifest => manifest.Digest),
+        ];
+    }
+
+    /// <summary>Says why a lookup has failed, and what helps against that cause.</summary>
+    internal static string Explain(string image, ImageLookup failed)
+    {
+        var domain = RegistryCalls.Name(image).Domain;
+        var login = domain == RegistryNames.Hub ? "\"orch login\"" : $"\"orch login {domain}\"";
+        var advice = failed.Outcome switch
+        {
+            LookupOutcome.NotFound => "Correct the image's name or tag, or push the image",
+            LookupOutcome.Refused => $"Run {login}, or correct the image's name",
+            LookupOutcome.Limited => $"Try again later, or run {login} if the registry gives its users a higher limit",
+            LookupOutcome.Unavailable => "Try again when the registry works",
+            _ => throw new UnreachableException(),
+        };
+        return $"cannot look up the image {image}: {failed.Error?.TrimEnd('.')}. {advice}";
+    }
+
+    private static ImageChoice PlanFailure(WantedImage wanted, ImageLookup failed)
+    {
+        // A digest says what runs, and a node may have that image. The nodes then also name its volumes.
+        if (ImageResolver.IsPinned(wanted.Name))
+            return new(new ServiceImage(wanted.Name));
+        var error = $"{wanted.Service}: {Explain(wanted.Name, failed)}";
+        if (wanted is { Running: { } running, RunningDigest: { } digest })
+        {
+            var warning = $"{wanted.Service} keeps its image ({digest[..Math.Min(19, digest.Length)]}): {Explain(wanted.Name, failed)}";
+            return wanted.IsDemanded ? new(running) { Error = error } : new(running) { Warning = warning };
+        }
+
+        var isUnchanged = wanted is { Running: not null, IsDemanded: false };
+        var left = new ImageChoice(new ServiceImage(wanted.Name));
+        return failed.IsOnNodes || isUnchanged
+            ? left with { Warning = $"{wanted.Service}: each node uses the {wanted.Name} that it has or can pull: {failed.Error}" }
+            : left with { Error = $"{error}. To use an image that the nodes have already, add {wanted.SkipFlag}" };
+    }
+}

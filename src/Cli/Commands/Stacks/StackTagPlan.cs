@@ -1,0 +1,54 @@
+using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes.Csi;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>A tag that has moved under services with data, although the user has not asked for a new image.</summary>
+/// <param name="WithData">The names of those services.</param>
+/// <param name="Users">They and the others that would follow the tag. All of them stay or move, so that they run one version.</param>
+internal sealed record MovedTag(string Image, IReadOnlyList<string> WithData, IReadOnlyList<WantedImage> Users);
+
+/// <summary>Decides where a deploy must not bring in another image without the user.</summary>
+internal static class StackTagPlan
+{
+    internal static List<MovedTag> List(IEnumerable<WantedImage> wanted, IReadOnlyDictionary<string, ImageChoice> choices) =>
+    [
+        .. wanted.Where(one => !one.IsDemanded && choices[one.Service].HasMoved).GroupBy(one => one.Name, StringComparer.Ordinal)
+            .Select(users => new MovedTag(users.Key, [.. users.Where(HasData).Select(user => user.Service)], [.. users]))
+            .Where(tag => tag.WithData.Count > 0),
+    ];
+
+    /// <summary>Whether a service with <c>image</c> and <c>build</c> is built, if the manager lacks the image.</summary>
+    /// <remarks>Docker Hub refuses a name that it does not have, and a cluster without a registry gets no response.</remarks>
+    internal static bool IsBuilt(WantedImage wanted, ImageLookup lookup)
+    {
+        if (lookup.IsFound)
+            return false;
+        if (lookup.Outcome == LookupOutcome.NotFound || wanted.Deployed is { } deployed && WasBuilt(deployed))
+            return true;
+        var repository = RegistryCalls.Name(wanted.Name).Repository;
+        var usesRegistry = wanted.Deployed?.TaskTemplate.WithPinnedImage().ContainerSpec?.Image is { } image
+            && RegistryCalls.Name(image) is { Digest: not null } present && present.Repository == repository;
+        return !usesRegistry && (lookup.IsSilent || lookup.Outcome == LookupOutcome.Refused);
+    }
+
+    /// <summary>Whether the service runs an image of this name that no deploy has built. A build never replaces that one.</summary>
+    internal static bool RunsForeignImage(WantedImage wanted) => wanted.RunningDigest is not null && !WasBuilt(wanted.Deployed!);
+
+    /// <summary>Whether the file says that a running service keeps its digest.</summary>
+    internal static bool Holds(PullPolicy policy, bool pinsImages) =>
+        policy == PullPolicy.Missing || (pinsImages && policy == PullPolicy.Unspecified);
+
+    /// <summary>The label outlasts an update of the service to another image.</summary>
+    private static bool WasBuilt(ServiceSpec deployed) =>
+        deployed.Labels.GetValueOrDefault(StackSpec.BuildLabel)?.Split('@') is [_, var digest]
+        && deployed.TaskTemplate.ContainerSpec?.Image.EndsWith($"@{digest}", StringComparison.Ordinal) == true;
+
+    private static bool HasData(WantedImage wanted) => (wanted.Deployed?.TaskTemplate.ContainerSpec?.Mounts ?? []).Any(mount =>
+        mount is { Type: "volume" or "bind" or ClusterMounts.Type, ReadOnly: false }
+        && !PathMounts.IsPlacement(mount) && !mount.Target.EndsWith(".sock", StringComparison.Ordinal));
+}

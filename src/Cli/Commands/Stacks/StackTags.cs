@@ -1,0 +1,136 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>The flags of a deploy that decide about its tags.</summary>
+/// <param name="Resolve"><c>always</c>, <c>changed</c> or <c>never</c>.</param>
+internal sealed record TagOptions(string Resolve)
+{
+    /// <summary>Every tag moves to its present image.</summary>
+    internal bool Pulls { get; init; }
+
+    /// <summary>A person decides about a moved tag of a service with data.</summary>
+    internal bool Asks { get; init; }
+}
+
+/// <summary>Chooses the images of the services that a deploy does not build. It reads the deployed services at most once.</summary>
+internal sealed class StackTags(Invocation call, ComposeFile file, string stack, TagOptions options)
+{
+    private readonly ImageChooser chooser = new(call);
+    private readonly Dictionary<string, ServiceImage> images = new(StringComparer.Ordinal);
+    private readonly List<WantedImage> open = [];
+    private DeployedStack? deployed;
+
+    /// <inheritdoc cref="ImageChooser.Volumes"/>
+    internal IReadOnlyDictionary<string, IReadOnlyList<string>> Volumes => chooser.Volumes;
+
+    /// <summary>Whether a service with <c>build</c>, whose <c>image</c> the manager lacks, gets that image without a build.</summary>
+    /// <exception cref="CommandException">The registry has not said whether it has the image.</exception>
+    internal async Task<bool> IsInRegistryAsync(ComposeService service, CancellationToken stop)
+    {
+        if (options.Resolve == "never" || service.Pull == PullPolicy.Never)
+            return false;
+        var wanted = await DescribeAsync(service, stop);
+        if (StackTagPlan.RunsForeignImage(wanted))
+            return true;
+        var lookup = await chooser.LookUpAsync(wanted.Name, [wanted], stop);
+        if (lookup.IsFound)
+            return true;
+        if (!StackTagPlan.IsBuilt(wanted, lookup))
+        {
+            throw new CommandException($"{wanted.Service}: {ImageChoicePlan.Explain(wanted.Name, lookup)}. "
+                + "To build the image instead, set pull_policy: build\nNothing was changed.");
+        }
+
+        if (lookup.IsSilent)
+            await call.WarnAsync([$"WARNING: {wanted.Name} is built, because its registry does not respond: {lookup.Error}"]);
+        return false;
+    }
+
+    /// <summary>Settles the images that need no lookup. Returns the requests for the others.</summary>
+    internal async Task<List<GetRequest>> PrepareAsync(IEnumerable<ComposeService> services, CancellationToken stop)
+    {
+        foreach (var service in services)
+        {
+            var wanted = await DescribeAsync(service, stop);
+            if (await SettleAsync(service.Pull, wanted, stop) is { } settled)
+                images[wanted.Service] = settled;
+            else
+                open.Add(wanted);
+        }
+
+        return call.Client.CanPrefetch ? await chooser.ListRequestsAsync(open, stop) : [];
+    }
+
+    /// <summary>The images of the prepared services, by the service's name.</summary>
+    /// <exception cref="CommandException">A lookup that the deploy needs has failed.</exception>
+    internal async Task<IReadOnlyDictionary<string, ServiceImage>> ChooseAsync(CancellationToken stop)
+    {
+        var choices = await chooser.ChooseAsync(open, stop);
+        foreach (var (service, choice) in choices)
+            images[service] = choice.Image;
+        foreach (var tag in StackTagPlan.List(open, choices))
+        {
+            foreach (var kept in await MayMoveAsync(tag, stop) ? [] : tag.Users)
+                images[kept.Service] = kept.Running!;
+        }
+
+        return images;
+    }
+
+    private async Task<WantedImage> DescribeAsync(ComposeService service, CancellationToken stop)
+    {
+        deployed ??= await StackFiles.FetchAsync(call.Client, stack, stop);
+        return new(StackConversion.NameOf(service, stack), StackConversion.ImageOf(service, stack), deployed.Find(service.Name))
+        {
+            IsDemanded = options.Pulls || service.Pull == PullPolicy.Always,
+        };
+    }
+
+    /// <summary>Null if the name has to be looked up.</summary>
+    private async Task<ServiceImage?> SettleAsync(PullPolicy policy, WantedImage wanted, CancellationToken stop)
+    {
+        var isId = wanted.Name.StartsWith("sha256:", StringComparison.Ordinal);
+        var needsNoPlatforms = isId || wanted.Running is not null || options.Resolve == "never" || policy == PullPolicy.Never;
+        if (ImageResolver.IsPinned(wanted.Name))
+            return needsNoPlatforms ? new(wanted.Name) : null;
+        if (options.Pulls && policy != PullPolicy.Never)
+            return null;
+        var here = policy is PullPolicy.Missing or PullPolicy.Never ? await call.FindLocalAsync(wanted.Name, stop) : null;
+        var pulled = here is null ? null : ImageResolver.Pinned(wanted.Name, here);
+
+        // The manager's pulled copy may be older than the running image. Only a person replaces a built or loaded one.
+        var followsManager = here is not null && pulled is null && !file.PinsImages;
+        if (StackTagPlan.Holds(policy, file.PinsImages) && wanted.RunningDigest is not null && !followsManager)
+            return wanted.Running;
+        if (options.Resolve != "always" && wanted.Deployed is { } spec && IsUnchanged(spec, wanted.Name))
+            return new(spec.TaskTemplate.ContainerSpec?.Image ?? "", spec.TaskTemplate.Placement?.Platforms ?? []);
+        var isLeft = options.Resolve == "never" || (policy == PullPolicy.Never && here is null);
+        return isLeft ? new(wanted.Name) : pulled;
+    }
+
+    private static bool IsUnchanged(ServiceSpec deployed, string image) => deployed.Labels.GetValueOrDefault(StackSpec.ImageLabel) == image;
+
+    private async Task<bool> MayMoveAsync(MovedTag tag, CancellationToken stop)
+    {
+        const string advice = "With \"x-orch: {images: pinned}\" or \"pull_policy: missing\", a tag moves only with --pull";
+        var services = string.Join(", ", tag.WithData);
+        var moved = $"WARNING: the tag {tag.Image} has moved to another image, which may convert the data of {services}";
+        if (!options.Asks)
+        {
+            await call.WarnAsync([$"{moved}. {advice}"]);
+            return true;
+        }
+
+        if (await Confirmation.AskAsync(call, $"{moved}.\n{advice}.\nDeploy the new image?", stop))
+            return true;
+        await call.WarnAsync([$"Keeping the image of {string.Join(", ", tag.Users.Select(user => user.Service))}"]);
+        return false;
+    }
+}

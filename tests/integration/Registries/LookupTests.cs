@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Tests.Integration.Images;
+using Orchestrator.Worker.Images.Content;
+
+namespace Orchestrator.Tests.Integration.Registries;
+
+public sealed class LookupTests
+{
+    [Theory]
+    [InlineData(401, LookupOutcome.Refused)]
+    [InlineData(403, LookupOutcome.Refused)]
+    [InlineData(404, LookupOutcome.NotFound)]
+    [InlineData(429, LookupOutcome.Limited)]
+    [InlineData(503, LookupOutcome.Unavailable)]
+    public async Task A_failure_is_a_value_that_names_its_cause(int status, LookupOutcome outcome)
+    {
+        await using var registry = new FaultyRegistry();
+        using var host = await StoreFixture.StartAsync();
+        registry.Fault = (call, _) =>
+        {
+            (call.Response.StatusCode, call.Response.ContentLength64) = (status, 0);
+            call.Response.Close();
+            return Task.FromResult(true);
+        };
+
+        var lookup = await host.Store.LookUpAsync(registry.Image, RegistryAuth.Anonymous, known: null, default);
+
+        Assert.Equal((outcome, false), (lookup.Outcome, lookup.IsSilent));
+    }
+
+    [Fact]
+    public async Task A_digest_s_platform_and_volumes_are_read_once_and_never_for_a_caller_that_knows_it()
+    {
+        await using var registry = new FaultyRegistry();
+        using var host = await StoreFixture.StartAsync();
+        var config = registry.Put("""{"os":"linux","architecture":"s390x","config":{"Volumes":{"/data":{}}}}"""u8.ToArray());
+        var manifest = new OciManifest { MediaType = MediaTypes.Manifest, Config = new() { Digest = config } };
+        registry.Manifest = OciContentJson.OciManifest.Write(manifest);
+        var (digest, methods) = (Digests.Compute(SHA256.HashData(registry.Manifest)), new ConcurrentQueue<string>());
+        registry.Fault = (call, _) =>
+        {
+            if (call.Request.Url!.AbsolutePath.Contains("/manifests/", StringComparison.Ordinal))
+                methods.Enqueue(call.Request.HttpMethod);
+            if (call.Request.HttpMethod != "HEAD")
+                return Task.FromResult(false);
+            (call.Response.Headers["Docker-Content-Digest"], call.Response.ContentLength64) = (digest, 0);
+            call.Response.Close();
+            return Task.FromResult(true);
+        };
+
+        Assert.Equal(digest, (await LookUpAsync(known: digest)).Digest);
+        await LookUpAsync(known: null);
+        var lookup = await LookUpAsync(known: null);
+
+        Assert.Equal(
+            (digest, "s390x", "/data"), (lookup.Digest, Assert.Single(lookup.Platforms).Architecture, Assert.Single(lookup.Volumes)));
+        Assert.Equal(["HEAD", "HEAD", "GET", "HEAD"], methods);
+
+        Task<ImageLookup> LookUpAsync(string? known) => host.Store.LookUpAsync(registry.Image, RegistryAuth.Anonymous, known, default);
+    }
+}

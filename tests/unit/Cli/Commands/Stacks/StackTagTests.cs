@@ -1,0 +1,151 @@
+using System.Text;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Tests.Support;
+using Orchestrator.Tests.Unit.Cli.Commands.Registries;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks;
+
+/// <summary>The services <c>db</c>, which has a volume, and <c>cron</c> run the tag <c>db:1</c>, which has moved.</summary>
+public sealed class StackTagTests : IAsyncLifetime
+{
+    private const string Pinned = "x-orch: {images: pinned}";
+    private static readonly string Old = "sha256:" + new string('1', 64), New = "sha256:" + new string('2', 64);
+
+    private readonly TemporaryDirectory folder = new();
+    private FakeEngine engine = null!;
+    private ImageLookup tag = ImageChoicePlanTests.Index(New, "amd64=new", "arm64=new-arm");
+    private string? deployed = $"db:1@{Old}";
+
+    public async ValueTask InitializeAsync()
+    {
+        engine = (await FakeEngine.StartAsync()).On("PUT /orch/stacks/app", "{}").On("GET /services", "[]").On("GET /images/json", "[]")
+            .On("GET /nodes", """[{"ID":"n","Spec":{},"Description":{"Platform":{"Architecture":"x86_64"}}}]""")
+            .On("GET /images/db:1/json", """{"message":"No such image"}""", 404).On("POST /build", "");
+        Respond("GET /orch/images/db:1/lookup", () => tag);
+        Respond($"GET /orch/images/db:1@{Old}/lookup", () => ImageChoicePlanTests.Index(Old, "amd64=old", "arm64=old-arm"));
+        Respond("GET /orch/stacks/app", () => new StackSpec
+        {
+            Services = deployed is null ? [] : [Spec("app_db", new Mount { Type = "volume", Target = "/d" }), Spec("app_cron")],
+        });
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await engine.DisposeAsync();
+        folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData(Pinned, "", "", false)]
+    [InlineData(Pinned, "", "--resolve-image=never", false)]
+    [InlineData("", "pull_policy: missing", "", false)]
+    [InlineData("", "pull_policy: if_not_present", "", false)]
+    [InlineData(Pinned, "", "--pull", true)]
+    [InlineData(Pinned, "pull_policy: always", "", true)]
+    [InlineData("", "pull_policy: missing", "--pull", true)]
+    public async Task A_pinned_tag_moves_only_on_demand_and_without_a_warning(string top, string keys, string flag, bool moves)
+    {
+        var ran = await Run.OrchAsync(Deploy(top, keys, flag));
+        Assert.Equal((0, "", moves ? "new new" : "old old"), (ran.Code, ran.Error, Sent()));
+        Assert.Equal(moves, engine.Calls.Exists(call => call.Call.Contains("/lookup", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task An_older_copy_on_the_manager_does_not_replace_the_running_image()
+    {
+        deployed = $"db:1@{New}";
+        engine.On("GET /images/db:1/json", $$"""{"Id":"sha256:0","RepoDigests":["db@{{Old}}"]}""");
+        await Run.OrchAsync(Deploy(keys: "pull_policy: missing"));
+        Assert.Equal("new new", Sent());
+    }
+
+    [Fact]
+    public async Task A_changed_entry_of_a_pinned_stack_is_looked_up()
+    {
+        deployed = $"db:0@{Old}";
+        Assert.Equal(("", "new new"), ((await Run.OrchAsync(Deploy(Pinned))).Error, Sent()));
+    }
+
+    [Fact]
+    public async Task A_script_gets_the_moved_tag_and_a_warning_that_names_the_data_and_the_key()
+    {
+        var ran = await Run.OrchAsync(Deploy(flag: "-q"));
+        Assert.Equal((0, "new new"), (ran.Code, Sent()));
+        Assert.Contains($"the data of app_db. With \"{Pinned}\"", ran.Error, StringComparison.Ordinal);
+        Assert.Single(engine.Calls, call => call.Call.StartsWith($"GET /orch/images/db:1/lookup?known={Old}&", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("\n", "old old")]
+    [InlineData("y\n", "new new")]
+    public async Task A_person_decides_for_all_services_of_the_tag(string typed, string expected)
+    {
+        var ran = await Run.WithPersonAsync(typed, Deploy());
+        Assert.Equal((0, expected), (ran.Code, Sent()));
+        Assert.Contains("Deploy the new image? [y/N]", ran.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_index_with_the_same_image_for_the_nodes_changes_nothing()
+    {
+        tag = ImageChoicePlanTests.Index(New, "amd64=old", "arm64=new-arm");
+        Assert.Equal(("", "old old"), ((await Run.OrchAsync(Deploy())).Error, Sent()));
+    }
+
+    [Theory]
+    [InlineData("", 0, "old old")]
+    [InlineData("build: .", 0, "old old")]
+    [InlineData("pull_policy: always", 1, null)]
+    public async Task A_failed_lookup_is_reported_also_by_a_quiet_deploy(string keys, int code, string? sent)
+    {
+        tag = new() { Outcome = LookupOutcome.Unavailable, Error = "503" };
+        var ran = await Run.OrchAsync(Deploy(keys: keys, flag: "-q"));
+        Assert.Equal((code, sent, false), (ran.Code, Sent(), HasBuilt()));
+        Assert.Contains("cannot look up the image db:1: 503", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, LookupOutcome.NotFound, false, true)]
+    [InlineData(false, LookupOutcome.Refused, false, true)]
+    [InlineData(false, LookupOutcome.Unavailable, true, true)]
+    [InlineData(false, LookupOutcome.Unavailable, false, false)]
+    [InlineData(false, LookupOutcome.Limited, false, false)]
+    [InlineData(true, LookupOutcome.NotFound, false, true)]
+    [InlineData(true, LookupOutcome.Refused, false, false)]
+    [InlineData(true, LookupOutcome.Unavailable, true, false)]
+    public async Task A_new_tag_is_built_only_if_no_registry_is_known_to_serve_it(
+        bool ranOne, LookupOutcome outcome, bool isSilent, bool builds)
+    {
+        (deployed, tag) = (ranOne ? $"db:0@{Old}" : null, new() { Outcome = outcome, IsSilent = isSilent });
+        var ran = await Run.OrchAsync(Deploy(keys: "build: {dockerfile_inline: FROM scratch}"));
+        Assert.Equal((builds ? 0 : 1, builds), (ran.Code, HasBuilt()));
+    }
+
+    private bool HasBuilt() => engine.Calls.Exists(call => call.Call.StartsWith("POST /build", StringComparison.Ordinal));
+
+    private void Respond<T>(string call, Func<T> value) =>
+        engine.On(call, async (http, _) => await http.Response.Body.WriteAsync(ModelJson.Write(value())));
+
+    private ServiceSpec Spec(string name, params Mount[] mounts) =>
+        new() { Name = name, TaskTemplate = new() { ContainerSpec = new() { Image = deployed!, Mounts = mounts } } };
+
+    private string[] Deploy(string top = "", string keys = "", string flag = "")
+    {
+        File.WriteAllText(folder["stack.yml"], $"{top}\nservices:\n  db: &db\n    image: db:1\n    {keys}\n  cron: *db\n");
+        string[] flags = flag.Length == 0 ? [] : [flag];
+        return ["-H", $"unix://{engine.Socket}", "stack", "deploy", "-d", "-c", folder["stack.yml"], .. flags, "app"];
+    }
+
+    /// <summary>Null if no stack was sent.</summary>
+    private string? Sent()
+    {
+        if (engine.Calls.Find(call => call.Call.StartsWith("PUT ", StringComparison.Ordinal)).Body is not { } body)
+            return null;
+        var images = ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(body)).Services
+            .Select(spec => spec.TaskTemplate.ContainerSpec!.Image);
+        return string.Join(' ', images).Replace($"db:1@{Old}", "old", StringComparison.Ordinal)
+            .Replace($"db:1@{New}", "new", StringComparison.Ordinal);
+    }
+}
