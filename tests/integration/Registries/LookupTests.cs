@@ -38,17 +38,7 @@ public sealed class LookupTests
         var config = registry.Put("""{"os":"linux","architecture":"s390x","config":{"Volumes":{"/data":{}}}}"""u8.ToArray());
         var manifest = new OciManifest { MediaType = MediaTypes.Manifest, Config = new() { Digest = config } };
         registry.Manifest = OciContentJson.OciManifest.Write(manifest);
-        var (digest, methods) = (Digests.Compute(SHA256.HashData(registry.Manifest)), new ConcurrentQueue<string>());
-        registry.Fault = (call, _) =>
-        {
-            if (call.Request.Url!.AbsolutePath.Contains("/manifests/", StringComparison.Ordinal))
-                methods.Enqueue(call.Request.HttpMethod);
-            if (call.Request.HttpMethod != "HEAD")
-                return Task.FromResult(false);
-            (call.Response.Headers["Docker-Content-Digest"], call.Response.ContentLength64) = (digest, 0);
-            call.Response.Close();
-            return Task.FromResult(true);
-        };
+        var (digest, methods) = (DigestOf(registry), RecordMethods(registry));
 
         Assert.Equal(digest, (await LookUpAsync(known: digest)).Digest);
         await LookUpAsync(known: null);
@@ -59,5 +49,37 @@ public sealed class LookupTests
         Assert.Equal(["HEAD", "HEAD", "GET", "HEAD"], methods);
 
         Task<ImageLookup> LookUpAsync(string? known) => host.Store.LookUpAsync(registry.Image, RegistryAuth.Anonymous, known, default);
+    }
+
+    [Fact]
+    public async Task The_pull_after_a_lookup_gets_no_manifest_again()
+    {
+        await using var registry = new FaultyRegistry();
+        using var host = await StoreFixture.StartAsync();
+        var methods = RecordMethods(registry);
+
+        var lookup = await host.Store.LookUpAsync(registry.Image, RegistryAuth.Anonymous, known: null, default);
+        await host.Store.Registries.PullAsync($"{registry.Image}@{lookup.Digest}", RegistryAuth.Anonymous, host, default);
+
+        Assert.Equal(["HEAD", "GET", "HEAD"], methods);
+    }
+
+    private static string DigestOf(FaultyRegistry registry) => Digests.Compute(SHA256.HashData(registry.Manifest));
+
+    /// <summary>Has the registry respond to HEAD, and returns the methods of its requests for manifests.</summary>
+    private static ConcurrentQueue<string> RecordMethods(FaultyRegistry registry)
+    {
+        var methods = new ConcurrentQueue<string>();
+        registry.Fault = (call, _) =>
+        {
+            if (call.Request.Url!.AbsolutePath.Contains("/manifests/", StringComparison.Ordinal))
+                methods.Enqueue(call.Request.HttpMethod);
+            if (call.Request.HttpMethod != "HEAD")
+                return Task.FromResult(false);
+            (call.Response.Headers["Docker-Content-Digest"], call.Response.ContentLength64) = (DigestOf(registry), 0);
+            call.Response.Close();
+            return Task.FromResult(true);
+        };
+        return methods;
     }
 }

@@ -12,6 +12,9 @@ namespace Orchestrator.Worker.Images.Registry;
 internal sealed record ImageDescription(Descriptor Manifest, ImmutableArray<Descriptor> Manifests, IReadOnlyList<string> Volumes)
 {
     internal ImmutableArray<OciPlatform> Platforms => [.. Manifests.Select(manifest => manifest.Platform).OfType<OciPlatform>()];
+
+    /// <summary>The index and the manifest that a registry has sent.</summary>
+    internal IReadOnlyList<RemoteManifest> Fetched { get; init; } = [];
 }
 
 /// <summary>
@@ -27,7 +30,9 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
     private const int Attempts = 3;
 
     /// <summary>Nothing says which digests are still in use, so the table begins again at this size.</summary>
-    private const int MaxDescriptions = 1024;
+    private const int MaxDescriptions = 256;
+
+    private const int MaxKeptManifestBytes = 64 << 10;
 
     /// <summary>By repository and digest: a repository could claim the digest of another one without having its content.</summary>
     private readonly ConcurrentDictionary<string, ImageDescription> descriptions = new(StringComparer.Ordinal);
@@ -83,6 +88,9 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
             ? VolumesOf(here.Here.Document)
             : FindLocal(reference)?.Volumes ?? (await DescribeAsync(reference, credentials, stop)).Volumes;
 
+    /// <summary>The manifests that a lookup has read for the digest in the name, so that its pull need not get them again.</summary>
+    internal IReadOnlyList<RemoteManifest> ListFetched(ImageReference name) => Recall(name, name.Digest)?.Fetched ?? [];
+
     private async Task<ImageLookup> AskAsync(Manifests manifests, ImageReference name, string? known, CancellationToken stop)
     {
         var digest = await manifests.DemandDigestAsync(stop);
@@ -107,14 +115,21 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
         Manifests manifests, RemoteManifest head, ImageReference name, CancellationToken stop)
     {
         if (!head.IsIndex)
-            return DescribeOne(head.Descriptor, await manifests.ConfigAsync(head, ImageJson.ImageDocument, stop));
+        {
+            var config = await manifests.ConfigAsync(head, ImageJson.ImageDocument, stop);
+            return DescribeOne(head.Descriptor, config) with { Fetched = Keep(head) };
+        }
+
         var index = head.Index(name.Familiar);
         var chosen = PlatformPlan.Find(index, Platforms.Host)
             ?? index.Manifests.FirstOrDefault(listed => listed is { IsIndex: false, Platform: null or { Os: HostPlatform.Os } });
-        var document = chosen is null
-            ? null
-            : await manifests.ConfigAsync(await manifests.GetAsync(chosen, stop), ImageJson.ImageDocument, stop);
-        return new(head.Descriptor, index.Manifests, VolumesOf(document));
+        if (chosen is null)
+            return new(head.Descriptor, index.Manifests, []);
+        var own = await manifests.GetAsync(chosen, stop);
+        var document = await manifests.ConfigAsync(own, ImageJson.ImageDocument, stop);
+        return new(head.Descriptor, index.Manifests, VolumesOf(document)) { Fetched = Keep(head, own) };
+
+        static RemoteManifest[] Keep(params RemoteManifest[] all) => Array.FindAll(all, one => one.Bytes.Length <= MaxKeptManifestBytes);
     }
 
     private ImageDescription? DescribeLocal(string reference)
@@ -140,7 +155,7 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
         return new(manifest, [manifest with { Platform = platform }], VolumesOf(document));
     }
 
-    private static IReadOnlyList<string> VolumesOf(ImageDocument? document) => [.. document?.Config?.Volumes?.Keys ?? []];
+    private static IReadOnlyList<string> VolumesOf(ImageDocument document) => [.. document.Config?.Volumes?.Keys ?? []];
 
     private static ImageLookup Found(ImageDescription image)
     {

@@ -20,6 +20,9 @@ internal sealed class ImagePull(
 
     internal PullOptions Choice { get; init; } = PullOptions.Default;
 
+    /// <inheritdoc cref="ImageLookups.ListFetched"/>
+    internal IReadOnlyList<RemoteManifest> Fetched { get; init; } = [];
+
     /// <summary>Returns the image's ID.</summary>
     internal async Task<string> RunAsync(ImageReference name, CancellationToken stop)
     {
@@ -32,6 +35,9 @@ internal sealed class ImagePull(
             return await NameAsync(known, name, digest, stop);
         }
 
+        // HEAD shows that the registry still gives the image to this caller, and is not counted as a pull.
+        if (Fetched.Count > 0 && session.Endpoint.Member is null && await manifests.DigestAsync(stop) == name.Digest)
+            manifests = new(session, name) { Fetched = Fetched };
         var head = await manifests.HeadAsync(stop);
         await signatures.DemandAsync(name, head.Descriptor.Digest, stop);
         Progress.Report(ProgressMessage.State($"Pulling from {name.Path}", name.Digest ?? name.Tag));

@@ -21,6 +21,9 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
 {
     private static readonly string[] accepted = [MediaTypes.Index, MediaTypes.DockerList, MediaTypes.Manifest, MediaTypes.DockerManifest];
 
+    /// <summary>Manifests that are not requested again.</summary>
+    internal IReadOnlyList<RemoteManifest> Fetched { get; init; } = [];
+
     private bool IsMembers => session.Endpoint.Member is not null;
 
     private string Subject => $"manifest for {name.Familiar}";
@@ -109,6 +112,8 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
 
     private async Task<RemoteManifest> GetAsync(string reference, string? digest, CancellationToken stop)
     {
+        if (Fetched.FirstOrDefault(known => known.Descriptor.Digest == digest) is { } fetched)
+            return fetched;
         using var response = await session.SendAsync(
             HttpMethod.Get, $"v2/{name.Path}/manifests/{reference}{(IsMembers ? $"?ns={name.Domain}" : "")}", Accept, stop);
         await session.CheckAsync(response, Subject, stop);

@@ -286,6 +286,7 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
                     Progress = progress,
                     Members = session.Endpoint is { Member: not null, Peer: null } ? members : null,
                     Choice = choice ?? PullOptions.Default,
+                    Fetched = Lookups.ListFetched(name),
                 }.RunAsync(name, stop), stop);
         }));
     }
