@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model.Engine;
@@ -20,6 +21,9 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
 {
     private static readonly string[] accepted = [MediaTypes.Index, MediaTypes.DockerList, MediaTypes.Manifest, MediaTypes.DockerManifest];
 
+    /// <summary>Manifests that are not requested again.</summary>
+    internal IReadOnlyList<RemoteManifest> Fetched { get; init; } = [];
+
     private bool IsMembers => session.Endpoint.Member is not null;
 
     private string Subject => $"manifest for {name.Familiar}";
@@ -41,7 +45,9 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
     /// <summary>As <see cref="DigestAsync"/>, but repeats the question while the registry is busy, and a refusal is an error.</summary>
     internal async Task<string?> DemandDigestAsync(CancellationToken stop)
     {
-        using var response = await session.SendAsync(HttpMethod.Head, $"v2/{name.Path}/manifests/{name.Tag}", Accept, stop);
+        using var response = await session.SendAsync(HttpMethod.Head, $"v2/{name.Path}/manifests/{name.Digest ?? name.Tag}", Accept, stop);
+        if (response.StatusCode is HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
+            return null;
         await session.CheckAsync(response, Subject, stop);
         return DigestIn(response);
     }
@@ -106,6 +112,8 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
 
     private async Task<RemoteManifest> GetAsync(string reference, string? digest, CancellationToken stop)
     {
+        if (Fetched.FirstOrDefault(known => known.Descriptor.Digest == digest) is { } fetched)
+            return fetched;
         using var response = await session.SendAsync(
             HttpMethod.Get, $"v2/{name.Path}/manifests/{reference}{(IsMembers ? $"?ns={name.Domain}" : "")}", Accept, stop);
         await session.CheckAsync(response, Subject, stop);
