@@ -211,15 +211,6 @@ public sealed partial class ManagerHost : IAsyncDisposable
     public IControl ControlFor(NodeId caller) =>
         new ControlService(cluster, managers, caller, options.Time, options.Logs.CreateLogger("Orchestrator.Manager.Roles"));
 
-    /// <inheritdoc cref="ImageReplicaWaiter.WaitAsync"/>
-    public Task<IReadOnlyList<string>> AwaitImageCopiesAsync(IEnumerable<string> services, INodeImages own, CancellationToken stop) =>
-        new ImageReplicaWaiter(cluster, options.NodeId, own, options.Time).WaitAsync(services, stop);
-
-    /// <inheritdoc cref="LostImageCheck.FindAsync"/>
-    public Task<IReadOnlyList<string>> FindLostImagesAsync(IEnumerable<string> names, CancellationToken stop) => options.Images is { } open
-        ? new LostImageCheck(cluster.Current, node => open(cluster.Current, node, peers.Channel(node))).FindAsync(names, stop)
-        : Task.FromResult<IReadOnlyList<string>>([]);
-
     internal RaftNode Raft => raft;
 
     /// <summary>Problems that the operator should look into.</summary>

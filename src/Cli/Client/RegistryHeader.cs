@@ -12,6 +12,10 @@ internal sealed record RegistryHeader(string Name, string Value)
     internal static RegistryHeader From(IReadOnlyDictionary<string, RegistryAuth> all) =>
         new(RegistryAuth.HeaderOfAll, RegistryAuth.ToHeader(all));
 
+    /// <summary>Credentials by registry for the pulls of one change. The cluster does not store them.</summary>
+    internal static RegistryHeader ForPulls(IReadOnlyDictionary<string, RegistryAuth> all) =>
+        new(RegistryAuth.HeaderOfPulls, RegistryAuth.ToHeader(all));
+
     /// <summary>The header as a line of HTTP.</summary>
     internal string Line => $"{Name}: {Value}\r\n";
 

@@ -141,6 +141,7 @@ internal sealed class LocalManager(
             SpaceGuard = CreateSpaceGuard(parts.Options),
             JournalProblem = () => manager.JournalProblem,
             AwaitImageCopies = (services, token) => manager.AwaitImageCopiesAsync(services, Images, token),
+            PullImages = manager.PullImagesAsync,
             FindLostImages = manager.FindLostImagesAsync,
         };
         Use(manager);

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
@@ -83,6 +84,10 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
 
     /// <summary>Waits until the built or loaded images of the named services are on a second node, and returns warnings.</summary>
     public Func<IEnumerable<string>, CancellationToken, Task<IReadOnlyList<string>>> AwaitImageCopies { get; init; } =
+        (_, _) => Task.FromResult<IReadOnlyList<string>>([]);
+
+    /// <summary>Has nodes pull the images that the cluster lacks and that have a login, and returns warnings.</summary>
+    public Func<ChangeImages, CancellationToken, Task<IReadOnlyList<string>>> PullImages { get; init; } =
         (_, _) => Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>Returns the built or loaded images among these that no node has any more.</summary>

@@ -14,7 +14,8 @@ namespace Orchestrator.Manager.Images;
 /// <param name="Volumes">The volumes with standbys whose users run it.</param>
 internal sealed record ImageUsers(IReadOnlyCollection<ServiceId> Services, IReadOnlyCollection<string> Volumes, bool IsInStackHistory)
 {
-    internal bool NeedsRecord(ReplicatedImage image) => Volumes.Count > 0 || (image.IsLocal && (Services.Count > 0 || IsInStackHistory));
+    internal bool NeedsRecord(ClusterState state, ReplicatedImage image) =>
+        Volumes.Count > 0 || ((Services.Count > 0 || IsInStackHistory) && (image.IsLocal || PulledImages.Contains(state, image)));
 }
 
 /// <summary>
@@ -81,7 +82,7 @@ internal sealed record ImageReplicaPlan(IReadOnlyList<(NodeId Node, ImageFetchRe
     }
 
     /// <summary>All nodes, from one that the repository decides. So its versions, which share layers, go to the same node.</summary>
-    private static IEnumerable<Node> Rotated(ClusterState state, string image)
+    internal static IEnumerable<Node> Rotated(ClusterState state, string image)
     {
         var repository = ImageReference.TryParse(image, out var name, out _) ? name!.Repository : image;
         var first = new NodeId(IdText.Cluster(SHA256.HashData(Encoding.UTF8.GetBytes(repository)).AsSpan(0, 17)));

@@ -11,10 +11,7 @@ namespace Orchestrator.Manager.Images;
 /// <summary>Decides whether a node may get an image from a worker, and which nodes it asks.</summary>
 public static class ImageSourcePlan
 {
-    private const int MaxPeers = 5;
-
-    /// <summary>Every task of a service may ask, so one query does not read all of them.</summary>
-    private const int MaxTasks = 256;
+    internal const int MaxPeers = 5;
 
     /// <summary>Null if the node is a worker that needs the image for no task, no command, no standby and no second copy.</summary>
     public static ImageLocations? Locate(ClusterState state, ImageLocationQuery query)
@@ -30,27 +27,29 @@ public static class ImageSourcePlan
             select use.Service.Id;
         var ofCommands = OneOffPermit.OnNode(state, node).Where(permit => permit.Image == image).Select(permit => permit.ServiceId);
         var services = ofTasks.Union(ofStandbys).Union(ofCommands).ToList();
-        return services.Count > 0 || state.NodeIndex.Managers.ContainsKey(node)
-            || (state.Images.TryGetValue(image, out var record) && ImageReplicaPlan.Candidates(state, record).Contains(node))
-            ? Plan(state, image, services)
-            : null;
+        var record = state.Images.GetValueOrDefault(image) ?? new(image);
+        var isPulled = PulledImages.Contains(state, record);
+        if (services.Count == 0 && isPulled)
+            services = PulledImagePlan.ListServices(state, record, node);
+        var isManager = state.NodeIndex.Managers.ContainsKey(node);
+        if (services.Count == 0 && !isManager && !ImageReplicaPlan.Candidates(state, record).Contains(node))
+            return null;
+        return isPulled && state.Nodes.TryGetValue(node, out var asking)
+            ? PullQueuePlan.Plan(state, record, services, asking)
+            : Plan(state, image, services);
     }
 
     /// <summary>The image's holders, and then the nodes on which tasks of these services have run it.</summary>
     internal static ImageLocations Plan(ClusterState state, string image, IEnumerable<ServiceId> services)
     {
         var record = state.Images.GetValueOrDefault(image);
-        var ofTasks = services.SelectMany(state.Tasks.OfService).Take(MaxTasks)
-            .Where(task => (task.RunningSince is not null || task.Status.State is TaskState.Ready or TaskState.Complete)
-                && ImageNames.All(task.Spec).Contains(image))
-            .Select(task => task.NodeId);
-        var peers =
-            from id in (record?.Holders ?? []).Union(ofTasks)
-            let node = state.Nodes.GetValueOrDefault(id)
-            where CanServe(node)
-            select new ImagePeer(id, WireGuardNodes.DialAddress(node) ?? "") { IsManager = node.ManagerStatus is not null };
+        var peers = (record?.Holders ?? []).Union(new ImageTasks(state, image, services).Prepared.Select(task => task.NodeId))
+            .Select(state.Nodes.GetValueOrDefault).OfType<Node>().Where(CanServe).Select(Describe);
         return new() { Peers = [.. peers.Take(MaxPeers)], ImageId = record?.ImageId };
     }
+
+    internal static ImagePeer Describe(Node node) =>
+        new(node.Id, WireGuardNodes.DialAddress(node) ?? "") { IsManager = node.ManagerStatus is not null };
 
     /// <summary>Whether other nodes can call this one about its images.</summary>
     internal static bool CanServe(Node? node) =>

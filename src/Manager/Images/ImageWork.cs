@@ -19,6 +19,12 @@ internal sealed class ImageWork
 
     private static readonly Backoff Retry = new() { First = TimeSpan.FromSeconds(10), Max = TimeSpan.FromMinutes(5) };
 
+    /// <summary>The time for new tasks to get their nodes before a pulled image is copied, and between looks at their pulls.</summary>
+    private static readonly TimeSpan CopyDelay = TimeSpan.FromSeconds(3);
+
+    /// <summary>A deploy records the images that it has pulled before it stores the services that name them.</summary>
+    private static readonly TimeSpan RecordGrace = TimeSpan.FromMinutes(1);
+
     private const int MaxChecks = 8, MaxFetches = 8, MaxBatch = 500, MaxReasonLength = 400;
 
     private readonly ImageDemand demand = new();
@@ -39,6 +45,12 @@ internal sealed class ImageWork
     /// <summary>The images that lack a copy, which any new node may take.</summary>
     private readonly HashSet<string> lacking = new(StringComparer.Ordinal);
 
+    /// <summary>The time of the next copy of each pulled image that lacks one.</summary>
+    private readonly Dictionary<string, DateTimeOffset> copyTimes = new(StringComparer.Ordinal);
+
+    /// <summary>The time until which each new record of a pulled image stays although nothing names it.</summary>
+    private readonly Dictionary<string, DateTimeOffset> graces = new(StringComparer.Ordinal);
+
     private ClusterState state = ClusterState.Empty;
     private DateTimeOffset nextCheck;
 
@@ -54,6 +66,8 @@ internal sealed class ImageWork
             byNode.SetSubjects(name, image?.Nodes ?? []);
             if (image?.Holders.Count < old?.Holders.Count)
                 Search(name);
+            if (old is null && image is { IsLocal: false })
+                graces[name] = now + RecordGrace;
         }
 
         foreach (var image in demand.Follow(before, state))
@@ -63,16 +77,10 @@ internal sealed class ImageWork
                 Search(image);
         }
 
-        // A rollback makes the image of an old version essential again.
-        dirty.UnionWith(
-            state.Services.ChangesSince(before.Services).SelectMany(change => demand.NamedBy(change.Key)).Where(lacking.Contains));
-        foreach (var (id, old, node) in state.Nodes.ChangesSince(before.Nodes))
-        {
-            if (node is null || ImageSourcePlan.CanServe(old) != ImageSourcePlan.CanServe(node)
-                || before.NodeIndex.Managers.ContainsKey(id) != state.NodeIndex.Managers.ContainsKey(id))
-                FollowNode(id);
-        }
-
+        // A rollback makes the image of an old version essential again, and a new spec may allow other nodes.
+        foreach (var (id, old, service) in state.Services.ChangesSince(before.Services))
+            dirty.UnionWith(demand.NamedBy(id).Where(image => lacking.Contains(image) || old?.SpecVersion != service?.SpecVersion));
+        FollowNodes(before);
         foreach (var image in state.RegistryLogins.ChangesSince(before.RegistryLogins).SelectMany(login => demand.NamedBy(login.Key)))
         {
             dirty.Add(image);
@@ -92,13 +100,13 @@ internal sealed class ImageWork
         var changes = new List<ImageObservation>();
         while (changes.Count < MaxBatch && observed.TryDequeue(out var seen))
         {
-            if (ImageSteps.Merge(state, seen) is { } image && demand.UsersOf(seen.Image).NeedsRecord(image))
+            if (ImageSteps.Merge(state, seen) is { } image && demand.UsersOf(seen.Image).NeedsRecord(state, image))
                 changes.Add(seen);
         }
 
         var ended = released.Take(MaxBatch).ToList();
         released.ExceptWith(ended);
-        ended.RemoveAll(name => !state.Images.TryGetValue(name, out var image) || demand.UsersOf(name).NeedsRecord(image));
+        ended.RemoveAll(name => !state.Images.TryGetValue(name, out var image) || demand.UsersOf(name).NeedsRecord(state, image));
         return changes.Count + ended.Count == 0 ? null : new() { At = now, Observations = changes, Released = ended };
     }
 
@@ -172,21 +180,88 @@ internal sealed class ImageWork
     {
         var (image, users) = (state.Images.GetValueOrDefault(name) ?? new(name), demand.UsersOf(name));
         lacking.Remove(name);
-        if (!users.NeedsRecord(image))
+        copyTimes.Remove(name, out var copyTime);
+        if (!users.NeedsRecord(state, image))
         {
-            if (state.Images.ContainsKey(name))
-                released.Add(name);
+            Release(name, now);
             return [];
         }
 
+        graces.Remove(name);
         if (ImageReplicaPlan.LacksCopy(state, image))
             lacking.Add(name);
         var plan = lacking.Contains(name) && demand.IsOfOldVersion(state, name) && !ImageReplicaPlan.HasLostHolder(state, image)
             ? new([], [.. image.Failures.Select(failure => failure.Node)])
-            : ImageReplicaPlan.Plan(state, image, users, node => delays.GetValueOrDefault((name, node)).Until > now);
-        foreach (var node in plan.Forget)
+            : ImageReplicaPlan.Plan(state, image, users, node => IsDelayed(name, node, now));
+        var pulled = PlanPulled(image, users, copyTime, now);
+        foreach (var node in plan.Forget.Except(pulled?.Candidates ?? []))
             observed.Enqueue(new(name, node));
-        return plan.Fetch;
+        return pulled is null ? plan.Fetch : [.. plan.Fetch.Concat(pulled.Fetch).DistinctBy(fetch => fetch.Node)];
+    }
+
+    /// <summary>Null unless the image is a registry's, and a node could take a copy that it lacks.</summary>
+    /// <param name="copyTime">The default value if it has lacked none so far.</param>
+    private PulledImagePlan? PlanPulled(ReplicatedImage image, ImageUsers users, DateTimeOffset copyTime, DateTimeOffset now)
+    {
+        if (!PulledImages.Contains(state, image))
+            return null;
+        var services = users.Services.Order().Select(id => state.Services[id]).ToList();
+        var isWanted = state.Nodes.Count > 1 && !demand.IsOfOldVersion(state, image.Name);
+        var shortages = isWanted ? PulledImagePlan.ListShortages(state, image, services.ConvertAll(service => service.Spec)) : [];
+        if (!isWanted || shortages.Count > 0 || !ImageReplicaPlan.HasTwoCopies(state, image))
+            lacking.Add(image.Name);
+        shortages.RemoveAll(shortage => shortage.Candidates.Count == 0);
+        if (shortages.Count == 0)
+            return null;
+        var plan = PulledImagePlan.Plan(state, image, services, shortages, node => IsDelayed(image.Name, node, now));
+        var isDue = copyTime != default && copyTime <= now;
+        if (copyTime == default || (isDue && plan.IsWaiting))
+            retries.Enqueue(image.Name, copyTime = now + CopyDelay);
+        copyTimes[image.Name] = copyTime;
+        return isDue ? plan : plan with { Fetch = [] };
+    }
+
+    private bool IsDelayed(string image, NodeId node, DateTimeOffset now) => delays.GetValueOrDefault((image, node)).Until > now;
+
+    private void Release(string name, DateTimeOffset now)
+    {
+        if (graces.TryGetValue(name, out var until) && until > now)
+        {
+            retries.Enqueue(name, until);
+            return;
+        }
+
+        graces.Remove(name);
+        if (state.Images.ContainsKey(name))
+            released.Add(name);
+    }
+
+    private void FollowNodes(ClusterState before)
+    {
+        var concernsAll = PulledImages.AreKept(state) != PulledImages.AreKept(before);
+        var hasOtherPlacement = false;
+        foreach (var (id, old, node) in state.Nodes.ChangesSince(before.Nodes))
+        {
+            if (node is null || ImageSourcePlan.CanServe(old) != ImageSourcePlan.CanServe(node)
+                || before.NodeIndex.Managers.ContainsKey(id) != state.NodeIndex.Managers.ContainsKey(id))
+                FollowNode(id);
+            if (node is not { Status.State: NodeState.Ready })
+                continue;
+            var (isNew, isEdited) = (old?.Status.State != NodeState.Ready, old is not null && !ReferenceEquals(old.Spec, node.Spec));
+            hasOtherPlacement |= isNew || isEdited;
+
+            // It may be the first node of its architecture that could run an image.
+            concernsAll = concernsAll
+                || (isNew && !before.Nodes.Values.Any(other => other.Status.State == NodeState.Ready && IsAlike(other, node)))
+                || (isEdited && !state.Nodes.Values.All(other => IsAlike(other, node)));
+        }
+
+        if (concernsAll)
+            dirty.UnionWith(demand.Images);
+        else if (hasOtherPlacement)
+            dirty.UnionWith(lacking);
+
+        static bool IsAlike(Node a, Node b) => PulledImages.ArchitectureOf(a) == PulledImages.ArchitectureOf(b);
     }
 
     /// <summary>The node has come, gone or changed its role. One that is back may have another disk.</summary>

@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.State;
 /// <summary>A node's last attempt to get an image has failed.</summary>
 internal sealed record ImageFailure(NodeId Node, string Reason);
 
-/// <summary>The locations of an image that no registry has, or that the standby of a volume needs.</summary>
+/// <summary>The locations of an image that services, their histories or the standbys of volumes need.</summary>
 /// <param name="Name">As tasks get it: with its digest, if the service has one.</param>
 internal sealed record ReplicatedImage(string Name)
 {
@@ -15,6 +15,9 @@ internal sealed record ReplicatedImage(string Name)
 
     /// <summary>A manager has built it. It then belongs to the stacks that deploy it, unlike an image that was loaded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsBuilt { get; init; }
+
+    /// <summary>It was pulled with the login of a deploy, and its registry does not give it without one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPrivate { get; init; }
 
     /// <summary>The image's ID on the manager that built or loaded it. A copy from a worker can be verified by it.</summary>
     public string? ImageId { get; init; }

@@ -16,6 +16,12 @@ public static class RegistryHeaders
     public static IReadOnlyDictionary<string, RegistryAuth> AllRegistryCredentials(this ApiRequest request) =>
         Read(request, RegistryAuth.HeaderOfAll, RegistryAuth.AllFromHeader) ?? new Dictionary<string, RegistryAuth>();
 
+    /// <summary>Credentials by registry for the pulls of a change: those that are not stored, or else those that a deploy stores.</summary>
+    public static IReadOnlyDictionary<string, RegistryAuth> PullCredentials(this ApiRequest request) =>
+        Read(request, RegistryAuth.HeaderOfPulls, RegistryAuth.AllFromHeader) is { Count: > 0 } own
+            ? own
+            : request.AllRegistryCredentials();
+
     private static T? Read<T>(ApiRequest request, string header, Func<string?, T> read) where T : class
     {
         try

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
@@ -26,6 +27,9 @@ public sealed record HeldImage(string Name, string Id)
 
     /// <summary>The name is that of an index, and the node has only its own platform's image.</summary>
     public bool IsPartial { get; init; }
+
+    /// <summary>Its registry does not give it without a login. Set only for <see cref="ImageFetchRequest.ChecksAccess"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPrivate { get; init; }
 }
 
 /// <summary>Makes a node download an image for which it has no task.</summary>
@@ -35,6 +39,12 @@ public sealed record ImageFetchRequest(string Image)
     public ImageLocations? From { get; init; }
 
     public RegistryAuth? Login { get; init; }
+
+    /// <summary>The node gets a registry's image only as the cluster's copy, and removes it when no history names it.</summary>
+    public bool IsCopy { get; init; }
+
+    /// <summary>The node also finds out whether the registry gives the image without a login.</summary>
+    public bool ChecksAccess { get; init; }
 }
 
 /// <summary>Asks a manager where a node can get an image.</summary>
@@ -47,6 +57,9 @@ public sealed record ImageLocations
 
     /// <summary>The image's ID, if a manager has confirmed one.</summary>
     public string? ImageId { get; init; }
+
+    /// <summary>The number of nodes that get the image before the node that has asked; zero: it need not wait.</summary>
+    public int Position { get; init; }
 }
 
 /// <summary>A node that has an image, with the address of its cluster port.</summary>

@@ -17,6 +17,8 @@ public sealed class NodeImages(
     ImageStore store, Func<ImmutableArray<RegistryEndpoint>> managers, Func<string, CancellationToken, Task<ImageLocations>> locate)
     : INodeImages
 {
+    private static readonly TimeSpan AccessCheckTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The images without a tag that were pulled by a digest. The copies that this node holds are among them.</summary>
     public static IReadOnlyCollection<string> ListCopies(ImageStore images) =>
         [.. images.Content.List().Where(image => image.RepoTags.IsEmpty).SelectMany(image => image.RepoDigests)];
@@ -33,11 +35,14 @@ public sealed class NodeImages(
                 await store.Registries.PullFromPeersAsync(request.Image, from, new() { AllPlatforms = true }, stop);
             else if (held is null)
                 await PullAsync(request.Image, request.Login ?? RegistryAuth.Anonymous, stop);
-            if (request.From is not null && store.Content.Find(request.Image) is { } stored)
+            var isOnlyForCluster = request.From is not null || (request.IsCopy && held is null);
+            if (isOnlyForCluster && store.Content.Find(request.Image) is { } stored)
                 store.Content.Deployed.MarkUsed(stored.Id);
-            return Describe(request.Image) is { } copy && !(copy.IsPartial && request.From is not null)
-                ? copy
-                : throw ImageException.NotFound(request.Image);
+            if (Describe(request.Image) is not { } copy || (copy.IsPartial && request.From is not null))
+                throw ImageException.NotFound(request.Image);
+
+            // If the registry does not say, an image that the login has just brought counts as private.
+            return request.ChecksAccess ? copy with { IsPrivate = await IsPrivateAsync(request.Image, stop) ?? held is null } : copy;
         }
         catch (Exception failure) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(failure))
         {
@@ -49,9 +54,52 @@ public sealed class NodeImages(
     internal static bool IsPartial(ImageStore images, StoredImage image, ImageReference name) =>
         name.Digest is { } digest && digest != image.Manifest.Digest && images.Content.Blobs.Has(digest);
 
-    /// <summary>Asks the managers, then the image's registry, and then the nodes that have it.</summary>
+    /// <summary>Asks the managers, then the workers that have the image or are about to get it, and then its registry.</summary>
     /// <exception cref="ImageException">It has the registry's fault, which decides the delay and the advice.</exception>
     internal async Task PullAsync(string image, RegistryAuth credentials, CancellationToken stop)
+    {
+        if (!await TryMembersAsync(image, stop))
+            await PullFromAnyAsync(image, credentials, stop);
+        if (store.Content.Find(image) is { } pulled && IsBuilt(pulled))
+            store.Content.Deployed.MarkUsed(pulled.Id);
+    }
+
+    /// <summary>False if no worker has the image, or if the members have failed. The pull that follows reports their errors.</summary>
+    private async Task<bool> TryMembersAsync(string image, CancellationToken stop)
+    {
+        // A tag may have moved in its registry, and only a registry has signatures.
+        if (!ImageReference.TryParse(image, out var name, out _) || name!.Digest is null || PathMounts.IsImageName(image)
+            || store.Registries.DemandsSignature(name))
+            return false;
+        var found = await locate(image, stop);
+        if (found.Position == 0 && !IsOnlyOnWorkers(found))
+            return false;
+
+        // No record names the manager of an image that it has just built.
+        if (await SucceedsAsync(() => store.Registries.PullFromManagersAsync(image, managers(), stop)))
+            return true;
+        found = await PullQueue.WaitAsync(found, () => locate(image, stop), store.Registries.Host.Time, stop);
+        return IsOnlyOnWorkers(found)
+            && await SucceedsAsync(() => store.Registries.PullFromPeersAsync(image, found, PullOptions.Default, stop));
+
+        static bool IsOnlyOnWorkers(ImageLocations from) => from.Peers.Count > 0 && !from.Peers.Any(peer => peer.IsManager);
+
+        static async Task<bool> SucceedsAsync(Func<Task> pull)
+        {
+            try
+            {
+                await pull();
+                return true;
+            }
+            catch (ImageException)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>Asks the managers, then the image's registry, and then the nodes that have it by then.</summary>
+    private async Task PullFromAnyAsync(string image, RegistryAuth credentials, CancellationToken stop)
     {
         try
         {
@@ -76,9 +124,21 @@ public sealed class NodeImages(
                 throw new ImageException(first.Fault, message, first) { RetryAfter = first.RetryAfter };
             }
         }
+    }
 
-        if (store.Content.Find(image) is { } pulled && IsBuilt(pulled))
-            store.Content.Deployed.MarkUsed(pulled.Id);
+    /// <summary>Whether the registry refuses the image without a login; null if it does not say.</summary>
+    private async Task<bool?> IsPrivateAsync(string image, CancellationToken stop)
+    {
+        using var deadline = new Deadline(AccessCheckTimeout, store.Registries.Host.Time, stop);
+        try
+        {
+            await store.Registries.DemandAvailableAsync(ImageReference.Parse(image), [], deadline.Token);
+            return false;
+        }
+        catch (Exception failure) when (failure is ImageException or OperationCanceledException && !stop.IsCancellationRequested)
+        {
+            return failure is ImageException { Fault: ImageFault.Denied or ImageFault.NotFound } ? true : null;
+        }
     }
 
     private static string Explain(Exception failure, string image) =>

@@ -38,8 +38,11 @@ public sealed class ServiceTests : IAsyncLifetime
 
         (await RunAsync(client, null, "service", "create", "-d", "--name", "web", "--restart-delay", "100ms", Box, "sleep", "1000"))
             .Succeeded();
-        await Shell.EventuallyAsync("a refusal with the registry's words", () => host.OrchAsync("service", "ps", "--no-trunc", "web"),
-            r => r.Output.Contains($"registry {registry.Address} answered unauthorized: authentication required", StringComparison.Ordinal));
+        // The docker CLI sends its login only with the flag.
+        var expected = client == "orch" ? "Running " : $"registry {registry.Address} answered unauthorized: authentication required";
+        await Shell.EventuallyAsync(
+            expected, () => host.OrchAsync("service", "ps", "--no-trunc", "web"),
+            r => r.Output.Contains(expected, StringComparison.Ordinal));
         (await RunAsync(client, null, "service", "update", "-d", "--with-registry-auth", "--image", Box, "web")).Succeeded();
         await RunsAsync("web");
 

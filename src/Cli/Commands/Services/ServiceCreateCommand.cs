@@ -44,7 +44,9 @@ internal static class ServiceCreateCommand
             spec = await routes.ApplyAsync(call, spec, stop);
             if (!call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(call.Get(image), stop));
-            var asked = call.Get(auth) ? RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop)) : null;
+            var asked = call.Get(auth)
+                ? RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop))
+                : await call.PullCredentialsAsync([call.Get(image)], stop);
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet) };
             var reply = await new LossPrompt(call, call.Get(force)).SendAsync(
                 "/services/create", path => call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, path, spec, stop, asked), stop);

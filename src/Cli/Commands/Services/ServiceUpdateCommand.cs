@@ -58,9 +58,10 @@ internal static class ServiceUpdateCommand
             spec = AutoscaleFlags.KeepCount(service, await routes.ApplyAsync(call, spec, stop), flags.StatesReplicas(call));
             if (call.Get(image) is { } wanted && !call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(wanted, stop));
+            string[] pulled = call.Has(image) || call.Get(force) ? [spec.TaskTemplate.ContainerSpec!.Image] : [];
             var asked = call.Get(auth)
                 ? RegistryHeader.From(await call.CredentialsAsync(spec.TaskTemplate.ContainerSpec!.Image, stop))
-                : null;
+                : await call.PullCredentialsAsync(pulled, stop);
             await SendAsync(call, service, spec, stop, asked);
             await call.Shell.Out.WriteLineAsync(call.Get(name));
             return call.Get(detach) ? 0 : await wait.WaitAsync([service.Id.Value], $"orch service ps {spec.Name}", stop);

@@ -18,7 +18,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// Prepares the images of a stack's services: builds them, pins them to digests, and adds the credentials that nodes need.
 /// </summary>
 /// <param name="resolve"><c>always</c>, <c>changed</c> or <c>never</c>.</param>
-/// <param name="sendsCredentials">Send the user's credentials for the images' registries to the nodes.</param>
+/// <param name="sendsCredentials">The cluster stores the user's credentials for the images' registries.</param>
 internal sealed class StackImages(Invocation call, string resolve, bool sendsCredentials)
 {
     /// <summary>The results of the builds by the image's name. Null: the daemon reported none, or a dry run skipped the build.</summary>
@@ -141,11 +141,11 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
                 .Select(s => ("unresolved", (string?)StackConversion.NameOf(s, stack))),
         ]);
 
-    /// <summary>Null if no credentials are sent.</summary>
+    /// <summary>The credentials that the cluster stores, or else those for the pulls of this deploy; null if there are none.</summary>
     internal async Task<RegistryHeader?> CredentialsAsync(StackSpec spec, CancellationToken stop)
     {
         if (!sendsCredentials)
-            return null;
+            return await call.PullCredentialsAsync(spec.Services.Select(s => s.TaskTemplate.ContainerSpec!.Image), stop);
         var all = new Dictionary<string, RegistryAuth>(StringComparer.Ordinal);
         foreach (var registry in spec.Services.Select(s => RegistryCalls.Name(s.TaskTemplate.ContainerSpec!.Image).Domain)
             .Distinct(StringComparer.Ordinal))

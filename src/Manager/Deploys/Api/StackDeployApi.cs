@@ -37,6 +37,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var (warnings, adoption) = (new List<string>(), new LocalNetworkAdoption(host));
         var (deploy, mounts) = await ReadAsync(request, adoption, warnings);
         var planned = new PlannedRequest(access, request, deploy) { Mounts = mounts };
+        if (await new PullLogins(request).PullAsync(access, planned, deploy.Spec.Services, warnings))
+            planned = new(access, request, deploy = deploy with { At = access.Now }) { Mounts = mounts };
         var present = planned.Before.Deploys.GetValueOrDefault(deploy.Name)?.Status;
         var reply = Unchanging(planned, deploy) is { } same
             ? await RepeatAsync(request, deploy with { Effects = planned.ListEffects() }, planned.Complete(same))
@@ -128,7 +130,10 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var state = access.State;
         if (request.Deployer is { } deployer)
             deploy = new DeployerSpecPlan(state, deployer.Spec, warnings).Adjust(deploy);
-        var tags = new TagResolver(state, pin, warnings) { Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec };
+        var tags = new TagResolver(state, new PullLogins(request).AddTo(pin), warnings)
+        {
+            Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec,
+        };
         var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
         deploy = GuessedDependencies.Keep(state, await tags.ResolveAsync(deploy, request.Stop));
         return (deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) }, mounts);

@@ -32,7 +32,7 @@ internal static class ImageSteps
         var isManager = state.NodeIndex.Managers.ContainsKey(seen.Node);
         // Nothing could verify a worker's image of a mere tag, so it is not spread.
         var isOrigin = seen.Held is { IsLocal: true } && (isManager || seen.Image.Contains('@', StringComparison.Ordinal));
-        var next = old with { IsLocal = old.IsLocal || isOrigin };
+        var next = old with { IsLocal = old.IsLocal || isOrigin, IsPrivate = old.IsPrivate || seen.Held is { IsPrivate: true } };
         if (isOrigin && isManager)
             next = next with { ImageId = old.ImageId ?? seen.Held!.Id, IsBuilt = old.IsBuilt || seen.Held!.IsBuilt };
         var holds = seen.Held is { } held && !(held.IsPartial && next.IsLocal);

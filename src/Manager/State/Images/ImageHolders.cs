@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Images;
 
-/// <summary>Counts the copies of the images that no registry has.</summary>
+/// <summary>Counts the copies of images.</summary>
 public static class ImageHolders
 {
     /// <summary>The images that services or their histories name, and that no registry and no other ready node has.</summary>

@@ -13,7 +13,8 @@ internal static class ImageProblems
     internal static IEnumerable<(string Subject, string Message)> List(ClusterState state)
     {
         var single = state.Images.Values.Where(image => image.Failures.Count > 0)
-            .Select(image => (Subject: SubjectOf(state, image.Name), Message: DescribeSingleCopy(state, image)));
+            .Select(image => (
+                Subject: SubjectOf(state, image.Name), Message: DescribeSingleCopy(state, image) ?? DescribePulled(state, image)));
         // A pass over the services, only while an image is lost.
         var services = state.Images.Values.Any(image => image is { IsLocal: true, Holders: [] }) ? state.ServiceIndex.ByName.Values : [];
         return services.Select(service => (Subject: $"image of {service.Spec.Name}", Message: DescribeLoss(state, service))).Concat(single)
@@ -42,6 +43,27 @@ internal static class ImageProblems
             ? $"node {VolumeReasons.Hostname(state, first.Node)} could not take a copy ({first.Reason})"
             : "no other node has taken a copy yet";
         return ImageNames.DescribeOnlyOn(state, image.Name, $"node {VolumeReasons.Hostname(state, only.Id)}") + $": {reason}";
+    }
+
+    /// <summary>Null unless a node has failed to take a missing copy of a pulled image. A standby has a problem of its own.</summary>
+    private static string? DescribePulled(ClusterState state, ReplicatedImage image)
+    {
+        var failure = image.Failures.FirstOrDefault(one => state.Nodes.ContainsKey(one.Node) && !IsStandby(one.Node));
+        if (image.IsLocal || failure is null)
+            return null;
+        var (name, node) = (ImageNames.Shorten(image.Name), VolumeReasons.Hostname(state, failure.Node));
+        var architecture = PulledImages.ArchitectureOf(state.Nodes[failure.Node]);
+        return PulledImages.ListHolders(state, image, architecture).ToList() switch
+        {
+            [] => $"no {architecture} node has the image {name}: node {node} could not pull it ({failure.Reason}). "
+                + "If its registry needs a login, run \"orch login\" and deploy again",
+            [var only] => $"the image {name} is only on node {VolumeReasons.Hostname(state, only.Id)}, so a failover needs its registry: "
+                + $"node {node} could not take a copy ({failure.Reason})",
+            _ => null,
+        };
+
+        bool IsStandby(NodeId id) => state.VolumeIndex.OnNode(id).Select(volume => state.Volumes[volume])
+            .Any(volume => volume.Standbys.Contains(id) && ImageNames.For(state, volume).Any(use => use.Image == image.Name));
     }
 
     private static string SubjectOf(ClusterState state, string image) =>

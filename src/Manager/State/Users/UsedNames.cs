@@ -39,7 +39,10 @@ internal sealed class UsedNames
         }
 
         if (!scope.IsInApply)
+        {
             AddEarlierImages(scope);
+            AddPrivateImages(scope);
+        }
     }
 
     internal bool IsOwnDigest(string digest) => own.Contains($"digest {digest}");
@@ -86,6 +89,22 @@ internal sealed class UsedNames
         own.UnionWith(deployed.Where(parts => parts.Length == 2 && ImageReference.TryParse(parts[0], out var image, out _)
             && (built.Exists(owner => owner.Name == image!.FamiliarRepository) || ImagePolicy.IsOwn(scope, image!)))
             .Select(parts => $"digest {parts[1]}"));
+    }
+
+    /// <summary>The login of a deploy is not stored, so only the image's record says that other stacks have needed one.</summary>
+    private void AddPrivateImages(DeployerScope scope)
+    {
+        var state = scope.State;
+        if (!state.Images.Values.Any(record => record.IsPrivate))
+            return;
+        var stacks = ImageNames.ListStacks(state).Where(stack => !scope.User.HasStack(stack));
+        var foreign = state.Services.Values.Where(service => !scope.User.Owns(service.Spec.Labels))
+            .SelectMany(service => ImageNames.For(state, service)).Concat(stacks.SelectMany(stack => ImageNames.ForStack(state, stack)));
+        foreach (var name in foreign.Where(name => state.Images.GetValueOrDefault(name) is { IsPrivate: true }))
+        {
+            if (ImageReference.TryParse(name, out var image, out _))
+                others.Add($"login {image!.Repository}");
+        }
     }
 
     private bool IsForeign(string key) => others.Contains(key) && !own.Contains(key);

@@ -73,6 +73,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Description.Boot", "Status.WentBack"],
     });
 
+    /// <summary>An older leader would drop the records of these images.</summary>
+    public static ClusterCapability PulledImageCopies { get; } = Add(new("a second copy of a pulled image", Release14, Managers)
+    {
+        StoredProperties = ["ReplicatedImage.IsPrivate", "Held.IsPrivate"],
+    });
+
     /// <summary>An older manager would write such data as absent, which means the stored data.</summary>
     public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 

@@ -17,6 +17,9 @@ public sealed record RegistryAuth
     /// <summary>The header of builds, with the credentials for every registry.</summary>
     public const string HeaderOfAll = "X-Registry-Config";
 
+    /// <summary>As <see cref="HeaderOfAll"/>, for the pulls of one change. No manager of any release stores them.</summary>
+    public const string HeaderOfPulls = "X-Orch-Pull-Auth";
+
     /// <summary>No credentials.</summary>
     public static RegistryAuth Anonymous { get; } = new();
 

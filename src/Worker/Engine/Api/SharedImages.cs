@@ -70,13 +70,27 @@ public sealed class SharedImages(ImageStore images)
     private async Task ManifestAsync(HttpContext http, string repository, string reference)
     {
         var name = $"{http.Request.Query["ns"]}/{repository}{(reference.Contains(':') ? '@' : ':')}{reference}";
-        if (!ImageReference.TryParse(name, out _, out _) || images.ManifestOf(name) is not { } manifest)
+        if (!ImageReference.TryParse(name, out var parsed, out _) || images.ManifestOf(name) is not { } manifest)
         {
             http.Response.StatusCode = StatusCodes.Status404NotFound;
             return;
         }
-        http.Response.ContentType = manifest.MediaType;
-        await SendAsync(http, manifest.Digest);
+
+        // With the index, the caller can prove its copy to further nodes.
+        var sendsIndex = parsed!.Digest is { } digest && digest != manifest.Digest
+            && await ListsAsync(digest, manifest, http.RequestAborted);
+        http.Response.ContentType = sendsIndex ? MediaTypes.Index : manifest.MediaType;
+        await SendAsync(http, sendsIndex ? parsed.Digest! : manifest.Digest);
+    }
+
+    /// <summary>Whether this host has the index, and its image with the manifest that the index names.</summary>
+    private async Task<bool> ListsAsync(string index, Descriptor manifest, CancellationToken stop)
+    {
+        await using var content = images.OpenContent(index);
+        if (content is null)
+            return false;
+        using var reader = new StreamReader(content);
+        return (await reader.ReadToEndAsync(stop)).Contains(manifest.Digest, StringComparison.Ordinal);
     }
 
     /// <summary>Sends the content from the beginning, or from the offset at which the client resumes a broken download.</summary>

@@ -74,15 +74,23 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
         name => ForPull(name, credentials) with
         {
             // Managers do not pass on signatures.
-            Endpoints = [.. TrustKey.For(name, host.Options.TrustRoot).IsEmpty ? managers : [], .. host.ForPull(name.Domain)],
+            Endpoints = [.. DemandsSignature(name) ? [] : managers, .. host.ForPull(name.Domain)],
             Host = host with { MaxRetryAfter = MaxTaskRetryAfter },
         },
         NoProgress.Progress, stop);
 
+    internal bool DemandsSignature(ImageReference name) => !TrustKey.For(name, host.Options.TrustRoot).IsEmpty;
+
+    /// <summary>Pulls an image from the first manager that has it. The caller has checked that it needs no signature.</summary>
+    internal Task PullFromManagersAsync(string reference, ImmutableArray<RegistryEndpoint> managers, CancellationToken stop) =>
+        managers.IsEmpty
+            ? throw ImageException.NotFound(reference)
+            : PullAsync(reference, _ => new(host, managers, [], RegistryAuth.Anonymous), NoProgress.Progress, stop);
+
     /// <summary>Pulls an image from the first of these nodes that has it.</summary>
     internal Task PullFromPeersAsync(string reference, ImageLocations from, PullOptions choice, CancellationToken stop)
     {
-        if (!TrustKey.For(ImageReference.Parse(reference), host.Options.TrustRoot).IsEmpty)
+        if (DemandsSignature(ImageReference.Parse(reference)))
             throw new ImageException(ImageFault.Denied, "this host demands a signature for it, which only a registry can give");
         ImmutableArray<RegistryEndpoint> peers = host.Members is { } connect ? [.. PeerImagePaths.Endpoints(reference, from, connect)] : [];
         return peers.IsEmpty

@@ -1,13 +1,10 @@
 using Orchestrator.Manager.Images;
 using Orchestrator.Manager.Leadership;
-using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Manager.Volumes.State;
-using Orchestrator.Manager.WhatIf;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
 
@@ -53,14 +50,6 @@ public sealed class ImageReplicaTests : ImageScene
 
         Update(One);
         Assert.Equal(2, ReadyCopies);
-    }
-
-    [Fact]
-    public void An_image_of_a_registry_gets_no_record_and_no_copy()
-    {
-        Disks[(Id(1), One)] = new(One, "sha256:id");
-        Deploy(Scene.Spec("app"), One);
-        Assert.Equal((0, 0), (State.Images.Count, Fetches.Count));
     }
 
     [Fact]
@@ -215,19 +204,5 @@ public sealed class ImageReplicaTests : ImageScene
         Cluster.Scene.Report(Volume, Volume.Status with { Standbys = [copy] });
     }
 
-    private void Update(string image, RegistryAuth? login = null)
-    {
-        var app = Cluster.Named("app");
-        var update = new UpdateService(app.Id, app.Version.Index, Scene.WithImage(app.Spec, image)) { At = Cluster.Scene.Now };
-        Assert.Null(Cluster.Do(update with { Registry = login }));
-        Settle();
-    }
-
-    private async Task<IEnumerable<string>> FailuresWithoutAsync(NodeId node)
-    {
-        var managers = new ManagersView(Id(4), Id(4), [new(new(4), Id(4), Votes: true, Reachable: true)]);
-        var report = await WhatIfRun.PredictAsync(
-            new(State, Cluster.Scene.Now, Cluster.Scene.Ids), new() { Lost = [node] }, managers, TestContext.Current.CancellationToken);
-        return report.Findings.Where(finding => finding.Verdict == WhatIfVerdict.Fails).Select(finding => finding.Message);
-    }
+    private Task<IEnumerable<string>> FailuresWithoutAsync(NodeId node) => PredictAsync(node, WhatIfVerdict.Fails);
 }

@@ -1,6 +1,9 @@
 using Orchestrator.Manager.Images;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.WhatIf;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
 
@@ -37,6 +40,23 @@ public abstract class ImageScene
         Settle();
     }
 
+    private protected void Update(string image, RegistryAuth? login = null)
+    {
+        var app = Cluster.Named("app");
+        var update = new UpdateService(app.Id, app.Version.Index, Scene.WithImage(app.Spec, image)) { At = Cluster.Scene.Now };
+        Assert.Null(Cluster.Do(update with { Registry = login }));
+        Settle();
+    }
+
+    private protected async Task<IEnumerable<string>> PredictAsync(NodeId lost, WhatIfVerdict verdict)
+    {
+        var (voter, stop) = (PlacementScene.Id(4), TestContext.Current.CancellationToken);
+        var managers = new ManagersView(voter, voter, [new(new(4), voter, Votes: true, Reachable: true)]);
+        var report = await WhatIfRun.PredictAsync(
+            new(State, Cluster.Scene.Now, Cluster.Scene.Ids), new() { Lost = [lost] }, managers, stop);
+        return report.Findings.Where(finding => finding.Verdict == verdict).Select(finding => finding.Message);
+    }
+
     private protected void Pass(int seconds)
     {
         for (var second = 0; second < seconds; second++)
@@ -54,6 +74,8 @@ public abstract class ImageScene
 
     private bool Turn(DateTimeOffset now)
     {
+        foreach (var task in State.Tasks.Scan().Where(task => task.Status.State == TaskState.Running))
+            Disks.TryAdd((task.NodeId, task.Spec.ContainerSpec!.Image), new(task.Spec.ContainerSpec.Image, "sha256:id"));
         Work.Follow(State, now);
         if (Write(now))
             return true;

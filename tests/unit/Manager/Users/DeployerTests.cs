@@ -251,6 +251,23 @@ public sealed class DeployerTests
     }
 
     [Fact]
+    public async Task A_login_that_was_not_stored_keeps_a_private_image_from_a_deployer_and_no_public_one()
+    {
+        var scene = await CreateAsync();
+        var (secret, open) = ("@sha256:" + new string('1', 64), "@sha256:" + new string('2', 64));
+        foreach (var (name, image) in new[] { ("pay", $"images.example/bank/pay:1{secret}"), ("db", $"images.example/db:1{open}") })
+        {
+            var seen = new ImageObservation(image, new("node-1")) { Held = new(image, "id") { IsPrivate = name == "pay" } };
+            scene.Do(new RecordImages { At = scene.Scene.Now, Observations = [seen] });
+            scene.Do(new CreateService(new(name), Scene.WithImage(Scene.Spec(name), image)) { At = scene.Scene.Now });
+        }
+
+        foreach (var name in (string[])["images.example/bank/pay", "other.example/mine"])
+            await scene.RefusedAsync("POST", "/services/create", Service(image: name + secret), $"image:{name}");
+        await scene.SucceedAsync("ci", "POST", "/services/create", Service(image: $"images.example/db:1{open}"));
+    }
+
+    [Fact]
     public async Task A_deployer_cannot_put_its_image_into_a_service_that_an_admin_made_privileged()
     {
         var scene = await CreateAsync();
