@@ -23,6 +23,9 @@ internal sealed record ComposeFile
 
     /// <summary>The effects of the variables that other deployers have stored; null if the files use none.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
+
+    /// <summary>Null unless the cluster records them.</summary>
+    public StackInputs? Inputs { get; init; }
     public IReadOnlyList<ComposeService> Services { get; init; } = [];
     public IReadOnlyList<ComposeNetwork> Networks { get; init; } = [];
     public IReadOnlyList<ComposePayload> Secrets { get; init; } = [];

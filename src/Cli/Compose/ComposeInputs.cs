@@ -19,6 +19,12 @@ internal sealed record ComposeInputs
     /// <summary>Looks up a variable that the cluster keeps for the stack; null if it keeps none of that name.</summary>
     public Func<string, string?> Stored { get; init; } = static _ => null;
 
+    /// <summary>Lists the names of the variables that the cluster keeps for the stack.</summary>
+    public Func<IEnumerable<string>> StoredNames { get; init; } = static () => [];
+
+    /// <summary>Gives a file in spite of its problems, without the values that are wrong.</summary>
+    internal bool SkipsChecks { get; init; }
+
     /// <summary>Null if the files are not read for a deploy.</summary>
     public DeployedStack? Deployed { get; init; }
 

@@ -1,9 +1,11 @@
+using System.Text;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Loading;
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose;
@@ -13,7 +15,20 @@ namespace Orchestrator.Cli.Compose;
 /// </summary>
 internal static class ComposeReader
 {
+    /// <summary>No message repeats a stored value, unless the files have that text themselves: messages end up in the logs of CI.</summary>
     internal static ComposeResult Read(ComposeInputs inputs)
+    {
+        var used = new Dictionary<string, string>(StringComparer.Ordinal);
+        var result = ReadWithProjectName(inputs with { Stored = name => inputs.Stored(name) is { } value ? used[name] = value : null });
+        var hidden = used.Where(pair => inputs.Files.All(file => file.Bytes.Span.IndexOf(Encoding.UTF8.GetBytes(pair.Value)) < 0)).ToList();
+        return result with
+        {
+            Problems = [.. result.Problems.Select(problem => problem with { Message = StoredValueText.Hide(problem.Message, hidden) })],
+            Warnings = [.. result.Warnings.Select(warning => StoredValueText.Hide(warning, hidden))],
+        };
+    }
+
+    private static ComposeResult ReadWithProjectName(ComposeInputs inputs)
     {
         var keepsReading = KeepsFormerReading(inputs);
         if (keepsReading)
@@ -95,6 +110,8 @@ internal static class ComposeReader
         {
             source = BoundVolumes.Apply(source, problems, context.Budget);
             var read = new ComposeFileParser(context).Read(MountExpansion.Apply(source, problems, context.Budget));
+            if (inputs.SkipsChecks)
+                return SpecChecks.WithDeclared(read);
             VolumeChecks.Check(read, problems);
             RouteFileChecks.Check(read, problems);
             SpecChecks.Check(read, problems);

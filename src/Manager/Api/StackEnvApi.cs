@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -19,7 +20,8 @@ internal sealed class StackEnvApi(ClusterAccess access)
         var stack = StackApi.Name(request);
         var stored = access.State.StackEnvs.GetValueOrDefault(stack) ?? new() { Stack = stack };
         var others = stored.Authors?.Where(author => author.Value != request.User?.Spec.Name).ToDictionary();
-        return request.ReplyAsync(stored with { Authors = others?.Count > 0 ? others : null });
+        return request.ReplyAsync(
+            stored with { Authors = others?.Count > 0 ? others : null, Inputs = InputRecordPlan.ReadPresent(access.State, stack) });
     }
 
     private async Task ChangeAsync(ApiRequest request)

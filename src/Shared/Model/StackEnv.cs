@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model;
@@ -20,6 +21,9 @@ public sealed record StackEnv
     /// the caller.
     /// </summary>
     public IReadOnlyDictionary<string, string>? Authors { get; init; }
+
+    /// <summary>Only in a response: the inputs of the stack's present version. Null unless the cluster records inputs.</summary>
+    public StackInputs? Inputs { get; init; }
 }
 
 /// <summary>Body of <c>POST /orch/stacks/{name}/env</c>. Variables that it does not name stay as they are.</summary>

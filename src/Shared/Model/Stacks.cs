@@ -42,6 +42,9 @@ public sealed record StackSpec
     /// <summary>Only in a request, and only if the stack's variables have <see cref="StackEnv.Authors"/>.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
 
+    /// <summary>Only in a request, and only to a manager that has sent <see cref="StackEnv.Inputs"/>.</summary>
+    public StackInputs? Inputs { get; init; }
+
     /// <summary>Only in a request. Null: the services' mounts are to be stored as they are.</summary>
     public StackPaths? Paths { get; init; }
 }

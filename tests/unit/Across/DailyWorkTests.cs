@@ -130,8 +130,8 @@ public sealed class DailyWorkTests : IAsyncLifetime
         engine.On("GET /orch/stacks/shop/env", (await scene.Users.AdminAsync("GET", "/orch/stacks/shop/env")).Text);
         using var client = new EngineClient(EngineAddress.Find(new EngineFlags(engine.Socket), new Dictionary<string, string>()));
         var variables = new StoredVariables(client, "shop", CancellationToken.None);
-        var inputs = FileScene.Inputs(Stack, Production, file) with { Stored = variables.Find };
-        var spec = StackConversion.Convert(variables.WithUses(ComposeReader.Read(inputs).File!, inputs), "shop", prune: false);
+        var inputs = variables.AddTo(FileScene.Inputs(Stack, Production, file));
+        var spec = StackConversion.Convert(variables.WithUses(ComposeReader.Read(inputs).File!, inputs, []), "shop", prune: false);
 
         var call = await scene.SendAsync(null, "POST", "/orch/stacks/shop/preview", Resolved(spec, UserScene.Digest));
 

@@ -9,7 +9,6 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
@@ -27,15 +26,22 @@ internal sealed class DashboardStackRoutes(Invocation call)
         routes.Map("GET /own/stacks/{name}/file", SendFileAsync);
         routes.Map("POST /own/stacks/{name}/preview", async request =>
         {
-            var preview = await SendToManagerAsync<StackPreview>(request, HttpMethod.Post, "/preview?plan=1");
+            var variables = ReadVariables(request);
+            var preview = await SendToManagerAsync<StackPreview>(request, variables, HttpMethod.Post, "/preview?plan=1");
+            preview = preview with { Warnings = [.. preview.Warnings, .. variables.ListPending().Select(DescribePending)] };
             await request.ReplyAsync(await ReleasedManagers.CompleteAsync(call.Client, preview, request.Stop));
         });
         routes.Map("PUT /own/stacks/{name}", async request =>
         {
             var query = request.Queries("accept").Aggregate("?steps=1&plan=1&ask=1", (all, key) => EngineClient.Query(all, ("accept", key)));
-            await request.ReplyAsync(await SendToManagerAsync<StackReply>(request, HttpMethod.Put, query));
+            await request.ReplyAsync(await SendToManagerAsync<StackReply>(request, ReadVariables(request), HttpMethod.Put, query));
         });
     }
+
+    private static string DescribePending(string name) =>
+        $"This file does not use the stored variable {name}. Its change takes effect with the next deploy of the project's own files.";
+
+    private StoredVariables ReadVariables(ApiRequest request) => new(call.Client, request.Argument("name"), request.Stop);
 
     private async Task SendFileAsync(ApiRequest request)
     {
@@ -43,14 +49,14 @@ internal sealed class DashboardStackRoutes(Invocation call)
         var spec = await call.Client.GetAsync<StackSpec>($"/orch/stacks/{EngineClient.Name(name)}", request.Stop);
         var networks = await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", request.Stop);
         var names = networks.ToDictionary(n => n.Id.Value, n => n.Name, StringComparer.Ordinal);
+        var file = EditorFile.Write(spec, name, ReadVariables(request).Stored, names.GetValueOrDefault);
         request.Http.Response.ContentType = "application/yaml; charset=utf-8";
-        await request.Http.Response.Body.WriteAsync(
-            Encoding.UTF8.GetBytes(ComposeWriter.Write(RecoveredFile.Build(spec, name, names.GetValueOrDefault))), request.Stop);
+        await request.Http.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(file), request.Stop);
     }
 
     /// <summary>Sends the stack that the browser's file describes to the manager.</summary>
     /// <param name="what">The end of the path, or its query.</param>
-    private async Task<T> SendToManagerAsync<T>(ApiRequest request, HttpMethod method, string what)
+    private async Task<T> SendToManagerAsync<T>(ApiRequest request, StoredVariables variables, HttpMethod method, string what)
     {
         try
         {
@@ -60,7 +66,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
             using var text = new MemoryStream();
             await request.Http.Request.Body.CopyToAsync(text, request.Stop);
             var deployed = await StackFiles.FetchAsync(call.Client, stack, request.Stop);
-            var file = Read(text.ToArray(), new(call.Client, stack, request.Stop), deployed);
+            var file = Read(text.ToArray(), variables, deployed);
             var images = new StackImages(call, "changed", request.Query("auth") == "1");
             var spec = await images.ResolveAsync(
                 StackConversion.Convert(file, stack, request.Query("prune") == "1"), file, stack, request.Stop);
@@ -78,13 +84,13 @@ internal sealed class DashboardStackRoutes(Invocation call)
     /// <exception cref="ApiException">Has every problem of the file, with its location.</exception>
     private static ComposeFile Read(byte[] text, StoredVariables variables, DeployedStack deployed)
     {
-        var inputs = new ComposeInputs { Files = [new(FileName, text, null)], Folder = "/", Stored = variables.Find, Deployed = deployed };
+        var inputs = variables.AddTo(new() { Files = [new(FileName, text, null)], Folder = "/", Deployed = deployed });
         var result = ComposeReader.Read(inputs);
         var problems = result.Problems.Concat((result.File?.Services ?? []).Where(s => s.Build is not null)
             .Select(s => new Problem(s.Build!.At.ToString(),
                 $"service {s.Name}: the dashboard builds no images: build it with \"orch build\", and name the image here")))
             .ToList();
-        return problems.Count == 0 ? variables.WithUses(result.File!, inputs) : throw new ApiException(
+        return problems.Count == 0 ? variables.WithUses(result.File!, inputs, files: []) : throw new ApiException(
             StatusCodes.Status400BadRequest,
             problems.Count == 1 ? "The file has a problem." : $"The file has {problems.Count} problems.",
             problems);

@@ -6,7 +6,10 @@ using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary>Finds the files of a stack: those of <c>-c</c>, those of <c>COMPOSE_FILE</c>, or a default file with its override.</summary>
+/// <summary>
+/// Finds the files of a stack: those of <c>-c</c>, those of <c>COMPOSE_FILE</c>, or a default file with its override. The folder's
+/// <c>compose.orch.yml</c> joins them in each case.
+/// </summary>
 /// <param name="given">The files of <c>-c</c>.</param>
 internal sealed class StackFileFinder(Shell shell, string[] given)
 {
@@ -40,20 +43,41 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
             $"no stack file: name one with -c, or run the command in a folder with one of {string.Join(", ", StackFileNames.Defaults)}");
     }
 
-    /// <summary>Takes the further files that Compose reads if no file was named, and says so.</summary>
+    /// <summary>Takes the files that the command has not named, and says so.</summary>
     /// <param name="deployed">Null if the files are not read for a deploy.</param>
     internal async Task<ComposeInputs> CompleteAsync(ComposeInputs inputs, DeployedStack? deployed)
     {
-        if (given.Length > 0)
+        var all = AddOrchFile(given.Length > 0 ? inputs : await AddComposeFilesAsync(inputs, deployed));
+        if (!ReferenceEquals(all, inputs) || (given.Length == 0 && DefaultFile is null))
+            await shell.Error.WriteLineAsync($"Reading {string.Join(" and ", all.Files.Select(file => file.Name))}");
+        return all;
+    }
+
+    /// <summary>It follows the folder's Compose file and its override, so that a further file of <c>-c</c> has the last word.</summary>
+    private ComposeInputs AddOrchFile(ComposeInputs inputs)
+    {
+        var files = inputs.Files.ToList();
+        var name = files[0].Path is { } first
+            ? StackFileNames.FindOrchFile(Path.GetFileName(first), other => File.Exists(Path.Combine(inputs.Folder, other)))
+            : null;
+        if (name is null || IndexOf(name) >= 0)
             return inputs;
-        if (DefaultFile is not { } first)
-            return await AnnounceAsync(inputs);
-        if (!StackFileNames.IsOfCompose(first))
+        var afterOverride = OverrideFile.Find(inputs) is { } found ? IndexOf(found) + 1 : 0;
+        files.Insert(Math.Max(1, afterOverride), Text(Path.Join(Path.GetDirectoryName(files[0].Name), name)));
+        return inputs with { Files = files };
+
+        int IndexOf(string sibling) => files.FindIndex(file => file.Path == Path.GetFullPath(sibling, inputs.Folder));
+    }
+
+    /// <summary>The further files that Compose reads if no file was named. Returns the same instance if there are none.</summary>
+    private async Task<ComposeInputs> AddComposeFilesAsync(ComposeInputs inputs, DeployedStack? deployed)
+    {
+        if (DefaultFile is not { } first || !StackFileNames.IsOfCompose(first))
             return inputs;
         if (Listed.Length > 0)
         {
             if (FindReasonToSkipListed(inputs with { Deployed = deployed }) is not { } reason)
-                return await AnnounceAsync(OpenListed());
+                return OpenListed();
             await shell.Error.WriteLineAsync($"WARNING: only {first} is read, because {reason}: name each file of COMPOSE_FILE with -c");
             return inputs;
         }
@@ -61,7 +85,7 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
         if (OverrideFile.Find(inputs) is not { } found)
             return inputs;
         if (deployed is not { ReadsOverride: false })
-            return await AnnounceAsync(inputs with { Files = [.. inputs.Files, Text(found)] });
+            return inputs with { Files = [.. inputs.Files, Text(found)] };
         await shell.Error.WriteLineAsync($"{OverrideFile.DescribeUnread(inputs, found, deployed.Name)}");
         return inputs;
     }
@@ -71,12 +95,6 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
         if (Array.Find(Listed, path => !Exists(path)) is { } missing)
             return $"there is no file {missing}";
         return ComposeReader.KeepsFormerReading(inputs) ? $"stack {inputs.Deployed!.Name} was deployed without COMPOSE_FILE" : null;
-    }
-
-    private async Task<ComposeInputs> AnnounceAsync(ComposeInputs inputs)
-    {
-        await shell.Error.WriteLineAsync($"Reading {string.Join(" and ", inputs.Files.Select(file => file.Name))}");
-        return inputs;
     }
 
     /// <summary>As in Compose, the working folder's <c>.env</c>, which may have named the files, wins over the one beside them.</summary>

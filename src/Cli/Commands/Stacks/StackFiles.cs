@@ -3,6 +3,7 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -30,7 +31,7 @@ internal static class StackFiles
         if (final != name)
             deployed = await FetchAsync(call, final, inputs, stop);
         var variables = new StoredVariables(call.Client, final, stop);
-        inputs = inputs with { Stored = variables.Find, Deployed = OverrideFile.Record(deployed!, inputs) };
+        inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs) };
         var file = await ReadAsync(call.Shell, inputs);
         if (variables.ListUnused() is [_, ..] unused)
         {
@@ -38,7 +39,7 @@ internal static class StackFiles
                 [$"WARNING: the file does not use the stored {string.Join(", ", unused)}: a container gets a variable only by its 'environment'"]);
         }
 
-        return (variables.WithUses(file, inputs) with { Name = final }, inputs.Folder);
+        return (variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final }, inputs.Folder);
     }
 
     /// <summary>Reads the files for <c>stack config</c>. It needs no cluster, but takes the stored variables if one responds.</summary>
@@ -52,7 +53,7 @@ internal static class StackFiles
         inputs = inputs with { Name = name };
         try
         {
-            return await ReadAsync(call.Shell, inputs with { Stored = new StoredVariables(call.Client, name, stop).Find });
+            return await ReadAsync(call.Shell, new StoredVariables(call.Client, name, stop).AddTo(inputs));
         }
         catch (Exception e) when (stack is null && e is EngineException or EngineUnreachableException)
         {
@@ -94,6 +95,17 @@ internal static class StackFiles
         return result.File ?? throw Refuse(isAdvised ? [.. result.Problems, new("", advice!)] : result.Problems);
     }
 
+    /// <summary>The names that the stack remembers. They have no folders, because those differ between checkouts.</summary>
+    private static List<string> ListNames(ComposeInputs inputs)
+    {
+        string[] passing = ["/dev/", "/proc/", Path.GetTempPath()];
+        var project = Path.TrimEndingDirectorySeparator(inputs.Folder) + Path.DirectorySeparatorChar;
+        return [.. inputs.Files.Select(file => file.Path is { } path && IsLasting(path) ? Path.GetFileName(path) : StackInputs.Unnamed)];
+
+        bool IsLasting(string path) =>
+            path.StartsWith(project, StringComparison.Ordinal) || !passing.Any(start => path.StartsWith(start, StringComparison.Ordinal));
+    }
+
     private static CommandException Refuse(IReadOnlyList<Problem> problems) => new(string.Join('\n', problems.Select(p => p.ToString())));
 
     /// <summary>Null without a name.</summary>
@@ -122,6 +134,11 @@ internal static class StackFiles
             {
                 asked = true;
                 return null;
+            },
+            StoredNames = () =>
+            {
+                asked = true;
+                return [];
             },
         });
         return asked;

@@ -15,11 +15,14 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     private readonly SortedSet<string> usedOfOthers = new(StringComparer.Ordinal);
     private readonly HashSet<string> asked = new(StringComparer.Ordinal);
 
-    private StackEnv Stored => field ??= Fetch();
+    internal StackEnv Stored => field ??= Fetch();
 
     private Dictionary<string, string> Values => field ??= EnvironmentList.ByName(Stored.Env);
 
-    internal string? Find(string name)
+    /// <summary>The inputs with these variables.</summary>
+    internal ComposeInputs AddTo(ComposeInputs inputs) => inputs with { Stored = Find, StoredNames = () => Values.Keys };
+
+    private string? Find(string name)
     {
         asked.Add(name);
         if (Stored.Authors?.ContainsKey(name) == true)
@@ -30,10 +33,23 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     /// <summary>The variables that the files have not asked for. They reach no container, although people expect that.</summary>
     internal List<string> ListUnused() => [.. Values.Keys.Where(name => !asked.Contains(name))];
 
-    /// <summary>Adds what the variables of other deployers affect, so that the manager can check it with their rights.</summary>
-    /// <param name="inputs">Those from which the file was read, with <see cref="Find"/>.</param>
-    internal ComposeFile WithUses(ComposeFile file, ComposeInputs inputs)
+    /// <summary>The variables that the files have not asked for, and that have changed since the project's files were deployed.</summary>
+    internal List<string> ListPending() => [.. (Stored.Inputs?.Pending ?? [.. Values.Keys]).Where(name => !asked.Contains(name))];
+
+    /// <summary>
+    /// Adds the inputs that the cluster records, and what the variables of other deployers affect, which the manager checks with their
+    /// rights.
+    /// </summary>
+    /// <param name="inputs">Those from which the file was read, after <see cref="AddTo"/>.</param>
+    /// <param name="files">See <see cref="StackInputs.Files"/>.</param>
+    internal ComposeFile WithUses(ComposeFile file, ComposeInputs inputs, IReadOnlyList<string> files)
     {
+        if (Stored.Inputs is not null)
+        {
+            var used = Values.Where(pair => asked.Contains(pair.Key)).ToDictionary(StringComparer.Ordinal);
+            file = file with { Inputs = new() { Files = files, Fields = VariableFieldFinder.Find(file, inputs, stack, used) } };
+        }
+
         var uses = usedOfOthers.ToList().ConvertAll(name => FindUse(name, file, inputs)).FindAll(use => use.Objects.Count > 0);
         return uses.Count == 0 ? file : file with { VariableUses = uses };
     }

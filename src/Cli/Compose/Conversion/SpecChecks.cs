@@ -42,7 +42,7 @@ internal static class SpecChecks
         problems.Select(p => p with { Where = $"{section}.{name}.{p.Where}" });
 
     /// <summary>The file without uses of networks, secrets and configs that it does not declare. Those are already reported.</summary>
-    private static ComposeFile WithDeclared(ComposeFile file)
+    internal static ComposeFile WithDeclared(ComposeFile file)
     {
         var networks = file.Networks.Select(n => n.Key).Append("default").ToHashSet(StringComparer.Ordinal);
         var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);

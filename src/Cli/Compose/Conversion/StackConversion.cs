@@ -43,6 +43,7 @@ internal static class StackConversion
             OnFailure = file.OnFailure,
             IsProtected = file.IsProtected ? true : null,
             VariableUses = file.VariableUses,
+            Inputs = file.Inputs,
         };
     }
 

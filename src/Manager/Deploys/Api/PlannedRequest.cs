@@ -92,13 +92,17 @@ internal sealed class PlannedRequest
     internal async Task<Outcome> ProposeAsync()
     {
         await AdmitAsync();
-        var stored = command is DeployStack deploy ? deploy with { Spec = deploy.Spec with { VariableUses = null } } : command;
+        var stored = command is DeployStack deploy
+            ? deploy with { Spec = deploy.Spec with { VariableUses = null, Inputs = null } }
+            : command;
         return await access.ProposeAsync(stored with { Effects = ListEffects() }, request);
     }
 
     internal ChangeEffects? ListEffects()
     {
         var effects = decision.ListEffects();
+        if (DryRun is not null && InputRecordPlan.Plan(Before, DryRun.State, command) is { } inputs)
+            effects = (effects ?? new()) with { Inputs = inputs };
         if (DryRun is null || !VolumeFilesPlan.IsAvailable(Before))
             return effects;
         var records = Stack.Length > 0 ? MountRecordPlan.Plan(Before, DryRun.State, Stack, Mounts) : [];

@@ -17,6 +17,8 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
 {
     private ClusterState After => applied.State;
 
+    private StackInputs? Stated => (command as DeployStack)?.Spec.Inputs;
+
     internal ChangePlan Build()
     {
         var services = After.Services.ChangesSince(before.Services).Select(Describe).OfType<PlannedChange>()
@@ -24,10 +26,14 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
         var others = (applied.Outcome.Stack?.Changes ?? [])
             .Where(change => change is { Kind: not StackItem.ServiceKind, Action: not StackAction.Unchanged });
         var losses = new LossPlan(before, After, command);
+        List<PlannedChange> changes = [.. ListStack(), .. others.Select(Describe), .. WithEnded([.. services, .. ListRestarted(services)])];
+
+        // If nothing changes, the settings of a dropped file have moved to another file.
+        var dropped = changes.Exists(change => change.Action != StackAction.Unchanged) ? InputRecordPlan.ListDropped(before, command) : [];
         return new()
         {
-            Changes = [.. ListStack(), .. others.Select(Describe), .. WithEnded([.. services, .. ListRestarted(services)])],
-            Losses = [.. losses.List().Select(loss => loss.Rendered())],
+            Changes = changes,
+            Losses = [.. losses.List().Concat(dropped).Select(loss => loss.Rendered())],
             Orphans = [.. ListOrphans(After, command).Select(service => service.Spec.Name)],
             Notices = [.. losses.ListNotices(), .. ListKeptNetworks(), .. StackNotices.List(before, After, command)],
         };
@@ -40,20 +46,26 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
         : [];
 
     /// <param name="old">Null for a new service.</param>
-    internal static PlannedChange Describe(ServiceSpec? old, ServiceSpec spec, ClusterState state)
+    /// <param name="stated">The inputs of a request, which the state does not have yet.</param>
+    internal static PlannedChange Describe(ServiceSpec? old, ServiceSpec spec, ClusterState state, StackInputs? stated = null)
     {
+        var diff = new ServiceDiff(id => state.Networks.GetValueOrDefault(new(id))?.Name);
         if (old is null)
         {
             var image = ChangedSetting.Create(ChangedSetting.ImageKey, null, ServiceDiff.ImageOf(spec));
-            return new(StackItem.ServiceKind, spec.Name, StackAction.Created) { Settings = [image] };
+            return new(StackItem.ServiceKind, spec.Name, StackAction.Created)
+            {
+                Settings = HiddenValuePlan.Hide([image], [spec], state, stated, Compare),
+            };
         }
 
-        var diff = new ServiceDiff(id => state.Networks.GetValueOrDefault(new(id))?.Name);
         return new(StackItem.ServiceKind, spec.Name, StackAction.Updated)
         {
-            Settings = diff.Between(Normalize(old), Normalize(spec)),
+            Settings = HiddenValuePlan.Hide(Compare(old, spec), [old, spec], state, stated, Compare),
             ReplacesTasks = !spec.Mode.IsJob && !(SpecEquivalence.HasSameTasks(old, spec) && HasSameTaskPorts(old, spec)),
         };
+
+        IReadOnlyList<ChangedSetting> Compare(ServiceSpec first, ServiceSpec second) => diff.Between(Normalize(first), Normalize(second));
     }
 
     /// <summary>Clients write the same settings in different ways, but the image keeps the name that its user knows.</summary>
@@ -70,9 +82,9 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
     private PlannedChange? Describe(EntryChange<ServiceId, Service> change) => (change.Before, change.After) switch
     {
         ({ PendingDelete: false } old, { PendingDelete: true }) => new(StackItem.ServiceKind, old.Spec.Name, StackAction.Removed),
-        (null, { } service) => Describe(null, service.Spec, After),
+        (null, { } service) => Describe(null, service.Spec, After, Stated),
         ({ } old, { } service) when !ReferenceEquals(old.Spec, service.Spec) && !SpecEquivalence.IsSame(old.Spec, service.Spec) =>
-            Describe(old.Spec, service.Spec, After),
+            Describe(old.Spec, service.Spec, After, Stated),
         _ => null,
     };
 

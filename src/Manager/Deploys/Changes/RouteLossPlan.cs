@@ -24,6 +24,15 @@ internal static class RouteLossPlan
             ("part", route.Host + route.Path), ("path", route.Path), ("protections", string.Join(" and ", lost))))
         .DistinctBy(loss => loss.Key, StringComparer.Ordinal);
 
+    /// <summary>The host names that have no route after the change, and that no wildcard takes over.</summary>
+    internal static IEnumerable<ClusterProblem> ListHosts(ClusterState before, ClusterState after) => (
+        from change in after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService)
+        from route in change.Before?.Routes ?? []
+        where !new[] { route.Host, HostNames.WildcardFor(route.Host) }.OfType<string>().Any(after.RouteIndex.ByHost.ContainsKey)
+        select ProblemTypes.HostRemoved.On(
+            new(ProblemSubject.Route, change.Key.Value, route.Host, change.Before!.Stack), ("part", route.Host)))
+        .DistinctBy(loss => loss.Subject, StringComparer.Ordinal);
+
     private static List<string> ListLost(HttpRoute route, HttpRoute next) => (route.Satisfy, next.Satisfy) switch
     {
         (SatisfyRule.All, SatisfyRule.Any) => ["the same checks for every client"],

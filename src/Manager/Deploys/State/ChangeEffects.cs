@@ -21,6 +21,9 @@ public sealed record ChangeEffects
     /// <summary>The records that change. An empty one is removed.</summary>
     public IReadOnlyList<StoredMounts> Mounts { get; init => field = value ?? []; } = [];
 
+    /// <summary>The record of the stack's inputs; null if it stays.</summary>
+    public StackInputs? Inputs { get; init; }
+
     /// <summary>The volumes in which the plan has found a write that their nodes have not reported yet.</summary>
     public IReadOnlyList<string> WrittenVolumes { get; init => field = value ?? []; } = [];
 }

@@ -38,6 +38,17 @@ internal static class StackHistorySteps
         }
     }
 
+    /// <summary>Called after the versions are recorded, which replaces the history.</summary>
+    internal static void RecordInputs(Draft draft, Command command)
+    {
+        var stack = (command as DeployStack)?.Name ?? (command as RestoreStack)?.Name ?? (command as RepeatDeploy)?.Stack;
+        if (stack is null || command.Effects?.Inputs is not { } inputs)
+            return;
+        var history = StackHistory.Read(draft.State, stack);
+        if (history.Revisions.Count > 0 || draft.State.StackHistories.ContainsKey(stack))
+            draft.Put(StoredKinds.StackHistories, history with { Inputs = inputs });
+    }
+
     /// <summary>The requests that the command may continue.</summary>
     internal static RequestSeries? FindSeries(StackHistory? history, Command command) =>
         history?.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause ? open : null;

@@ -30,6 +30,7 @@ internal static class HistorySteps
         if (command is not (Turn or RollBackService))
             StackHistorySteps.Record(draft, before, command);
         DeploySteps.FollowHistory(draft, before, command);
+        StackHistorySteps.RecordInputs(draft, command);
         RetiredPayloadSteps.Collect(draft, before);
     }
 

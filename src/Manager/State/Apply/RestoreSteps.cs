@@ -2,6 +2,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -13,6 +14,8 @@ internal sealed record StackTarget(
     string Name, IReadOnlyList<StackItem> Items, IReadOnlyDictionary<string, string> ServiceIds, UpdateStatus Status)
 {
     internal RollbackSpecs Specs { get; init; } = new();
+
+    internal KeptValues? KeptValues { get; init; }
 }
 
 /// <summary>Rolls a service or a stack back to a version of its history. The old specs are checked as new ones are.</summary>
@@ -53,6 +56,7 @@ internal static class RestoreSteps
         var target = new StackTarget(
             command.Name, [.. history.ItemsAt(command.Number).Values], command.ServiceIds, UpdateSteps.ManualRollback(draft))
         {
+            KeptValues = command.KeptValues,
             Specs = new()
             {
                 Scales = command.KeepsScale ? history.ItemsAt(worked ?? history.NewestNumber) : null, Constraints = command.Constraints,
@@ -63,7 +67,9 @@ internal static class RestoreSteps
 
     internal static List<StackChange> Restore(Draft draft, StackTarget target)
     {
-        var items = target.Items;
+        foreach (var payload in target.KeptValues?.Payloads ?? [])
+            draft.Put(StoredKinds.RetiredPayloads, payload);
+        var items = target.Items.Select(item => target.KeptValues?.Find(item) ?? item).ToList();
         var (services, payloads) = (items.Where(m => m.Service is not null).ToList(), items.Where(m => m.Service is null).ToList());
         var changes = payloads.ConvertAll(item => Payload(draft, target.Name, item));
         changes.AddRange(StackSteps.Prune(draft, target.Name, services.Select(m => m.Name)));
@@ -106,6 +112,7 @@ internal static class RestoreSteps
         // The service's own history has a login that was renewed after the stack's version was recorded.
         var revision = draft.State.ServiceHistories.GetValueOrDefault(new(item.Id))?.Find(item.Service!.Stamp.Number)
             ?? item.Service!;
+        revision = revision with { Spec = target.KeptValues?.Find(item)?.Service?.Spec ?? revision.Spec };
         var (name, where) = (item.Name, Where(item));
         var existing = draft.ServiceIndex.Named(name);
         revision = revision with { Spec = target.Specs.Fit(existing, revision.Spec) };

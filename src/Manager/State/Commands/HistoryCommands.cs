@@ -20,6 +20,9 @@ internal sealed record RestoreStack(string Name, int Number) : Command
     /// <summary>A deployer's placement constraints, which every spec that changes gets.</summary>
     public IReadOnlyList<string>? Constraints { get; init; }
 
+    /// <summary>Null if the version is restored as it was.</summary>
+    public History.KeptValues? KeptValues { get; init; }
+
     /// <summary>The ids for the services that have to be created again, by their names.</summary>
     public IReadOnlyDictionary<string, string> ServiceIds
     {

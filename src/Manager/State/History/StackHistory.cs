@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Manager.State.History;
 
@@ -50,6 +51,9 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
 
     /// <summary>The requests that a further one may continue.</summary>
     public RequestSeries? Series { get; init; }
+
+    /// <summary>The plan of a deploy or a rollback makes it, and Apply only stores it.</summary>
+    public StackInputs? Inputs { get; init; }
 
     internal int NewestNumber => Revisions.Count == 0 ? 0 : Revisions[^1].Stamp.Number;
 

@@ -121,7 +121,7 @@ internal static class VolumeBackupSteps
     private static bool IsReady(Draft draft, OwnedVolume volume, string done)
     {
         if (volume.Policy.Backup is not { } policy)
-            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has no backup setting: add x-orch.backup to it in its stack file");
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has no backup setting: add x-orch.backup to it in compose.orch.yml");
         else if ((VolumeReasons.FindMissingSecret(draft.State, policy) ?? CheckPrimary(draft, volume)) is { } problem)
             draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} cannot be {done}: {problem}");
         return draft.Refused is null;

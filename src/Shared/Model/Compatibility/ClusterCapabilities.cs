@@ -93,6 +93,12 @@ public static partial class ClusterCapabilities
         ],
     });
 
+    /// <summary>Without it, a deploy may drop a file in silence, and a rollback restores the values of its version.</summary>
+    public static ClusterCapability RecordedInputs { get; } = Add(new("a record of a stack's files and variables", Release14, Managers)
+    {
+        StoredProperties = ["Spec.Inputs", "Effects.Inputs", "StackHistory.Inputs", "StackEnv.Inputs", "KeptValues"],
+    });
+
     /// <summary>A node of an older release reports no measurement, and is taken to have memory for every task.</summary>
     public static ClusterCapability Measurements { get; } = Add(new("placement by measured memory and disk space", Release14, Managers)
     {

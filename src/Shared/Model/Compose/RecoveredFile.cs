@@ -10,7 +10,7 @@ namespace Orchestrator.Shared.Model.Compose;
 /// The stack file of a stack that runs, made from what the cluster knows. The cluster keeps no files, and stock clients send none. A deploy
 /// of this file changes nothing.
 /// </summary>
-/// <remarks>Secrets become external ones, because nobody can read their data.</remarks>
+/// <remarks>Secrets become external ones unless a stored variable has their data, because nobody can read it.</remarks>
 public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, string?> networkName)
 {
     private readonly SortedDictionary<string, YamlMap> networks = new(StringComparer.Ordinal);
@@ -20,8 +20,21 @@ public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, str
     private readonly SortedDictionary<string, YamlMap> configs = new(StringComparer.Ordinal);
 
     /// <param name="networkName">The name of a network by its id; null if there is no such network.</param>
-    public static MappingNode Build(StackSpec spec, string stack, Func<string, string?> networkName) =>
-        new RecoveredFile(spec, stack, networkName).BuildDocument().Node;
+    /// <param name="variableOf">The stored variable that has a secret's data; null if there is none.</param>
+    public static MappingNode Build(
+        StackSpec spec, string stack, Func<string, string?> networkName, Func<SecretSpec, string?>? variableOf = null) =>
+        new RecoveredFile(spec, stack, networkName) { VariableOf = variableOf }.BuildDocument().Node;
+
+    /// <summary>The image as the file named it, unless the service was given another one since.</summary>
+    public static string ImageOf(ServiceSpec service)
+    {
+        var named = service.Labels.GetValueOrDefault(StackSpec.ImageLabel) ?? "";
+        var image = service.TaskTemplate.ContainerSpec?.Image ?? "";
+        var bare = image.Split('@')[0];
+        return named.Length > 0 && (named == image || named == bare || $"{named}:latest" == bare) ? named : image;
+    }
+
+    private Func<SecretSpec, string?>? VariableOf { get; init; }
 
     /// <summary>A name as the file has it: without the stack's prefix.</summary>
     internal string Key(string name) =>
@@ -115,7 +128,13 @@ public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, str
     internal string Secret(string name)
     {
         var key = Key(name);
-        secrets.TryAdd(key, External(key, name));
+        var own = spec.Secrets.FirstOrDefault(s => s.Name == name);
+        var ownName = key == name ? name : null;
+        secrets.TryAdd(key, own is null || VariableOf?.Invoke(own) is not { } variable ? External(key, name) : new YamlMap()
+            .Add("name", ownName)
+            .Add("environment", variable)
+            .Add("template_driver", own.Templating?.Name)
+            .Add("labels", Own(own.Labels)));
         return key;
     }
 

@@ -21,7 +21,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
     {
         var own = container.Orch ?? new();
         return new YamlMap()
-            .Add("image", Image())
+            .Add("image", RecoveredFile.ImageOf(service))
             .Add("entrypoint", container.Command).Add("command", container.Args)
             .Add("environment", YamlMap.Variables(container.Env))
             .Add("ports", YamlMap.List((service.EndpointSpec?.Ports ?? []).Select(Port)))
@@ -67,14 +67,6 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add("run", service.Orch?.RunsBeforeDeploy == true ? ComposeNames.BeforeDeploy : null)
                 .Add("timeout", service.Orch?.Timeout > TimeSpan.Zero ? service.Orch.Timeout : null)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
-    }
-
-    /// <summary>The image as the file named it, unless the service was given another one since.</summary>
-    private string Image()
-    {
-        var named = service.Labels.GetValueOrDefault(StackSpec.ImageLabel) ?? "";
-        var bare = container.Image.Split('@')[0];
-        return named.Length > 0 && (named == container.Image || named == bare || $"{named}:latest" == bare) ? named : container.Image;
     }
 
     private YamlMap Deploy()

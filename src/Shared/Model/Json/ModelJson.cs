@@ -45,7 +45,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(Paths.StackMounts), typeof(Paths.PathQuery), typeof(Paths.PathReport), typeof(IReadOnlyList<Paths.PathReport>),
     typeof(Paths.FileManifest), typeof(Paths.FileUpload), typeof(Paths.FileUploadReply), typeof(Paths.MountPreview),
     typeof(IReadOnlyList<Paths.MountRecord>),
-    typeof(Changes.ChangePlan), typeof(IReadOnlyList<Changes.ClusterOperation>),
+    typeof(Changes.ChangePlan), typeof(Changes.StackInputs), typeof(IReadOnlyList<Changes.ClusterOperation>),
     typeof(StackEnv), typeof(StackEnvChange), typeof(Users.UserRequest), typeof(Users.UserCredentials), typeof(RegistrySpec),
     typeof(RegistryStatus), typeof(RegistryNodeStatus), typeof(IReadOnlyList<RegistryNodeStatus>), typeof(RegistryRemoveReply),
     typeof(RegistryToken), typeof(RegistryTokenReply), typeof(IReadOnlyList<RegistryToken>), typeof(IReadOnlyList<RegistryTag>),

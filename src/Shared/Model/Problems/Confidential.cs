@@ -52,6 +52,7 @@ public static class Confidential
             "Attributes" when isMap => (_, value) => HideLabels(value, name => ErrorAttributes.Contains(name) || IsLabel(name)),
             "Data" when property.Type == typeof(byte[]) => (_, _) => null,
             "JoinTokens" => (_, _) => null,
+            "Inputs" when owner == typeof(StackEnv) => (_, _) => null, // a short password can be guessed from its digest
             "Users" when owner == typeof(BasicAuthConfig) => (_, value) => ((IReadOnlyList<string>)value).Select(_ => Hidden).ToList(),
             "Conditions" when owner == typeof(HttpRoute) => (_, value) => Redact((IReadOnlyList<RouteCondition>)value),
             "To" when owner == typeof(VolumeBackupPolicy) => (_, _) => Hidden,
@@ -143,7 +144,7 @@ public static class Confidential
 
     private static bool IsLabel(string name) => Labels.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
 
-    private static bool IsShown(ChangedSetting setting) => setting.Key is { } key
+    public static bool IsShown(ChangedSetting setting) => setting.Key is { } key
         && (ShownSettings.Any(start => key.StartsWith(start, StringComparison.Ordinal))
             || (key.StartsWith("volumes", StringComparison.Ordinal)
                 && ShownVolumeSettings.Any(end => key.EndsWith(end, StringComparison.Ordinal))));

@@ -163,6 +163,11 @@ public static partial class ProblemTypes
     public static ProblemType RouteUnprotected { get; } = Loss(
         "has opened route {name}{path}", "route {name}{path} is served without {protections}");
 
+    public static ProblemType HostRemoved { get; } = Loss("has removed the host name {name}", "no route serves {name}");
+
+    public static ProblemType FileDropped { get; } = Loss(
+        "has dropped {part} from stack {name}", "stack {name} lacks the settings of {part}, with which it was deployed");
+
     public static ProblemType ReplicasReset { get; } = Loss(
         "has undone the scaling of service {name}",
         "service {name} has {replicas} replicas instead of the {former} to which it was scaled by hand",

@@ -15,11 +15,12 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
         var environment = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var (path, required, isRaw, at) in EnvFiles())
         {
+            var stored = ListStored(path);
             if (context.ReadText(path) is { } text)
             {
                 var pairs = isRaw
                     ? EnvFile.ParseRaw(path, text, context.Problems, context.Budget)
-                    : Parse(path, text);
+                    : Parse(path, text, stored);
                 foreach (var (name, value) in pairs)
                 {
                     // A name alone that the shell does not know is left out here, as by docker. In the stack file it has a meaning.
@@ -27,10 +28,13 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                         environment[name] = known;
                 }
             }
-            else if (required)
+            else if (required && stored.Count == 0)
             {
                 context.Problems.Add(at, $"{body.Subject}.env_file: there is no file {context.Absolute(path)}");
             }
+
+            foreach (var (name, value) in stored)
+                environment[name] = value;
         }
         foreach (var pair in body.Pairs("environment"))
         {
@@ -55,7 +59,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                 continue;
             }
 
-            foreach (var (name, value) in Parse(path.Text, text))
+            foreach (var (name, value) in Parse(path.Text, text, []))
                 labels[name] = value ?? "";
         }
 
@@ -64,8 +68,24 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
         return labels;
     }
 
-    private IReadOnlyList<KeyValuePair<string, string?>> Parse(string path, string text) =>
-        EnvFile.Parse(new(path, text, context.Inputs.EnvSyntax), context.Lookup, context.Problems, context.Budget);
+    /// <summary>The stored variables, if the path is the project's <c>.env</c>. Checkouts with and without it must agree.</summary>
+    private Dictionary<string, string> ListStored(string path)
+    {
+        var stored = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var name in context.Absolute(path) == context.Absolute(".env") ? context.Inputs.StoredNames() : [])
+        {
+            if (context.Budget.Count(context.Inputs.Stored(name)) is { } value)
+                stored[name] = value;
+        }
+
+        return stored;
+    }
+
+    /// <param name="stored">They replace the file's own lines also in the values that it builds from them.</param>
+    private IReadOnlyList<KeyValuePair<string, string?>> Parse(string path, string text, Dictionary<string, string> stored) =>
+        EnvFile.Parse(
+            new(path, text, context.Inputs.EnvSyntax), (name, earlier) => stored.GetValueOrDefault(name) ?? earlier ?? context.Lookup(name),
+            context.Problems, context.Budget);
 
     private List<(string Path, bool Required, bool IsRaw, SourceLocation At)> EnvFiles()
     {

@@ -13,7 +13,7 @@ public sealed class ReadOnlyDashboardTests
     [InlineData("--read-only=false", "")]
     public async Task Every_call_asks_for_redaction_whatever_the_browser_sends(string flag, string header)
     {
-        string[] paths = ["/_ping", "/orch/whoami", "/info", "/orch/stacks/shop", "/networks"];
+        string[] paths = ["/_ping", "/orch/whoami", "/info", "/orch/stacks/shop", "/networks", "/orch/stacks/shop/env"];
         var received = new ConcurrentQueue<string>();
         await using var engine = await FakeEngine.StartAsync();
         foreach (var path in paths)

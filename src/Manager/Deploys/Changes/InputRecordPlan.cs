@@ -1,0 +1,118 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>Makes the record of a stack's inputs after a deploy or a rollback, and finds the files that a deploy drops.</summary>
+internal static class InputRecordPlan
+{
+    /// <summary>The record keeps no further and no longer names.</summary>
+    private const int MaxFiles = 100, MaxNameLength = 255;
+
+    /// <summary>The inputs of the present version, for a client; null while a manager would not keep them.</summary>
+    internal static StackInputs? ReadPresent(ClusterState state, string stack)
+    {
+        if (!IsAvailable(state))
+            return null;
+        var (record, digests) = (Read(state, stack), ListDigests(state, stack));
+        var items = record.Fields.Count > 0 ? StackHistory.ReadItems(state, stack) : [];
+        return new()
+        {
+            Files = ListFiles(state, stack),
+
+            // No response has a hash of a secret's data.
+            Fields = [.. Find(state, new(record.Fields), items)
+                .Select(field => field.Owner.StartsWith("secret ", StringComparison.Ordinal) ? field with { Digest = "" } : field)],
+            Pending = [.. digests.Keys.Union(record.Digests?.Keys ?? [], StringComparer.Ordinal)
+                .Where(name => digests.GetValueOrDefault(name) != record.Digests?.GetValueOrDefault(name))],
+        };
+    }
+
+    /// <summary>Null if the record stays as it is.</summary>
+    /// <param name="after">The state after the command's dry run.</param>
+    internal static StackInputs? Plan(ClusterState before, ClusterState after, Command command)
+    {
+        if (((command as DeployStack)?.Name ?? (command as RestoreStack)?.Name) is not { } stack || !IsAvailable(before))
+            return null;
+        var (record, stated, files) = (Read(before, stack), (command as DeployStack)?.Spec.Inputs, ListFiles(before, stack));
+        var stored = ListDigests(before, stack);
+        var spec = stated is null ? new() : ((DeployStack)command).Spec;
+
+        // A rollback carries a variable's text into other services, so a client cannot pass off another text as a stored value.
+        var added = (command as RestoreStack)?.KeptValues?.Fields
+            ?? [.. Find(new(stated?.Fields ?? []), spec).Where(text => HoldsStored(text.Filled, stored)).Select(text => text.Field)];
+
+        // The request knows best what its own values come from.
+        var outdated = Find(new(record.Fields), spec).Select(text => text.Field);
+        var index = new FieldIndex(added.Concat(record.Fields.Except(outdated)));
+        var fields = Find(before, index, ListKept(before, stack)).Concat(Find(after, index, ListKept(after, stack))).Distinct();
+        var next = record with
+        {
+            Files = files, FormerFiles = files,
+            Fields = [.. fields.OrderBy(field => $"{field.Owner} {field.Key} {field.Digest}", StringComparer.Ordinal)],
+        };
+        if (stated is { Files.Count: > 0 })
+            next = next with { Files = [.. stated.Files.Where(name => name.Length <= MaxNameLength).Take(MaxFiles)], Digests = stored };
+        return ModelJson.Digest(next) == ModelJson.Digest(record) ? null : next;
+    }
+
+    /// <summary>Every deploy has a first file, so a new name in that position is a rename and no loss.</summary>
+    internal static IEnumerable<ClusterProblem> ListDropped(ClusterState before, Command command)
+    {
+        if (command is not DeployStack { Spec.Inputs.Files: [var first, ..] files, Name: var stack })
+            return [];
+        var former = ListFiles(before, stack);
+        return former.Skip(former.Contains(first) ? 0 : 1).Except([.. files, StackInputs.Unnamed], StringComparer.Ordinal)
+            .Select(file => ProblemTypes.FileDropped.On(new(ProblemSubject.StackKind, stack, stack, stack), ("part", file)));
+    }
+
+    private static bool IsAvailable(ClusterState state) => ClusterCapabilities.RecordedInputs.IsAvailable(state.NodeIndex.Outdated.Values);
+
+    private static StackInputs Read(ClusterState state, string stack) => state.StackHistories.GetValueOrDefault(stack)?.Inputs ?? new();
+
+    private static Dictionary<string, string> ListDigests(ClusterState state, string stack) =>
+        EnvironmentList.ByName(state.StackEnvs.GetValueOrDefault(stack)?.Env ?? [])
+            .ToDictionary(pair => pair.Key, pair => StackInputs.DigestOf(pair.Value), StringComparer.Ordinal);
+
+    private static bool HoldsStored(FilledText text, Dictionary<string, string> digests) => text.Spans.Count > 0
+        && text.Spans.All(span => digests.GetValueOrDefault(span.Name) == StackInputs.DigestOf(text.ValueOf(span)));
+
+    /// <summary>A file that only a failed deploy has added may be its cause, so the next deploy may leave it out.</summary>
+    private static IReadOnlyList<string> ListFiles(ClusterState state, string stack) =>
+        state.Deploys.GetValueOrDefault(stack)?.Status is { HasEnded: true, HasSucceeded: false, IsRollback: false }
+            ? Read(state, stack).FormerFiles
+            : Read(state, stack).Files;
+
+    /// <summary>The items of every version that a history of the stack or of one of its services shows.</summary>
+    private static IEnumerable<StackItem> ListKept(ClusterState state, string stack)
+    {
+        var history = StackHistory.Read(state, stack);
+        var ofServices = from service in state.ServiceIndex.InStack(stack)
+                         let own = ServiceHistory.Read(state, service)
+                         from revision in own.Revisions.Append(own.Newest with { Spec = own.Base ?? service.Spec })
+                         select new StackItem(StackItem.ServiceKind, service.Spec.Name, service.Id.Value) { Service = revision };
+        return [.. history.Base, .. history.KeptItems(), .. StackHistory.ReadItems(state, stack), .. ofServices];
+    }
+
+    private static IEnumerable<VariableField> Find(ClusterState state, FieldIndex index, IEnumerable<StackItem> items)
+    {
+        var kinds = items.ToLookup(item => item.Service is not null);
+        var services = kinds[true].Select(item => item.Service!.Spec).Distinct<ServiceSpec>(ReferenceEqualityComparer.Instance);
+        var payloads = kinds[false].Select(item => item.Id).Distinct(StringComparer.Ordinal).Select(id => state.FindPayload(id)?.Content);
+        return Find(index, services, payloads.OfType<PayloadSpec>()).Select(text => text.Field);
+    }
+
+    private static IEnumerable<FilledField> Find(FieldIndex index, StackSpec spec) =>
+        Find(index, spec.Services, [.. spec.Secrets, .. spec.Configs]);
+
+    private static IEnumerable<FilledField> Find(
+        FieldIndex index, IEnumerable<ServiceSpec> services, IEnumerable<PayloadSpec> payloads) =>
+        services.SelectMany(index.Find).Concat(payloads.Select(index.Find).OfType<FilledField>());
+}

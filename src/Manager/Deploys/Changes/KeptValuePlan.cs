@@ -1,0 +1,142 @@
+using System.Text;
+using Orchestrator.Manager.Deploys.State.Versions;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>
+/// Gives the versions of a stack the values of stored variables that the stack runs with today. A rollback takes back code, and a replaced
+/// password opens nothing any more. Versions that differ only in such values thus are one release.
+/// </summary>
+/// <remarks>A variable in an image's name chooses the code, so it goes back. Replicas have a rule of their own.</remarks>
+internal sealed class KeptValuePlan
+{
+    private readonly ClusterState state;
+    private readonly StackHistory recorded;
+    private readonly FieldIndex index;
+    private readonly Func<string> newId;
+    private readonly List<FilledField> present;
+    private readonly HashSet<string> ofImages;
+    private readonly List<VariableField> fields = [];
+    private readonly List<StoredPayload> created = [];
+
+    /// <param name="history">With its verdicts.</param>
+    /// <param name="newId">For a secret or config whose earlier text has never had today's values.</param>
+    internal KeptValuePlan(ClusterState state, StackHistory history, Func<string> newId)
+    {
+        (this.state, recorded, this.newId, index) = (state, history, newId, new(history.Inputs?.Fields ?? []));
+        present = [.. StackHistory.ReadItems(state, history.Name).SelectMany(Find)];
+        ofImages = (history.Inputs?.Fields ?? []).Where(field => field.Key == SpecValues.ImageKey).SelectMany(field => field.Spans)
+            .Select(span => span.Name).ToHashSet(StringComparer.Ordinal);
+        var refilled = history.Inputs is not { Fields.Count: > 0 } ? history : history with
+        {
+            Base = [.. history.Base.Select(Refill)],
+            Revisions = [.. history.Revisions.Select(revision => revision with { Changes = [.. revision.Changes.Select(Refill)] })],
+        };
+        History = HaveValuesFailed(refilled) ? history : refilled;
+    }
+
+    /// <summary>The history from which a rollback chooses its version.</summary>
+    internal StackHistory History { get; }
+
+    /// <summary>Null if the version has today's values already.</summary>
+    internal KeptValues? For(int number)
+    {
+        var former = recorded.ItemsAt(number);
+        var items = History.ItemsAt(number).Values.Where(item => !ReferenceEquals(item, former[item.Key])).ToList();
+        var ids = items.SelectMany(item => ServiceReferences.PayloadsOf(item.Service?.Spec.TaskTemplate).Append(item.Id));
+        return items.Count == 0 ? null : new()
+        {
+            Items = items, Fields = fields,
+            Payloads = [.. created.IntersectBy(ids, payload => payload.Id, StringComparer.Ordinal).Select(RetiredPayload.From)],
+        };
+    }
+
+    /// <summary>Names the variables that do not go back with the version.</summary>
+    internal IEnumerable<string> ListNotices(int number)
+    {
+        var former = recorded.ItemsAt(number);
+        var names = (from item in For(number)?.Items ?? []
+                     from text in Find(former[item.Key])
+                     from span in text.Filled.Spans
+                     where FindValue(text.Field, span.Name) is { } value && value != text.Filled.ValueOf(span)
+                     select span.Name).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
+        return names.Count == 0 ? [] : [$"the stack keeps today's value of the stored {string.Join(", ", names)}"];
+    }
+
+    /// <summary>A deploy that has changed only stored values, and has failed, shows that these values are the cause.</summary>
+    private static bool HaveValuesFailed(StackHistory refilled) => refilled.Revisions is [.., { Stamp.Verdict: VersionVerdict.Failed }]
+        && RollbackTarget.FindLastWorked(refilled) is { } worked && ReleaseContent.IsSame(refilled, worked, refilled.NewestNumber);
+
+    private IEnumerable<FilledField> Find(StackItem item)
+    {
+        if (item.Service is { } service)
+            return index.Find(service.Spec);
+        return state.FindPayload(item.Id) is { } payload && index.Find(payload.Content) is { } text ? [text] : [];
+    }
+
+    private StackItem Refill(StackItem item)
+    {
+        if (item.Service is not { Spec: var spec } revision)
+            return RefillPayload(item.Id) is var id && id != item.Id ? item with { Id = id } : item;
+        var next = index.Change(spec, Refill);
+        var successors = ServiceReferences.PayloadsOf(spec.TaskTemplate).Distinct(StringComparer.Ordinal)
+            .Where(id => RefillPayload(id) != id).ToDictionary(id => id, RefillPayload, StringComparer.Ordinal);
+
+        // Today's value may not fit a setting that only the earlier version has.
+        var isValid = ReferenceEquals(next, spec) || ServiceSpecValidation.Check(next).Count <= ServiceSpecValidation.Check(spec).Count;
+        next = RetiredPayloadSteps.WithSuccessors(isValid ? next : spec, successors);
+        return ReferenceEquals(next, spec) ? item : item with { Service = revision with { Spec = next } };
+    }
+
+    /// <summary>The id of the version with today's values.</summary>
+    private string RefillPayload(string id)
+    {
+        if (state.FindPayload(id) is not { } old || index.Find(old.Content) is not { } text)
+            return id;
+        var data = Refill(text);
+        if (data == text.Filled.Text)
+            return id;
+        var wanted = PayloadSteps.With(old, old.Content.Labels, Encoding.UTF8.GetBytes(data));
+        StoredPayload? current = old is Secret ? state.SecretNamed(old.Content.Name) : state.ConfigNamed(old.Content.Name);
+        var known = state.RetiredPayloads.Values.Select(retired => retired.Payload).Prepend(current).Concat(created).OfType<StoredPayload>()
+            .FirstOrDefault(other => VariableField.OwnerOf(other.Content) == text.Field.Owner
+                && PayloadSteps.HasSameContent(other.Content, wanted.Content));
+        if (known is null)
+            created.Add(known = wanted with { Id = newId() });
+        return known.Id;
+    }
+
+    private string Refill(FilledField text)
+    {
+        var refilled = text.Filled.Refill(name => FindValue(text.Field, name));
+        if (refilled.Text != text.Filled.Text)
+            fields.Add(refilled.ToField(text.Field.Owner, text.Field.Key));
+        return refilled.Text;
+    }
+
+    /// <summary>
+    /// A value that no deploy has applied yet stays pending, unless the stack no longer uses its variable. The rights of a deployer who has
+    /// stored a value were checked only for the objects that have it today.
+    /// </summary>
+    private string? FindValue(VariableField field, string name)
+    {
+        if (ofImages.Contains(name) || field.Key == SpecValues.ReplicasKey)
+            return null;
+        var stored = state.StackEnvs.GetValueOrDefault(recorded.Name);
+        var own = FindValue(present.Where(text => text.Field.Owner == field.Owner), name);
+        if (own is not null || stored?.Authors?.ContainsKey(name) == true)
+            return own;
+        return FindValue(present, name) ?? EnvironmentList.ByName(stored?.Env ?? []).GetValueOrDefault(name);
+    }
+
+    private static string? FindValue(IEnumerable<FilledField> texts, string name) =>
+        texts.SelectMany(text => text.Filled.Spans.Where(span => span.Name == name).Select(text.Filled.ValueOf)).FirstOrDefault();
+}

@@ -1,0 +1,49 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Orchestrator.Shared.Model.Changes;
+
+/// <summary>The files and stored variables from which a stack was made. Only the client reads the files, so it states them.</summary>
+public sealed record StackInputs
+{
+    /// <summary>Stands in <see cref="Files"/> for a pipe or a temporary file, whose name the next deploy will not have.</summary>
+    public const string Unnamed = "-";
+
+    /// <summary>The files' names without their folders, in order. Empty in a request that is not made from the project's files.</summary>
+    public IReadOnlyList<string> Files { get; init => field = value ?? []; } = [];
+
+    /// <summary>Only in the record: the files before the last deploy, which count if that deploy has failed.</summary>
+    public IReadOnlyList<string> FormerFiles { get; init => field = value ?? []; } = [];
+
+    /// <summary>The record has those of all versions that the histories keep.</summary>
+    public IReadOnlyList<VariableField> Fields { get; init => field = value ?? []; } = [];
+
+    /// <summary>Only in the record: the digests of the stored values at the last deploy of the project's files, by name.</summary>
+    public IReadOnlyDictionary<string, string>? Digests { get; init; }
+
+    /// <summary>Only in a response: the variables that were set, changed or removed since that deploy.</summary>
+    public IReadOnlyList<string> Pending { get; init => field = value ?? []; } = [];
+
+    public static string DigestOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 12);
+}
+
+/// <summary>
+/// A value of a service, secret or config that holds stored variables. It is known by its digest, so it is found in every version that has
+/// that value, and in none that another client has changed since.
+/// </summary>
+/// <param name="Owner">Such as <c>service shop_web</c>.</param>
+/// <param name="Key">A key of <see cref="SpecValues"/>, or <see cref="DataKey"/>.</param>
+public sealed record VariableField(string Owner, string Key, string Digest)
+{
+    public const string DataKey = "Data";
+
+    /// <summary>In the order of the text.</summary>
+    public IReadOnlyList<VariableSpan> Spans { get; init => field = value ?? []; } = [];
+
+    public static string OwnerOf(ServiceSpec spec) => $"service {spec.Name}";
+
+    public static string OwnerOf(PayloadSpec spec) => $"{(spec is SecretSpec ? "secret" : "config")} {spec.Name}";
+}
+
+/// <summary>The part of a text that a stored variable has filled.</summary>
+public sealed record VariableSpan(string Name, int Start, int Length);

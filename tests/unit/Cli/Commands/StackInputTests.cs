@@ -1,0 +1,96 @@
+using System.Text;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands;
+
+/// <summary>The files and stored variables that a deploy reads, and what it tells the cluster about them.</summary>
+public sealed class StackInputTests : IDisposable
+{
+    private const string Stored = """{"Env":["PASSWORD=stored-password"],"Inputs":{}}""";
+
+    private readonly string folder = Directory.CreateTempSubdirectory("orch-unit-").FullName;
+
+    public StackInputTests()
+    {
+        foreach (var name in new[] { "compose.yml", "compose.override.yml", "compose.orch.yml", "more.yml" })
+            Write(name, $"services: {{web: {{image: x, hostname: {name}}}}}");
+    }
+
+    [Theory]
+    [InlineData("", "compose.yml compose.override.yml compose.orch.yml")]
+    [InlineData("-c compose.yml", "compose.yml compose.orch.yml")]
+    [InlineData("-c ./compose.yml -c more.yml", "compose.yml compose.orch.yml more.yml")]
+    [InlineData("-c compose.yml -c compose.override.yml -c more.yml", "compose.yml compose.override.yml compose.orch.yml more.yml")]
+    [InlineData("-c compose.yml -c more.yml -c compose.orch.yml", "compose.yml more.yml compose.orch.yml")]
+    [InlineData("-c more.yml", "more.yml")]
+    public async Task The_file_of_orch_follows_the_Compose_file_of_the_folder_and_its_override(string flags, string files)
+    {
+        var spec = await DeployAsync(Stored, flags);
+        Assert.Equal(files.Split(' '), spec.Inputs!.Files);
+        Assert.Equal(files.Split(' ')[^1], spec.Services[0].TaskTemplate.ContainerSpec!.Hostname);
+    }
+
+    [Fact]
+    public async Task The_config_has_it_and_says_so()
+    {
+        var ran = await Run.OrchAsync(["stack", "config", "-c", "compose.yml"], folder);
+        Assert.Equal("Reading compose.yml and compose.orch.yml\n", ran.Error);
+        Assert.Contains("hostname: compose.orch.yml", ran.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cluster_that_records_no_inputs_gets_none() => Assert.Null((await DeployAsync("{}")).Inputs);
+
+    [Theory]
+    [InlineData(null, "PASSWORD=stored-password")]
+    [InlineData("PASSWORD=laptop\nURL=db://${PASSWORD}@db", "PASSWORD=stored-password URL=db://stored-password@db")]
+    public async Task Stored_variables_stand_in_for_dot_env_as_an_env_file(string? text, string expected)
+    {
+        Write("compose.yml", "services: {web: {image: x, env_file: ./.env}}");
+        if (text is not null)
+            Write(".env", text);
+        var spec = await DeployAsync(Stored);
+        Assert.Equal(expected.Split(' '), spec.Services[0].TaskTemplate.ContainerSpec!.Env);
+        Assert.Equal(expected.Split(' ').Length, spec.Inputs!.Fields.Count);
+    }
+
+    [Theory]
+    [InlineData(".env", "{}")]
+    [InlineData("web.env", Stored)]
+    public async Task A_missing_env_file_for_which_nothing_stands_in_is_an_error(string file, string stored)
+    {
+        Write("compose.yml", $"services: {{web: {{image: x, env_file: {file}}}}}");
+        Assert.Contains("there is no file", (await RunAsync(stored, "")).Ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_problem_of_the_file_names_the_variable_in_place_of_its_value()
+    {
+        Write("compose.yml", "services: {web: {image: x, stop_grace_period: '1${PASSWORD}'}}");
+        var error = (await RunAsync(Stored, "")).Ran.Error;
+        Assert.Contains("1${PASSWORD}", error, StringComparison.Ordinal);
+        Assert.DoesNotContain("stored-password", error, StringComparison.Ordinal);
+    }
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    private void Write(string name, string text) => File.WriteAllText(Path.Combine(folder, name), text);
+
+    private async Task<StackSpec> DeployAsync(string stored, string flags = "")
+    {
+        var (ran, sent) = await RunAsync(stored, flags);
+        Assert.True(ran.Code == 0, ran.Error);
+        return ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(sent!));
+    }
+
+    private async Task<(CliResult Ran, string? Sent)> RunAsync(string stored, string flags)
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("PUT /orch/stacks/app", "{}").On("GET /services", "[]").On("GET /orch/stacks/app/env", stored);
+        string[] given = flags.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var ran = await Run.OrchAsync(
+            ["-H", $"unix://{engine.Socket}", "stack", "deploy", "-d", "--resolve-image", "never", .. given, "app"], folder);
+        return (ran, engine.Calls.Find(call => call.Call.StartsWith("PUT", StringComparison.Ordinal)).Body);
+    }
+}

@@ -1,0 +1,173 @@
+using System.Text;
+using Orchestrator.Cli.Commands.Dashboards;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Tests.Unit.Manager.Deploys;
+
+/// <summary>The values of stored variables in plans, histories, rollbacks and the dashboard's editor.</summary>
+public sealed class StoredValueTests
+{
+    private readonly InputScene scene = new();
+
+    private string Url => scene.Web.Env.Single(variable => variable.StartsWith("URL=", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("old-password", "new-password")]
+    [InlineData("q7z", "w8z")]
+    public async Task No_plan_and_no_history_has_an_old_or_a_new_value(string old, string next)
+    {
+        await scene.StoreAsync($"PASSWORD={old}", $"HOST={old}.example");
+        await scene.DeployAsync(Release(1));
+        await scene.StoreAsync($"PASSWORD={next}", $"HOST={next}.example");
+
+        var call = await scene.Files.SendAsync(null, "POST", "/orch/stacks/shop/preview?plan=1", scene.Read(Release(2)));
+        var changes = ModelJson.Read<StackPreview>(call.Bytes).Plan! with { Losses = [] };
+        await scene.DeployAsync(Release(2));
+        await scene.StoreAsync("PASSWORD=third", "HOST=third.example");
+
+        var history = await scene.Files.Users.SucceedAsync(null, "GET", "/orch/stacks/shop/history");
+        var ofService = await scene.Files.Users.SucceedAsync(null, "GET", "/orch/services/shop_web/history");
+        Assert.DoesNotMatch($"{old}|{next}", Encoding.UTF8.GetString(ModelJson.Write(changes)) + history.Text + ofService.Text);
+        var settings = changes.Changes.Single(change => change.Name == "shop_web").Settings.ToLookup(setting => setting.Key!);
+        Assert.Equal(["1 2"], settings["environment.RELEASE"].Select(setting => $"{setting.Before} {setting.After}"));
+        Assert.All(["command", "labels.login", "environment.URL", "x-orch.routes[${HOST}].timeout"], key => Assert.NotEmpty(settings[key]));
+    }
+
+    [Fact]
+    public async Task A_plan_hides_the_values_also_for_a_client_that_states_no_inputs()
+    {
+        await scene.StoreAsync("PASSWORD=old-password", "HOST=shop.example");
+        await scene.Files.RunAsync(scene.Read(Release(1)) with { Inputs = null });
+        await scene.StoreAsync("PASSWORD=new-password");
+
+        var call = await scene.Files.SendAsync(null, "POST", "/orch/stacks/shop/preview", scene.Read(Release(1)) with { Inputs = null });
+
+        Assert.DoesNotMatch("-password", Encoding.UTF8.GetString(ModelJson.Write(ModelJson.Read<StackPreview>(call.Bytes).Plan!)));
+    }
+
+    [Fact]
+    public async Task A_rollback_takes_back_the_code_and_keeps_the_values()
+    {
+        await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
+        foreach (var release in new[] { 1, 2, 3 })
+            await scene.DeployAsync(Release(release));
+        await scene.StoreAsync("PASSWORD=second");
+        await scene.DeployAsync(Release(3));
+        await scene.StoreAsync("PASSWORD=pending");
+
+        foreach (var release in new[] { 2, 1 })
+        {
+            var reply = await scene.RollBackAsync();
+
+            Assert.Equal(release, reply.RestoredVersion);
+            Assert.Equal(["the stack keeps today's value of the stored PASSWORD"], reply.Warnings);
+            Assert.Equal($"URL=db://app:second@db/{release}", Url);
+            Assert.Equal(["serve", "--password=second", "first"], scene.Web.Args);
+            Assert.Equal("second", scene.DataOf(scene.Web.Secrets[0].SecretId));
+            Assert.Equal($"release {release} with second", scene.DataOf(scene.Web.Configs[0].ConfigId));
+        }
+    }
+
+    [Fact]
+    public async Task A_variable_that_chooses_the_image_goes_back()
+    {
+        const string File = "services: {web: {image: 'web:${TAG}', environment: {VERSION: '${TAG}'}}}";
+        foreach (var tag in new[] { "one", "two" })
+        {
+            await scene.StoreAsync($"TAG={tag}");
+            await scene.DeployAsync(File);
+        }
+
+        await scene.RollBackAsync();
+
+        Assert.Equal(("web:one", "VERSION=one"), (scene.Web.Image.Split('@')[0], scene.Web.Env[0]));
+    }
+
+    [Fact]
+    public async Task Values_go_back_if_a_deploy_that_changed_nothing_else_has_failed()
+    {
+        await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
+        await scene.DeployAsync(Release(1));
+        await scene.StoreAsync("PASSWORD=mistyped");
+        await scene.Files.RunAsync(scene.Read(Release(1)));
+        scene.End(DeployAction.Fail);
+
+        await scene.RollBackAsync();
+
+        Assert.Equal("URL=db://app:first@db/1", Url);
+    }
+
+    [Fact]
+    public async Task The_file_of_the_editor_changes_nothing_until_a_variable_changes()
+    {
+        await scene.StoreAsync("PASSWORD=fir$t", "HOST=shop.example", "PORT=8080", "WORKERS=1");
+        await scene.DeployAsync(Release(1));
+        var (spec, stored) = (await scene.SendAsync<StackSpec>("GET", ""), await scene.SendAsync<StackEnv>("GET", "/env"));
+
+        var file = EditorFile.Write(spec, "shop", stored, id => scene.Files.State.Networks[new(id)].Name);
+
+        Assert.DoesNotMatch(@"fir\$|shop\.example|8080", file);
+        Assert.Empty((await scene.Files.RunAsync(scene.Read(file))).Plan!.Changes);
+        await scene.StoreAsync("PASSWORD=second", "PORT=9090", "WORKERS=3");
+        await scene.DeployAsync(file);
+        var web = scene.Files.State.ServiceIndex.Named("shop_web")!.Spec;
+        Assert.Equal(("URL=db://app:second@db/1", "second"), (Url, scene.DataOf(scene.Web.Secrets[0].SecretId)));
+        Assert.Equal("release 1 with second", scene.DataOf(scene.Web.Configs[0].ConfigId));
+        Assert.Equal("9090 3", $"{web.EndpointSpec!.Ports[0].PublishedPort} {web.Mode.Replicated!.Replicas}");
+    }
+
+    [Fact]
+    public async Task A_variable_is_pending_from_its_change_until_a_deploy_of_the_files_of_the_project()
+    {
+        await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
+        await scene.DeployAsync(Release(1), "compose.yml");
+        await scene.StoreAsync("HOST=shop.example", "NEW=1");
+
+        await scene.DeployAsync(Release(2));
+        Assert.Equal(["NEW"], (await scene.SendAsync<StackEnv>("GET", "/env")).Inputs!.Pending);
+        await scene.DeployAsync(Release(3), "compose.yml");
+        Assert.Empty((await scene.SendAsync<StackEnv>("GET", "/env")).Inputs!.Pending);
+    }
+
+    [Fact]
+    public async Task A_field_that_does_not_hold_the_stored_value_is_not_recorded()
+    {
+        await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
+        var spec = scene.Read(Release(1));
+        await scene.StoreAsync("PASSWORD=other");
+
+        await scene.Files.RunAsync(spec);
+
+        var fields = (await scene.SendAsync<StackEnv>("GET", "/env")).Inputs!.Fields;
+        Assert.Equal(["HOST"], fields.SelectMany(field => field.Spans, (_, span) => span.Name));
+    }
+
+    [Fact]
+    public async Task A_viewer_gets_no_digest_of_a_value()
+    {
+        await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
+        await scene.DeployAsync(Release(1), "compose.yml");
+        scene.Files.Users.Add(new() { Name = "eve", Role = Orchestrator.Shared.Model.Users.UserRole.Viewer });
+
+        Assert.NotEmpty((await scene.SendAsync<StackEnv>("GET", "/env", "ci")).Inputs!.Fields);
+        Assert.Null((await scene.SendAsync<StackEnv>("GET", "/env", "eve")).Inputs);
+    }
+
+    private static string Release(int number) => $$$"""
+        services:
+          web:
+            image: "web:{{{number}}}"
+            command: serve --password=${PASSWORD} first
+            environment: {URL: "db://app:${PASSWORD}@db/{{{number}}}", RELEASE: "{{{number}}}"}
+            labels: ["login=app:${PASSWORD}"]
+            ports: ["${PORT:-88}:81"]
+            deploy: {replicas: "${WORKERS:-2}"}
+            secrets: [password]
+            configs: [settings]
+            x-orch: {routes: [{host: "${HOST}", timeout: {{{number}}}m}]}
+        secrets: {password: {environment: PASSWORD}}
+        configs: {settings: {content: "release {{{number}}} with ${PASSWORD}"}}
+        """;
+}
