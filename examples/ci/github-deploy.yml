@@ -1,4 +1,4 @@
-# A workflow for GitHub Actions that deploys stack.yml at every push to main. Copy it to .github/workflows in the application's repository.
+# A workflow for GitHub Actions that deploys compose.yml and compose.orch.yml at every push to main. Copy it to .github/workflows.
 # Images with "build" are built by the cluster, so the workflow needs neither Docker nor a registry.
 #
 # Create a user that may deploy only this stack, and open port 2378 of the managers (docs/reference/users.md):
@@ -39,4 +39,4 @@ jobs:
           ORCH_TOKEN: ${{ secrets.ORCH_TOKEN }}
         run: |
           : "${ORCH_TOKEN:?the secret is not set}"
-          orch stack deploy -c stack.yml shop
+          orch stack deploy shop
