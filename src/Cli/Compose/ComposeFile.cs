@@ -26,6 +26,9 @@ internal sealed record ComposeFile
 
     /// <summary>The effects of the variables that other deployers have stored; null if the files use none.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
+
+    /// <summary>Null unless the cluster records them.</summary>
+    public StackInputs? Inputs { get; init; }
     public IReadOnlyList<ComposeService> Services { get; init; } = [];
 
     /// <summary>The keys of the services whose profiles are not enabled.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Manager.State.History;
 
@@ -54,6 +55,9 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
 
     /// <summary>The settings that a rollback keeps make no release. Apply sets it with the first version under such rules.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool KeepsSettings { get; init; }
+
+    /// <summary>The plan of a deploy or a rollback makes it, and Apply only stores it.</summary>
+    public StackInputs? Inputs { get; init; }
 
     internal int NewestNumber => Revisions.Count == 0 ? 0 : Revisions[^1].Stamp.Number;
 
