@@ -324,7 +324,7 @@ public sealed class DaemonHost
         new UsageParts(worker, proxy, membership, options.DataRoot, new(time, log)).Start(router, StartLoop);
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
-        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log);
+        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log, worker.Images.ListNames);
         var node = new SwarmNode(
             new()
             {

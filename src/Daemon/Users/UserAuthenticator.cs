@@ -15,8 +15,10 @@ namespace Orchestrator.Daemon.Users;
 /// state each time, so a manager that is cut off serves no user whom the others have removed.
 /// </summary>
 /// <param name="requireCluster">Throws a <see cref="ClusterUnavailableException"/> if no manager runs here.</param>
+/// <param name="listImageNames">See <see cref="UserAccess.Describe"/>.</param>
 internal sealed class UserAuthenticator(
-    Func<ICluster> requireCluster, RequestDelegate next, CallAudit audit, TimeProvider time, ILogger log)
+    Func<ICluster> requireCluster, RequestDelegate next, CallAudit audit, TimeProvider time, ILogger log,
+    Func<string, IEnumerable<string>>? listImageNames = null)
 {
     internal static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -85,7 +87,7 @@ internal sealed class UserAuthenticator(
             return;
         }
 
-        http.Features.Set(UserAccess.Describe(user, () => cluster.Current));
+        http.Features.Set(UserAccess.Describe(user, () => cluster.Current, listImageNames));
         using var over = new CancellationTokenSource();
         var watching = WatchAsync(http, credential, user, over.Token);
         try

@@ -52,6 +52,8 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
         request.BeginChange();
         var manager = Manager;
         manager.SpaceGuard?.RequireSpace(command);
+        if (request.Deployer is { } deployer)
+            UserAccess.DemandImages(manager.Cluster.Current, deployer, command);
         // From three managers on, the others are a majority without this one's journal.
         if (manager.JournalProblem() is { } problem && manager.Managers.View.Members.Count(m => m.Votes) < 3)
             throw new ApiException(503, $"{problem}. Nothing was changed");

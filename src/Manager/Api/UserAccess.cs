@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -19,13 +21,14 @@ public static class UserAccess
         state.Users.Values.FirstOrDefault(stored => (isToken ? stored.Login.TokenHash : stored.Login.CertificateHash) == hash)?.User;
 
     /// <param name="current">Returns the newest state: a stream or a build asks long after its call began.</param>
-    public static ApiUser Describe(ClusterUser user, Func<ClusterState> current)
+    /// <param name="listImageNames">Returns the names under which this host has the content of a reference.</param>
+    public static ApiUser Describe(ClusterUser user, Func<ClusterState> current, Func<string, IEnumerable<string>>? listImageNames = null)
     {
         DeployerScope? cached = null;
         return new(user)
         {
             OwnsService = id => Scope().OwnsService(new(id)),
-            RefuseImageUse = image => ImagePolicy.RefuseUse(Scope(), image),
+            RefuseImageUse = image => ImagePolicy.RefuseUse(Scope(), image, listImageNames?.Invoke(image)),
             RefuseImageName = image => ImagePolicy.RefuseName(Scope(), image),
         };
 
@@ -75,5 +78,28 @@ public static class UserAccess
     {
         if (ServicePolicy.CheckEntry(new(state, user), service, template).ToList() is [_, ..] problems)
             throw new ApiException(403, $"{subject} has more rights than user {user.Name}: {string.Join("; ", problems)}");
+    }
+
+    /// <summary>The leader judges a digest by the names in the state. This host also has images that no service has named.</summary>
+    /// <exception cref="ApiException">403: this host has a new digest of the command only under names of other stacks.</exception>
+    internal static void DemandImages(ClusterState state, ApiUser deployer, Command command)
+    {
+        IEnumerable<ServiceSpec> specs = command switch
+        {
+            CreateService create => [create.Spec],
+            UpdateService { Rollback: false } update => [update.Spec],
+            DeployStack deploy => deploy.Spec.Services,
+            _ => [],
+        };
+        var scope = new DeployerScope(state, deployer.Spec);
+        foreach (var spec in specs)
+        {
+            var image = ImageNames.For(spec.TaskTemplate);
+            var isKept = state.ServiceIndex.Named(spec.Name) is { } old && ImageNames.For(old.Spec.TaskTemplate) == image;
+
+            // The leader gives all other refusals, together with the further problems of the request.
+            if (!isKept && ImagePolicy.RefuseUse(scope, image) is null)
+                ApiUser.Demand(deployer.RefuseImageUse(image));
+        }
     }
 }

@@ -75,6 +75,10 @@ public sealed class ImageStore : IImageLayers, IDisposable
 
     public void MarkUsed(string reference) => content.MarkUsed(reference);
 
+    /// <summary>All names of the content that the reference leads to.</summary>
+    public IEnumerable<string> ListNames(string reference) =>
+        content.Find(reference) is { } found ? content.Catalog.State.NamesOf(found.Id) : [];
+
     public void DemandSignature(ImageRecord image, string reference)
     {
         if (content.Catalog.State.Images.TryGetValue(image.Id, out var stored) && Registries.Unsigned(stored, reference) is { } refusal)

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -11,8 +12,8 @@ using Orchestrator.Shared.Model.Users;
 namespace Orchestrator.Manager.Deploys.Api;
 
 /// <summary>
-/// Finds the images that a deployer has under names of its own. Another stack may have the same content, and the digest alone would then
-/// count as that stack's.
+/// Finds the images that a deployer has under names that it may use. Another stack may have the same content, and the digest alone would
+/// then count as that stack's.
 /// </summary>
 internal static class OwnImages
 {
@@ -24,13 +25,12 @@ internal static class OwnImages
         if (user is null || !ClusterCapabilities.ChangePlans.IsAvailable(state.NodeIndex.Outdated.Values))
             return null;
         var (scope, found) = (new DeployerScope(state, user), new List<string>());
-        foreach (var name in specs.Select(spec => RegistryLogin.ImageOf(spec.TaskTemplate)).Distinct(StringComparer.Ordinal))
+        foreach (var name in specs.Select(spec => ImageNames.For(spec.TaskTemplate)).Distinct(StringComparer.Ordinal))
         {
             if (name.Split('@') is not [var tag, var digest] || !ImageReference.TryParse(name, out var image, out _))
                 continue;
 
-            // Only the cluster resolves a name of the user. Any other registry could claim a digest without having its content.
-            var needsProof = ImagePolicy.IsOwn(scope, image!) && ImagePolicy.RefuseUse(scope, name) is not null;
+            var needsProof = ImagePolicy.IsProvedByLookup(scope, image!) && ImagePolicy.RefuseUse(scope, name) is not null;
             if (needsProof && (await pin(tag, RegistryAuth.Anonymous, stop))?.Digest == digest)
                 found.Add(name);
         }

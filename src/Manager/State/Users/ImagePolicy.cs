@@ -14,22 +14,28 @@ namespace Orchestrator.Manager.State.Users;
 internal static class ImagePolicy
 {
     /// <summary>The reason why the deployer may not run or read the image; null if it may.</summary>
-    internal static string? RefuseUse(DeployerScope scope, string reference)
+    /// <param name="hostNames">The names under which a host has the content of the reference.</param>
+    internal static string? RefuseUse(DeployerScope scope, string reference, IEnumerable<string>? hostNames = null)
     {
         // A host takes such a text for the beginning of an id.
         if (reference.All(char.IsAsciiHexDigit) || !ImageReference.TryParse(reference, out var image, out _)
             || image!.FamiliarRepository == "sha256")
             return $"'{reference}' must be the name of an image, with its tag: an id could be that of another stack's image";
-        if (IsGranted(scope, image))
-            return null;
+        if (!IsOpen(scope, image) || (scope.IsInApply && IsForeignDigestInApply(scope, image)))
+        {
+            return UserGrants.Refuse(
+                scope.User, $"the image {image.FamiliarRepository} is not one of the user's stacks, and", Grant(image));
+        }
 
-        // A host finds content by its digest, under whatever name.
-        var isForeign = IsForeign(scope, image) || (image.Digest is not null && !HasContent(scope, reference, image.Digest)
-            && scope.Used.WithSameDigest(image).Any(other => !IsGranted(scope, other) && IsForeign(scope, other)));
-        return isForeign
-            ? UserGrants.Refuse(scope.User, $"the image {image.FamiliarRepository} is not one of the user's stacks, and", Grant(image))
-            : null;
+        return scope.IsInApply ? null : RefuseDigest(scope, reference, image, hostNames ?? []);
     }
+
+    /// <summary>
+    /// Whether a manager's lookup of the name shows that the deployer has the content. Any other registry could claim a digest without
+    /// having it.
+    /// </summary>
+    internal static bool IsProvedByLookup(DeployerScope scope, ImageReference image) =>
+        image.Domain == RegistryNames.Hub && IsOpen(scope, image);
 
     /// <summary>The reason why the deployer may not build, tag or push an image under this name; null if it may.</summary>
     internal static string? RefuseName(DeployerScope scope, string reference)
@@ -96,9 +102,32 @@ internal static class ImagePolicy
         static bool HasDigest(Service service) => ServiceDiff.ImageOf(service.Spec).Contains('@', StringComparison.Ordinal);
     }
 
-    /// <summary>The user's stacks have the content themselves, so the digest gives away nothing of another stack.</summary>
-    private static bool HasContent(DeployerScope scope, string reference, string digest) =>
-        !scope.IsInApply && (scope.OwnImages.Contains(reference, StringComparer.Ordinal) || scope.Used.IsOwnDigest(digest));
+    /// <summary>
+    /// Hosts find content by its digest, under whatever name, and pass it on to each other. So the right to a name does not cover a digest
+    /// that is known only under names of other stacks.
+    /// </summary>
+    private static string? RefuseDigest(DeployerScope scope, string reference, ImageReference image, IEnumerable<string> hostNames)
+    {
+        if (image.Digest is null || HasContent(scope, reference, image))
+            return null;
+        var names = scope.Used.ListWithDigest(image.Digest).Concat(hostNames.Select(ImageReference.Parse)).ToList();
+        return names is [var owner, ..] && !names.Exists(name => IsOpen(scope, name))
+            ? UserGrants.Refuse(
+                scope.User, $"the digest of {image.FamiliarRepository} is that of {owner.FamiliarRepository}, which", Grant(owner))
+            : null;
+    }
+
+    private static bool IsForeignDigestInApply(DeployerScope scope, ImageReference image) => image.Digest is not null
+        && !IsGranted(scope, image)
+        && scope.Used.ListWithDigest(image.Digest).Any(other => other.Repository != image.Repository && !IsOpen(scope, other));
+
+    /// <summary>The deployer has the content in another way, so the digest gives away nothing of another stack.</summary>
+    private static bool HasContent(DeployerScope scope, string reference, ImageReference image) =>
+        scope.OwnImages.Contains(reference, StringComparer.Ordinal) || scope.Used.IsOwnDigest(image.Digest!)
+        || (MayBeClusterRegistry(scope.State.Registry?.Spec, image.Domain)
+            && scope.State.Repositories.GetValueOrDefault(image.Path)?.Find(image.Digest!) is not null);
+
+    private static bool IsOpen(DeployerScope scope, ImageReference image) => IsGranted(scope, image) || !IsForeign(scope, image);
 
     private static string Grant(ImageReference image) => $"{UserGrants.Image}:{image.FamiliarRepository}";
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -26,7 +27,9 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     /// <summary>The problems of the whole spec, as release 0.11.0 finds them.</summary>
     internal IEnumerable<Problem> CheckInApply() => [.. CheckAccess(), .. CheckImage(), .. CheckNames(), .. CheckInterface(null, after)];
 
-    internal IEnumerable<Problem> CheckImage() => At($"{Container}.Image", [ImagePolicy.RefuseUse(scope, Spec.Image)]);
+    /// <summary>The digest of a tag counts too, because the deployer may run the registry that has named it.</summary>
+    internal IEnumerable<Problem> CheckImage() => At(
+        $"{Container}.Image", [ImagePolicy.RefuseUse(scope, scope.IsInApply ? Spec.Image : ImageNames.For(service.Spec.TaskTemplate))]);
 
     internal IEnumerable<Problem> CheckNames() =>
     [

@@ -61,9 +61,8 @@ internal sealed class UsedNames
     /// <summary>Nodes keep an image that they pulled with another stack's login, and would run it without asking the registry.</summary>
     internal bool HasForeignLogin(ImageReference image) => IsForeign($"login {image.Repository}");
 
-    /// <summary>The other names under which the cluster knows the image's digest.</summary>
-    internal IEnumerable<ImageReference> WithSameDigest(ImageReference image) =>
-        pinned.Where(other => other.Digest == image.Digest && other.Repository != image.Repository);
+    /// <summary>The names under which the cluster knows the digest.</summary>
+    internal IEnumerable<ImageReference> ListWithDigest(string digest) => pinned.Where(image => image.Digest == digest);
 
     /// <param name="repository">The result of <see cref="ImagePolicy.Identify"/>.</param>
     internal IReadOnlyList<Service> ListRunning(string repository) => byRepository.GetValueOrDefault(repository) ?? [];

@@ -216,7 +216,7 @@ public sealed class GrantTests
 
     [Fact]
     public Task A_deployer_cannot_run_it_by_its_digest_under_another_name() => NeedsAsync(
-        "image:web", Service(image: $"web@{Digest}"));
+        "image:bank_db", Service(image: $"web@{Digest}"));
 
     [Fact]
     public Task A_deployer_cannot_run_another_stacks_image_from_the_registry() => NeedsAsync(
