@@ -2,6 +2,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Routes.Traefik;
@@ -31,6 +32,7 @@ internal static class RouteWarnings
                         + "which their forward authentication asks"));
                 warnings.AddRange(found.Routes.Select(route => FindProblem(state, entry, route)).OfType<string>()
                     .Distinct(StringComparer.Ordinal).Select(problem => $"WARNING: {entry.Name}: {problem}"));
+                warnings.AddRange(SharedNamePolicy.List(state, entry).Select(problem => $"WARNING: {problem}"));
                 if (ServedRoutes.IsInMaintenance(state, entry) && entry.Routes.Count > 0)
                     warnings.Add(
                         $"WARNING: {entry.Name}: its routes respond with 503 until you run: orch stack maintenance off {entry.Stack}");

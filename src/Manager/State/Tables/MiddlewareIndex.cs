@@ -23,6 +23,8 @@ internal sealed record MiddlewareIndex
     /// <summary>The services as they were when their specs last changed.</summary>
     internal IEnumerable<Service> UsersOf(string name) => Under(Users, name);
 
+    internal IReadOnlyList<string> UsedBy(ServiceId id) => Uses.GetValueOrDefault(id) ?? [];
+
     /// <param name="changed">The names whose definitions the service has added, changed or removed.</param>
     internal MiddlewareIndex WithDefinitions(ServiceId id, Service? before, Service? after, out IReadOnlyList<string> changed)
     {
@@ -37,7 +39,7 @@ internal sealed record MiddlewareIndex
     /// <param name="names">The middlewares that the service uses and does not define.</param>
     internal MiddlewareIndex WithUses(ServiceId id, Service? service, IReadOnlyList<string> names)
     {
-        var old = Uses.GetValueOrDefault(id) ?? [];
+        var old = UsedBy(id);
         if (old.Count + names.Count == 0)
             return this;
         var users = old.Aggregate(Users, (rest, name) => rest.Remove(new(name, id)));

@@ -80,6 +80,9 @@ internal sealed record RouteIndex
     /// <summary>The services whose routers name a middleware that they do not define.</summary>
     internal IEnumerable<ServiceId> UsingMiddleware(string name) => Middlewares.UsersOf(name).Select(service => service.Id);
 
+    /// <summary>The middlewares that the service's routers name, and that it does not define.</summary>
+    internal IReadOnlyList<string> ListSharedMiddlewares(ServiceId service) => Middlewares.UsedBy(service);
+
     /// <summary>The routes in a service's spec, with the middlewares of other services. A service that is being removed has none.</summary>
     internal EffectiveRoutes Read(Service? service) => service is { PendingDelete: false }
         ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null, Support)

@@ -16,16 +16,18 @@ internal static class ReferencePolicy
     /// <summary>Whether the command can fail the check. The others are written without a dry run.</summary>
     internal static bool Concerns(ClusterState state, Command command) => command switch
     {
+        CreateService or UpdateService or DeployStack or RemoveService or RemoveStack when state.RouteIndex.Config.TraefikLabels => true,
         CreateService create => HasNames(create.Spec),
         UpdateService { Rollback: false } update => HasNames(update.Spec),
         DeployStack deploy => deploy.Spec.Services.Any(HasNames),
+        UpdateSwarm update => update.Spec.Proxy?.TraefikLabels == true || state.RouteIndex.Config.TraefikLabels,
         _ => command is UpdateService or RestoreService or RestoreStack,
     } && state.Users.Values.Any(stored => stored.User.Spec.Role == UserRole.Deployer);
 
     internal static IEnumerable<string> Check(ClusterState before, ClusterState after) =>
         after.Services.ChangesSince(before.Services).Where(change => change.After is { PendingDelete: false })
             .SelectMany(change => RefuseMiddlewares(before, after, change.After!).Concat(RefuseVolumes(before, after, change.After!)))
-            .Distinct(StringComparer.Ordinal);
+            .Concat(SharedNamePolicy.Check(before, after)).Distinct(StringComparer.Ordinal);
 
     private static bool HasNames(ServiceSpec spec) => OwnershipSteps.Volumes(spec).Any() || TraefikLabels.MiddlewaresOf(spec).Any();
 

@@ -70,6 +70,10 @@ internal static class RoutePolicy
         where scope.State.Services.ContainsKey(change.Key) && !scope.OwnsService(change.Key) && ChangesRoutes(change.Before, change.After)
         select new Problem(Where, $"user {scope.User.Name} may not change the routes of service {(change.Before ?? change.After)!.Name}");
 
+    /// <summary>A removal can give a name another meaning, although the spec that has the name stays as it is.</summary>
+    internal static IEnumerable<Problem> CheckSharedNames(DeployerScope scope, ClusterState after) =>
+        scope.IsInApply ? [] : ServicePolicy.At(Where, SharedNamePolicy.Check(scope.State, after));
+
     /// <summary>A service that only becomes a server of forward authentication, or ceases to be one, keeps its routes.</summary>
     private static bool ChangesRoutes(RoutedService? before, RoutedService? after) => before is null || after is null
         ? (before ?? after)!.All.Any()

@@ -11,13 +11,16 @@ internal static class SpecAuthors
 {
     /// <summary>Null if the author is an admin, or a user who was removed.</summary>
     /// <param name="hasPart">Whether a version of the spec has the part.</param>
-    internal static UserSpec? FindDeployer(ClusterState state, Service service, Func<ServiceSpec, bool> hasPart)
+    internal static UserSpec? FindDeployer(ClusterState state, Service service, Func<ServiceSpec, bool> hasPart) =>
+        FindDeployer(state, FindClient(state, service, hasPart));
+
+    /// <summary>The author, as <see cref="Commands.Command.By"/> names it.</summary>
+    internal static string? FindClient(ClusterState state, Service service, Func<ServiceSpec, bool> hasPart)
     {
         var first = ServiceHistory.Read(state, service).Revisions.Reverse().TakeWhile(revision => hasPart(revision.Spec)).LastOrDefault();
 
         // The leader writes the specs that a deploy has held back, so these versions name no client.
-        return FindDeployer(
-            state, first?.Stamp.By ?? state.Deploys.GetValueOrDefault(StackNames.FromLabels(service.Spec.Labels) ?? "")?.Status.By);
+        return first?.Stamp.By ?? state.Deploys.GetValueOrDefault(StackNames.FromLabels(service.Spec.Labels) ?? "")?.Status.By;
     }
 
     /// <param name="client">As <see cref="Commands.Command.By"/>.</param>

@@ -42,7 +42,7 @@ internal static class UserPolicy
         [
             .. changes.SelectMany(change => CheckChange(scope, after, change, isOfStack: stack is not null)
                 .Select(problem => stack is null ? problem : problem with { Where = $"{Locate(change)}.{problem.Where}".Trim('.') })),
-            .. RoutePolicy.CheckOthers(scope, after),
+            .. RoutePolicy.CheckOthers(scope, after).ToList() is [_, ..] changed ? changed : RoutePolicy.CheckSharedNames(scope, after),
             .. !scope.IsInApply && FindJob(before, command) is { } job
                 ? ServicePolicy.CheckEntry(scope, job, job.Spec.TaskTemplate)
                 : [],

@@ -1,0 +1,93 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
+
+namespace Orchestrator.Tests.Unit.Manager.Users;
+
+/// <summary>The deployer ci writes the stack shop, and an admin the stack hr, whose router names the middleware auth.</summary>
+public sealed class SharedNamePolicyTests
+{
+    private const string Router = "'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`hr.example`)',"
+        + "'traefik.http.routers.a.middlewares':'auth'";
+    private const string Refusal = "a deployer of another stack";
+
+    [Fact]
+    public async Task An_admins_route_does_not_get_a_deployers_middleware()
+    {
+        var scene = await WithTraefikAsync();
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Auth("1")));
+        await AssertRefusedAsync(scene, "PUT", "/orch/stacks/hr", In("hr", Router));
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", $"{Router},{Auth("2")}"));
+    }
+
+    [Theory]
+    [InlineData("infra")]
+    [InlineData("shop")]
+    public async Task An_admins_middleware_is_shared_from_any_stack(string stack)
+    {
+        var scene = await WithTraefikAsync();
+        await scene.AdminAsync("PUT", $"/orch/stacks/{stack}", In(stack, Auth("1")));
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
+        Assert.Equal("10.0.0.1", Assert.Single(Assert.Single(scene.State.RouteIndex.OfHost("hr.example")).Allow));
+    }
+
+    [Fact]
+    public async Task A_deployers_equal_definition_neither_blocks_nor_outlasts_an_admins()
+    {
+        var scene = await WithTraefikAsync();
+        await scene.AdminAsync("PUT", "/orch/stacks/infra", In("infra", Auth("1")));
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Auth("1")));
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
+        await AssertRefusedAsync(scene, "PUT", "/orch/stacks/infra", In("infra", Auth("2")));
+        await AssertRefusedAsync(scene, "DELETE", "/services/infra_web", null);
+    }
+
+    [Fact]
+    public async Task Reading_the_labels_is_not_switched_on_while_a_route_would_get_a_deployers_middleware()
+    {
+        var scene = await CreateAsync("traefik");
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Auth("1")));
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
+        Assert.Contains(Refusal, SwitchOn(scene).Refusal?.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("forwardauth.address':'http://login:9091/", false)]
+    [InlineData("forwardauth.address':'https://login.example/", false)]
+    [InlineData("forwardauth.address':'http://shop_web:9091/", true)]
+    [InlineData("errors.status':'500','traefik.http.middlewares.auth.errors.service':'pages", false)]
+    public async Task A_deployers_service_serves_an_admins_route_only_under_its_own_name(string option, bool isAdmitted)
+    {
+        var scene = await WithTraefikAsync("network:bank_net", "alias:login");
+        const string Labels = "'orch.routes':'login.example','traefik.http.services.pages.loadbalancer.server.port':'80'";
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Labels, "{'Target':'bank_net','Aliases':['login']}"));
+        var stack = In("hr", $"{Router},'traefik.http.middlewares.auth.{option}'", "{'Target':'bank_net'}");
+        await (isAdmitted ? scene.AdminAsync("PUT", "/orch/stacks/hr", stack) : AssertRefusedAsync(scene, "PUT", "/orch/stacks/hr", stack));
+    }
+
+    private static async Task AssertRefusedAsync(UserScene scene, string method, string path, string? body)
+    {
+        var call = await scene.SendAsync(null, method, path, body);
+        Assert.Contains(Refusal, call.Text, StringComparison.Ordinal);
+        Assert.Equal(409, call.Status);
+    }
+
+    private static async Task<UserScene> WithTraefikAsync(params string[] grants)
+    {
+        var scene = await CreateAsync(grants);
+        Assert.Null(SwitchOn(scene).Refusal);
+        return scene;
+    }
+
+    private static Outcome SwitchOn(UserScene scene) => scene.Propose(
+        new UpdateSwarm(scene.State.Swarm!.Version.Index, scene.State.Swarm.Spec with { Proxy = new() { TraefikLabels = true } })
+        {
+            At = scene.Scene.Now,
+        });
+
+    private static string Auth(string client) => $"'traefik.http.middlewares.auth.ipallowlist.sourcerange':'10.0.0.{client}'";
+
+    private static string In(string stack, string labels, string network = "") => Stack(
+        $"{{'Name':'{stack}_web','Labels':{{'com.docker.stack.namespace':'{stack}',{labels}}},"
+        + $"'TaskTemplate':{{'ContainerSpec':{{'Image':'web:1'}},'Networks':[{network}]}}}}");
+}
