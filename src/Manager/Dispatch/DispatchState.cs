@@ -191,10 +191,10 @@ internal sealed class DispatchState
                 logins.Add(id);
             if (old is not null && !ReferenceEquals(old.Spec, service?.Spec) && NodeFeed.IsSampled(old) != NodeFeed.IsSampled(service))
                 MarkLiveTasks(state, id);
-            if (old is not null && service is not null && ComposeContainerNames.HaveChanged(old, service))
-                MarkLiveTasks(state, id);
         }
 
+        foreach (var id in ComposeContainerNames.ListChanged(before, state))
+            MarkLiveTasks(state, id);
         foreach (var task in logins.SelectMany(before.Tasks.OfService))
             nodes.Find(task.NodeId)?.Mark(FeedParts.Payloads);
     }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
@@ -15,7 +16,8 @@ internal static class ComposeContainerNames
     {
         if (!state.Services.TryGetValue(task.ServiceId, out var service) || !ComposeRules.KeepsIdentity(service.Spec.Labels, task))
             return [];
-        string?[] names = [TaskNames.FindNumbered(service.Spec.Name, service.Spec.Labels, Math.Max(task.Slot, 1)), FindStated(service)];
+        var stated = FindStated(service) is { } own && !IsTaken(state, service, own) ? own : null;
+        string?[] names = [TaskNames.FindNumbered(service.Spec.Name, service.Spec.Labels, Math.Max(task.Slot, 1)), stated];
         return [.. names.OfType<string>().Where(name => name.Length <= MaxLength && !MeansAnother(state, service, name))];
     }
 
@@ -27,9 +29,29 @@ internal static class ComposeContainerNames
         where List(state, task).Contains(name, StringComparer.Ordinal)
         select task;
 
-    /// <summary>A change of the service's labels replaces no task, so the nodes have to hear of it.</summary>
-    internal static bool HaveChanged(Service before, Service after) =>
-        FindStated(before) != FindStated(after) || Dialect.IsCompose(before.Spec.Labels) != Dialect.IsCompose(after.Spec.Labels);
+    /// <summary>
+    /// The services whose names a change may add or take away. That replaces no task, so the nodes have to hear of it. It passes over all
+    /// services once for a change of names, of users, or of the set of services.
+    /// </summary>
+    internal static IEnumerable<ServiceId> ListChanged(ClusterState before, ClusterState after)
+    {
+        var changed = after.Services.ChangesSince(before.Services).Where(change => HaveChanged(change.Before, change.After)).ToList();
+        var own = changed.Where(change => change is { Before: not null, After: not null }).Select(change => change.Key);
+        var hasRivals = before.Users != after.Users || (changed.Count > 0 && after.Users.Count > 0);
+        return own.Union(
+            from service in hasRivals ? after.Services.Values : []
+            where FindStated(service) is { } name && IsTaken(before, service, name) != IsTaken(after, service, name)
+            select service.Id);
+    }
+
+    private static bool HaveChanged(Service? before, Service? after) => before is null || after is null
+        || FindStated(before) != FindStated(after) || Dialect.IsCompose(before.Spec.Labels) != Dialect.IsCompose(after.Spec.Labels);
+
+    /// <summary>A name in a deployer's stack gives way to any other stack, or it would attract an admin's calls for that one.</summary>
+    private static bool IsTaken(ClusterState state, Service service, string name) =>
+        StackNames.FromLabels(service.Spec.Labels) is { } stack && StackNames.HasDeployer(state, stack)
+        && state.Services.Values.Any(other =>
+            StackNames.FromLabels(other.Spec.Labels) != stack && (FindStated(other) == name || MayBeNumbered(other, name)));
 
     private static string? FindStated(Service service) => service.Spec.Labels.GetValueOrDefault(ComposeRules.ContainerNameLabel);
 
