@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Dashboard;
 
@@ -11,9 +12,11 @@ namespace Orchestrator.Dashboard;
 /// are valid as long as the command runs.
 /// </summary>
 /// <param name="sessionKey">With a key, a cookie holds its session, so that another manager can go on with it.</param>
-internal sealed class DashboardAuthenticator(string? password, TimeProvider time, Func<byte[]>? sessionKey = null)
+internal sealed class DashboardAuthenticator(
+    string? password, TimeProvider time, Func<byte[]>? sessionKey = null, SharedLogouts? logouts = null)
 {
     internal static readonly TimeSpan SealedSessionTime = TimeSpan.FromHours(12);
+    internal static readonly TimeSpan LogoutCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock guard = new();
 
@@ -70,12 +73,39 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
         lock (guard)
         {
             var session = sessions.GetValueOrDefault(cookie ?? "") ?? OpenSealed(cookie ?? "");
-            return session is { End.Task.IsCompleted: false } && !(session.Until <= time.GetUtcNow()) ? session : null;
+            return session is { End.Task.IsCompleted: false } && !(session.Sealed?.Until <= time.GetUtcNow()) ? session : null;
         }
     }
 
-    internal void EndSession(string cookie)
+    /// <summary>As <see cref="FindSession"/>, but a logout at another manager counts too.</summary>
+    internal async Task<BrowserSession?> ConfirmSessionAsync(string? cookie, CancellationToken stop) =>
+        FindSession(cookie) is { } session && !await IsLoggedOutAsync(session, stop) ? session : null;
+
+    /// <summary>Waits for the end of a call. Returns false if its session ends first, or can no longer be confirmed.</summary>
+    internal async Task<bool> LastsAsync(BrowserSession session, Task call)
     {
+        Task first = Task.WhenAny(call, session.End.Task);
+        var interval = logouts is null ? Timeout.InfiniteTimeSpan : LogoutCheckInterval;
+        while (true)
+        {
+            await first.WaitAsync(interval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            try
+            {
+                if (first.IsCompleted || await IsLoggedOutAsync(session, CancellationToken.None))
+                    return call.IsCompleted;
+            }
+            catch (ApiException)
+            {
+                return call.IsCompleted; // the browser's next call gets the reason
+            }
+        }
+    }
+
+    /// <summary>The cluster comes first, so that a logout that has failed can be repeated.</summary>
+    internal async Task EndSessionAsync(string cookie, CancellationToken stop)
+    {
+        if (logouts is not null && FindSession(cookie) is { Token: { } token, Sealed: { } shared })
+            await logouts.AddAsync(token, shared, stop);
         lock (guard)
         {
             // A sealed session is kept until it expires, so that its cookie does not open it again.
@@ -85,13 +115,16 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
         }
     }
 
+    private async Task<bool> IsLoggedOutAsync(BrowserSession session, CancellationToken stop) =>
+        logouts is not null && session is { Token: { } token, Sealed: { } shared } && await logouts.ContainsAsync(token, shared, stop);
+
     private BrowserSession? OpenSealed(string cookie)
     {
         if (sessionKey is null || SealedToken.Open(cookie, sessionKey()) is not { } opened)
             return null;
-        foreach (var (expired, _) in sessions.Where(known => known.Value.Until <= time.GetUtcNow()).ToList())
+        foreach (var (expired, _) in sessions.Where(known => known.Value.Sealed?.Until <= time.GetUtcNow()).ToList())
             sessions.Remove(expired);
-        return sessions[cookie] = new(opened.Token) { Until = opened.Until };
+        return sessions[cookie] = new(opened.Token) { Sealed = new(Convert.ToHexStringLower(Digest(cookie).AsSpan(0, 16)), opened.Until) };
     }
 
     private string CreateSession(string? token = null)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Dashboard;
 
@@ -26,6 +27,9 @@ public sealed record DashboardOptions
     /// rights of its own.
     /// </summary>
     public Func<byte[]>? SessionKey { get; init; }
+
+    /// <summary>Set with <see cref="SessionKey"/>.</summary>
+    public SharedLogouts? Logouts { get; init; }
 
     /// <summary>Browsers reach it by HTTPS.</summary>
     public bool IsSecure => Certificate is not null || SessionKey is not null;

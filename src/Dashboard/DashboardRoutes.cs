@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Shared.Http;
 
@@ -20,13 +19,13 @@ public sealed class DashboardRoutes
     /// <summary>Maps <c>METHOD /path</c>. A read-only dashboard refuses it, unless <see cref="AllowedCalls.ReadOnly"/> has it.</summary>
     public void Map(string call, ApiHandler handler) => MapPublic(call, async request =>
     {
-        var session = Demand(request.Http);
+        var session = await DemandAsync(request);
         if (options.ReadOnly && !AllowedCalls.ReadOnly.Contains(call, StringComparer.Ordinal))
             throw new ApiException(403, "this dashboard was started with --read-only, so it changes nothing and shows no files");
         daemon.ActAs(session.Token);
         var handling = handler(request);
         // Closes the connection even if a terminal or a stream has taken it over.
-        if (await Task.WhenAny(handling, session.End.Task) != handling)
+        if (!await authenticator.LastsAsync(session, handling))
             request.Http.Features.GetRequiredFeature<IConnectionLifetimeFeature>().Abort();
         await handling;
     });
@@ -46,8 +45,9 @@ public sealed class DashboardRoutes
         });
     }
 
-    private BrowserSession Demand(HttpContext http) =>
-        authenticator.FindSession(new SessionCookie(options).Read(http)) ?? throw new ApiException(401, options.HasLogin
+    private async Task<BrowserSession> DemandAsync(ApiRequest request) =>
+        await authenticator.ConfirmSessionAsync(new SessionCookie(options).Read(request.Http), request.Stop)
+        ?? throw new ApiException(401, options.HasLogin
             ? "log in first: load this page again"
             : "this browser has no key for the dashboard: open the address that \"orch dashboard\" prints");
 }

@@ -35,7 +35,7 @@ public sealed class DashboardServer : IAsyncDisposable
     private DashboardServer(DashboardOptions options, DaemonClient daemon, TimeProvider time)
     {
         (this.options, this.daemon, this.time) = (options, daemon, time);
-        authenticator = new DashboardAuthenticator(options.Password, time, options.SessionKey);
+        authenticator = new DashboardAuthenticator(options.Password, time, options.SessionKey, options.Logouts);
         cookies = new(options);
         bound = options.Listen;
     }
@@ -132,7 +132,7 @@ public sealed class DashboardServer : IAsyncDisposable
     {
         if (request.Query("key") is { } key && authenticator.Redeem(key) is { } cookie)
             cookies.Set(request.Http, cookie);
-        else if (authenticator.FindSession(cookies.Read(request.Http)) is not { } session
+        else if (await authenticator.ConfirmSessionAsync(cookies.Read(request.Http), request.Stop) is not { } session
             || (session.Token is { } token && !await IsUserAsync(token, request.Stop)))
         {
             request.Http.Response.StatusCode = StatusCodes.Status401Unauthorized;
@@ -166,11 +166,11 @@ public sealed class DashboardServer : IAsyncDisposable
         await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
-    private Task LogOutAsync(ApiRequest request)
+    private async Task LogOutAsync(ApiRequest request)
     {
-        authenticator.EndSession(cookies.Read(request.Http) ?? "");
+        await authenticator.EndSessionAsync(cookies.Read(request.Http) ?? "", request.Stop);
         cookies.Delete(request.Http);
-        return request.ReplyAsync(StatusCodes.Status204NoContent);
+        await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
     /// <summary>Pages hide what the role cannot do.</summary>

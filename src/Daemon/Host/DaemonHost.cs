@@ -332,7 +332,7 @@ public sealed class DaemonHost
                 Local = local,
                 ApiForwardingServer = new ApiForwardingServer(router, new SharedImages(worker.Images), time, log),
                 RouteProxy = proxy,
-                ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, logs)
+                ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, time, logs)
                     .Before(users.ServeUserAsync),
                 Options = options,
                 Time = time,

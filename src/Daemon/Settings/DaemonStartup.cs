@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Daemon.Settings;
@@ -11,7 +12,7 @@ namespace Orchestrator.Daemon.Settings;
 /// Makes the handler of the dashboard's requests. It reads stack files as the command line does, which the daemon does not know.
 /// </summary>
 /// <param name="socket">The path of the daemon's own socket.</param>
-public delegate RequestDelegate DashboardFactory(string socket, Func<byte[]> sessionKey, ILoggerFactory logs);
+public delegate RequestDelegate DashboardFactory(string socket, Func<byte[]> sessionKey, SharedLogouts logouts, ILoggerFactory logs);
 
 /// <summary>The command line of <c>orch daemon</c>: its flags, and the configuration file, which is read again at SIGHUP.</summary>
 public sealed record DaemonStartup

@@ -11,7 +11,8 @@ namespace Orchestrator.Daemon.Users;
 /// <summary>
 /// Gives the requests of the dashboard's route, which arrive at the users' port, to the dashboard. That starts with the first.
 /// </summary>
-internal sealed class DashboardDispatcher(Func<ICluster> requireCluster, DashboardFactory? create, string socket, ILoggerFactory logs)
+internal sealed class DashboardDispatcher(
+    Func<ICluster> requireCluster, DashboardFactory? create, string socket, TimeProvider time, ILoggerFactory logs)
 {
     /// <summary>A stack file is read into memory. Uploads raise the limit.</summary>
     private const long MaxBodyBytes = 8 << 20;
@@ -25,7 +26,13 @@ internal sealed class DashboardDispatcher(Func<ICluster> requireCluster, Dashboa
             return api(http);
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
             limit.MaxRequestBodySize = MaxBodyBytes;
-        return LazyInitializer.EnsureInitialized(
-            ref dashboard, () => create(socket, () => UserIssuer.DeriveSessionKey(requireCluster().Current), logs))(http);
+        return LazyInitializer.EnsureInitialized(ref dashboard, () => Start(create))(http);
     };
+
+    private RequestDelegate Start(DashboardFactory factory)
+    {
+        var logouts = new UserLogouts(requireCluster, time);
+        return factory(
+            socket, () => UserIssuer.DeriveSessionKey(requireCluster().Current), new(logouts.ContainsAsync, logouts.AddAsync), logs);
+    }
 }

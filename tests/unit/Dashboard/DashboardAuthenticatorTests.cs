@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Tests.Unit.Dashboard;
 
@@ -40,15 +41,34 @@ public sealed class DashboardAuthenticatorTests
     }
 
     [Fact]
-    public void A_cookie_does_not_open_a_managers_session_again_after_its_logout()
+    public async Task A_cookie_does_not_open_a_managers_session_again_after_its_logout()
     {
         var manager = OfManager(key: 1);
         var cookie = manager.LogInUser("token");
 
-        manager.EndSession(cookie);
+        await manager.EndSessionAsync(cookie, CancellationToken.None);
 
         Assert.Null(manager.FindSession(cookie));
         Assert.Null(manager.FindSession(cookie.ToUpperInvariant()));
+    }
+
+    [Fact]
+    public async Task A_logout_at_one_manager_ends_only_that_session_and_its_open_calls_at_another()
+    {
+        var ended = new HashSet<DashboardSession>();
+        var logouts = new SharedLogouts(
+            (_, session, _) => Task.FromResult(ended.Contains(session)), (_, session, _) => Task.FromResult(ended.Add(session)));
+        var first = new DashboardAuthenticator(null, clock, () => new byte[32], logouts);
+        var second = new DashboardAuthenticator(null, clock, () => new byte[32], logouts);
+        var (cookie, other) = (first.LogInUser("token"), first.LogInUser("token"));
+        var lasting = second.LastsAsync(second.FindSession(cookie)!, new TaskCompletionSource().Task);
+
+        await first.EndSessionAsync(cookie, CancellationToken.None);
+        clock.Advance(DashboardAuthenticator.LogoutCheckInterval);
+
+        Assert.False(await lasting);
+        Assert.Null(await second.ConfirmSessionAsync(cookie, CancellationToken.None));
+        Assert.NotNull(await second.ConfirmSessionAsync(other, CancellationToken.None));
     }
 
     [Fact]

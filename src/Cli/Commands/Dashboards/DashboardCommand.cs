@@ -62,10 +62,11 @@ internal static class DashboardCommand
     }
 
     /// <summary>The same dashboard inside a manager's daemon, for as long as that runs.</summary>
-    internal static RequestDelegate Host(Invocation daemon, string socket, Func<byte[]> sessionKey, ILoggerFactory logs)
+    internal static RequestDelegate Host(
+        Invocation daemon, string socket, Func<byte[]> sessionKey, SharedLogouts logouts, ILoggerFactory logs)
     {
         var call = daemon.Anonymous(socket);
-        var options = new DashboardOptions { AsksForToken = true, SessionKey = sessionKey };
+        var options = new DashboardOptions { AsksForToken = true, SessionKey = sessionKey, Logouts = logouts };
         return DashboardServer.CreateHandler(options, CreateDaemonClient(call.Client), OwnRoutes(call), call.Shell.Time, logs);
     }
 

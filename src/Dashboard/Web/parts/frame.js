@@ -6,7 +6,7 @@ import { problems, status } from '../lib/status.js';
 import { draw, h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { icon } from './icon.js';
-import { drawMessages } from './message.js';
+import { drawMessages, refused } from './message.js';
 import { searchButton } from './search.js';
 
 /** A page's address and icon are its name in lower case. */
@@ -43,7 +43,7 @@ export function drawFrame(page) {
                 [group && h('p', group), h('ul', names.filter(isOffered).map(name => entry(name, found)))])),
             h('p.session', { title: session.daemon },
                 h('span', session.user && `${session.user} · ${session.role}`), session.readOnly && h('span.tag', 'read only'),
-                session.hasLogin && h('button.quiet', { onclick: logOut }, 'Log out'),
+                session.hasLogin && h('button.quiet', { onclick: () => logOut().catch(refused) }, 'Log out'),
                 h('span.version', session.release && `Version ${session.release}`))),
         h('main', { id: 'page', tabindex: -1 }, connection(), page.draw()),
         h('div.messages', { 'aria-live': 'polite' }, drawMessages()),

@@ -15,6 +15,9 @@ internal static class UserSteps
             case CreateUser create: Create(draft, create); break;
             case UpdateUser update when Find(draft, update.Id) is { } stored: Update(draft, stored, update); break;
             case RotateUser rotate when Find(draft, rotate.Id) is { } old: Put(draft, old, old with { Login = rotate.Login }); break;
+            case LogOutUser logout when Find(draft, logout.Id) is { } stored:
+                draft.Put(StoredKinds.Users, stored with { Login = stored.Login.WithLogout(logout.Session) });
+                break;
             case RemoveUser remove when Find(draft, remove.Id) is { } stored: Remove(draft, stored); break;
             default: break; // Find has refused it
         }

@@ -46,6 +46,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(CreateUser), "user-create")]
 [JsonDerivedType(typeof(UpdateUser), "user-update")]
 [JsonDerivedType(typeof(RotateUser), "user-rotate")]
+[JsonDerivedType(typeof(LogOutUser), "user-logout")]
 [JsonDerivedType(typeof(RemoveUser), "user-remove")]
 [JsonDerivedType(typeof(SetRegistry), "registry-set")]
 [JsonDerivedType(typeof(CreateRegistryToken), "registry-token-create")]

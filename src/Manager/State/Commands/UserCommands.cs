@@ -16,5 +16,8 @@ internal sealed record UpdateUser(string Id, ulong Version, UserSpec Spec) : Use
 /// <summary>Replaces a user's credentials.</summary>
 internal sealed record RotateUser(string Id, UserLogin Login) : UserCommand;
 
+/// <summary>Ends a session of the dashboard. The user keeps its version, because a new one would end its other calls too.</summary>
+internal sealed record LogOutUser(string Id, DashboardSession Session) : UserCommand;
+
 /// <summary>Removes a user, and with the last one the users' CA.</summary>
 internal sealed record RemoveUser(string Id) : UserCommand;

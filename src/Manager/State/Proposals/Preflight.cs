@@ -60,6 +60,7 @@ internal static class Preflight
             CreateUser { Spec.Constraints: not null } or UpdateUser { Spec.Constraints: not null } =>
                 ClusterCapabilities.UserConstraints.Check(state.NodeIndex.Outdated.Values, "Constraints"),
             RecordCalls => ClusterCapabilities.CallAudit.Check(state.NodeIndex.Outdated.Values),
+            LogOutUser => ClusterCapabilities.SharedLogouts.Check(state.NodeIndex.Outdated.Values),
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             RemoveStack => ClusterCapabilities.StackRemoval.Check(state.NodeIndex.Outdated.Values),

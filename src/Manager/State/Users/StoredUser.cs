@@ -10,8 +10,21 @@ internal sealed record StoredUser(ClusterUser User, UserLogin Login);
 /// <param name="CertificateHash">SHA-256 of the client's certificate, hex. Only this certificate is the user's.</param>
 internal sealed record UserLogin(string TokenHash, string CertificateHash)
 {
+    internal const int MaxLogouts = 50;
+
     /// <summary>The names at which the user reaches the managers. They become part of every manager's certificate.</summary>
     public IReadOnlyList<string> Hosts { get; init => field = value ?? []; } = [];
+
+    /// <summary>The ended sessions of this token that would have lasted longest, in the order of their ends.</summary>
+    public IReadOnlyList<DashboardSession>? Logouts { get; init; }
+
+    /// <summary>A full list has dropped older sessions. All of those count as ended, so that no logout is forgotten.</summary>
+    internal bool HasEnded(DashboardSession session) => Logouts is { } ended
+        && (ended.Any(known => known.Id == session.Id) || (ended.Count >= MaxLogouts && session.Until <= ended[0].Until));
+
+    internal UserLogin WithLogout(DashboardSession session) => HasEnded(session)
+        ? this
+        : this with { Logouts = [.. (Logouts ?? []).Append(session).OrderBy(known => known.Until).TakeLast(MaxLogouts)] };
 }
 
 /// <summary>

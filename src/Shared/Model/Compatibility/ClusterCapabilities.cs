@@ -99,6 +99,11 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=measurements-record)", "snapshot.MeasuredNode", "snapshot.MeasuredService", "Standbys[].Needs"],
     });
 
+    public static ClusterCapability SharedLogouts { get; } = Add(new("a logout on all managers", Release14, Managers)
+    {
+        StoredProperties = ["(kind=user-logout)", "Login.Logouts"],
+    });
+
     /// <summary>The leader leaves the host out of the proxies' table, so proxies of every release send that of the request.</summary>
     public static ClusterCapability PreservedAuthHost { get; } = Add(new("a route with forward_auth.preserve_host", Release14, Managers)
     {
