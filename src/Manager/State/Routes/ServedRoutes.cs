@@ -58,6 +58,12 @@ internal static class ServedRoutes
     /// <summary>The host is the name as the stack's file has it. Many servers refuse one with an underscore.</summary>
     private static ForwardAuthConfig Resolve(RoutedService service, ForwardAuthConfig auth)
     {
+        if (service.AuthRoutes?.GetValueOrDefault(auth.Service) is { } route)
+        {
+            var server = service.AuthServers![auth.Service].Id.Value;
+            return auth with { Service = server, Host = route.Host, Port = route.Port, Protocol = route.Protocol };
+        }
+
         var prefix = $"{service.Stack}_";
         var key = auth.Service.StartsWith(prefix, StringComparison.Ordinal) ? auth.Service[prefix.Length..] : auth.Service;
         var name = key.Replace('_', '-');

@@ -154,6 +154,8 @@ internal sealed record RouteIndex
         var after = RoutedService.From(service, found, IsAuthServer(id));
         if (after is not null && AuthServerNames.Resolve(service!, found, services, Support) is { } servers)
             after = after with { AuthServers = servers };
+        if (after is not null && found.IsFromTraefik && Support == TraefikSupport.Full)
+            after = AuthServerRoutes.Resolve(after, this, services);
         var index = (ReferenceEquals(middlewares, Middlewares) ? this : this with { Middlewares = middlewares }).With(id, after);
 
         // The proxies need the backends of a service as long as some route's forward authentication asks that service.
@@ -164,8 +166,14 @@ internal sealed record RouteIndex
                 index = index.WithService(server, services);
         }
 
-        return index;
+        var hasChanged = index.ByAuthName.Count > 0 && !ReferenceEquals(before, index.ByService.GetValueOrDefault(id));
+        return hasChanged ? index.WithAskingServices([.. before?.All ?? [], .. after?.All ?? []], services) : index;
     }
+
+    /// <summary>Follows the services whose forward authentication names a host of these routes.</summary>
+    private RouteIndex WithAskingServices(List<HttpRoute> routes, BTreeMap<ServiceId, Service> services) =>
+        routes.SelectMany(route => Under(ByAuthName, route.Host)).Select(user => user.Id).Distinct()
+            .Aggregate(this, (index, user) => index.WithService(user, services));
 
     private bool IsAuthServer(ServiceId id) => ByAuthServer.Count > 0 && Under(ByAuthServer, id.Value).Any();
 

@@ -48,6 +48,9 @@ internal sealed record RoutedService(
     /// <summary>The services that the forward authentication of its routes asks, by the names that the routes have for them.</summary>
     internal IReadOnlyDictionary<string, Service>? AuthServers { get; init; }
 
+    /// <summary>For the names among these that are host names: the route that leads to the server.</summary>
+    internal IReadOnlyDictionary<string, HttpRoute>? AuthRoutes { get; init; }
+
     internal IEnumerable<string> AuthNames => AuthServerNames.ListUsedBy(Routes).Select(name => name.ToLowerInvariant());
 
     /// <summary>The configs with the error pages of its routes.</summary>
@@ -97,6 +100,7 @@ internal sealed record RoutedService(
         && (OwnBackends ?? []).SequenceEqual(other.OwnBackends ?? [])
         && Routes.Select(FindErrorService).Select(one => one?.Port)
             .SequenceEqual(other.Routes.Select(other.FindErrorService).Select(one => one?.Port))
+        && (AuthRoutes?.Values ?? []).Select(DescribeTarget).SequenceEqual((other.AuthRoutes?.Values ?? []).Select(DescribeTarget))
         && AuthServerIds.SequenceEqual(other.AuthServerIds) && Json().AsSpan().SequenceEqual(other.Json());
 
     internal ServiceRoutes ToTable() => new()
@@ -104,6 +108,8 @@ internal sealed record RoutedService(
         ServiceId = Id, ServiceName = Name, Routes = Routes, Withheld = Withheld, Authenticates = Authenticates,
         CountsRequests = Autoscale is not null, ScalesToZero = Autoscale is { Min: 0 },
     };
+
+    private static string DescribeTarget(HttpRoute route) => FormattableString.Invariant($"{route.Port} {(int)route.Protocol}");
 
     private byte[] Json() => ModelJson.Write(ToTable());
 }

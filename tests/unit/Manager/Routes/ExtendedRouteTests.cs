@@ -93,6 +93,35 @@ public sealed class ExtendedRouteTests
     }
 
     [Fact]
+    public async Task A_label_names_a_server_by_the_URL_of_its_route_unless_that_route_has_a_guard()
+    {
+        var scene = await CreateAsync();
+        Update(scene, new() { Proxy = new() { TraefikLabels = true } });
+        await scene.AdminAsync("POST", "/services/create", """
+            {'Name':'wiki','TaskTemplate':{'ContainerSpec':{'Image':'wiki:1'}},'Labels':{'traefik.enable':'true',
+             'traefik.http.routers.a.rule':'Host(`wiki.test`)','traefik.http.routers.a.middlewares':'m',
+             'traefik.http.middlewares.m.forwardauth.address':'https://login.test/verify'}}
+            """);
+        foreach (var port in new[] { 4180, 9091 })
+        {
+            await DeployAsync($"'Port':{port}");
+            foreach (var state in new[] { scene.State, await RestoreAsync(scene.State) })
+            {
+                var auth = Assert.Single(Served(state, "wiki").Extended).ForwardAuth!;
+                Assert.Equal(
+                    (state.ServiceIndex.Named("shop_web")!.Id.Value, "login.test", port, "/verify", default(BackendProtocol)),
+                    (auth.Service, auth.Host, auth.Port, auth.Path, auth.Protocol));
+            }
+        }
+
+        await DeployAsync("'Allow':['10.0.0.0/8']");
+        Assert.Empty(Served(scene.State, "wiki").Extended);
+
+        Task DeployAsync(string option) => scene.AdminAsync(
+            "PUT", "/orch/stacks/shop", Stack(Service(service: $"'Orch':{{'Routes':[{{'Host':'login.test',{option}}}]}}")));
+    }
+
+    [Fact]
     public async Task An_error_page_is_a_config_that_must_exist_and_reaches_the_proxies_with_each_change()
     {
         var (scene, site) = (await CreateAsync(), Service(service: "'Orch':{'Routes':[{'Host':'shop.test','ErrorPage':'shop_page'}]}"));
