@@ -3,6 +3,7 @@ using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Orchestrator.Proxy.Upstream;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Responses;
 
@@ -41,11 +42,13 @@ internal static class ResponseCompression
     /// <summary>Changes the response's headers, and returns the compressor; null if the body is passed on as it is.</summary>
     /// <param name="accepted">The client's <c>Accept-Encoding</c>.</param>
     /// <param name="budget">The caller returns a compressor's part of it.</param>
-    internal static Stream? Begin(HttpResponse response, string accepted, Stream output, CompressionBudget budget)
+    /// <param name="types">See <see cref="HttpRoute.CompressTypes"/>.</param>
+    internal static Stream? Begin(
+        HttpResponse response, string accepted, IReadOnlyList<string>? types, Stream output, CompressionBudget budget)
     {
         var headers = response.Headers;
         if (headers.ContentEncoding.Count + headers.ContentRange.Count > 0 || response.ContentLength < MinBytes
-            || !IsText(headers.ContentType.ToString()) || HopByHop.Lists(headers.CacheControl.ToString(), "no-transform"))
+            || !IsCompressed(headers.ContentType.ToString(), types) || HopByHop.Lists(headers.CacheControl.ToString(), "no-transform"))
             return null;
         AddVary(headers);
         if (Choose(accepted) is not { } coding || !budget.TryTake())
@@ -66,10 +69,24 @@ internal static class ResponseCompression
         var (brotli, gzip) => brotli >= gzip ? "br" : "gzip",
     };
 
-    /// <summary>Server-sent events stay open, and would each keep the memory of a compressor.</summary>
-    private static bool IsText(ReadOnlySpan<char> contentType)
+    private static bool IsCompressed(ReadOnlySpan<char> contentType, IReadOnlyList<string>? types)
     {
         var type = (contentType.IndexOf(';') is >= 0 and var end ? contentType[..end] : contentType).Trim();
+        var needsEntry = false;
+        foreach (var listed in types ?? [])
+        {
+            var isExcluded = listed.StartsWith('!');
+            if (type.Equals(listed.AsSpan(isExcluded ? 1 : 0), StringComparison.OrdinalIgnoreCase))
+                return !isExcluded && IsText(type);
+            needsEntry |= !isExcluded;
+        }
+
+        return !needsEntry && IsText(type);
+    }
+
+    /// <summary>Server-sent events stay open, and would each keep the memory of a compressor.</summary>
+    private static bool IsText(ReadOnlySpan<char> type)
+    {
         if (type.StartsWith("text/", StringComparison.OrdinalIgnoreCase))
             return !type.Equals("text/event-stream", StringComparison.OrdinalIgnoreCase);
         foreach (var known in Types)

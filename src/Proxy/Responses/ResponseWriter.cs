@@ -29,8 +29,8 @@ internal sealed class ResponseWriter(Exchange exchange, CompressionBudget budget
             ResponseCompression.AddVary(Response.Headers);
         if (!hasBody)
             return this;
-        if (exchange.Route.Spec.Compress)
-            compressor = ResponseCompression.Begin(Response, exchange.AcceptedCodings, new CompressedOutput(this), budget);
+        if (exchange.Route.Spec is { Compress: true, CompressTypes: var types })
+            compressor = ResponseCompression.Begin(Response, exchange.AcceptedCodings, types, new CompressedOutput(this), budget);
         isChunked = HttpProtocol.IsHttp11(exchange.Http.Request.Protocol)
             && (Response.ContentLength is null || Response.Headers.Trailer.Count > 0);
         if (isChunked)

@@ -42,6 +42,7 @@ public sealed partial class MarkerTests
         ServiceDependency.Service SpreadOver.SpreadDescriptor TaskSpec.ImageDigest TaskSpec.Runtime TmpfsOptions.Options Ulimit.Name
         UpdateConfig.FailureAction UpdateConfig.Order VolumeOptions.Labels VolumeOptions.Subpath
         ErrorServiceConfig.Query ErrorServiceConfig.Service ForwardAuthConfig.Host ForwardAuthConfig.Login HttpRoute.ErrorPage
+        HttpRoute.CompressTypes
         """;
 
     [Fact]

@@ -173,6 +173,12 @@ public sealed class TraefikExtensionTests
     public void An_entry_point_may_use_the_middleware_of_a_service(string name) => Assert.True(
         Read(Config(Exposed, $"entrypoints.websecure.http.middlewares={name}"), Site, Tls, "M.m.compress=true").Routes.Single().Compress);
 
+    [Theory]
+    [InlineData("excludedContentTypes=text/html; charset=utf-8, text/css", "!text/html !text/css")]
+    [InlineData("includedContentTypes=text/css", "text/css")]
+    public void The_types_of_compress_reach_the_route(string option, string types) => Assert.Equal(
+        types.Split(' '), Read(Config(Exposed), Site, "R.a.middlewares=m", $"M.m.compress.{option}").Routes.Single().CompressTypes);
+
     [Fact]
     public void A_router_without_a_host_behind_a_redirecting_entry_point_is_reported() => Assert.Contains(
         "not served by HTTPS",

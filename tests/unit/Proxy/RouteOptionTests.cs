@@ -141,6 +141,26 @@ public sealed class RouteOptionTests : IAsyncLifetime
         Assert.Equal(coding is not null || accepted == "identity", response.Headers.Vary.Contains("Accept-Encoding"));
     }
 
+    [Theory]
+    [InlineData("!text/html", null)]
+    [InlineData("!text/css", "gzip")]
+    [InlineData("text/css", null)]
+    [InlineData("text/css,TEXT/HTML", "gzip")]
+    public async Task A_list_of_types_limits_what_is_compressed(string types, string? coding)
+    {
+        await using var site = await FakeTask.StartAsync(http =>
+        {
+            http.Response.ContentType = "text/html; charset=utf-8";
+            return http.Response.WriteAsync(Text);
+        });
+        await proxy.ServeAsync(Route("compress=true") with { CompressTypes = types.Split(',') }, site.Backend);
+        using var request = new HttpRequestMessage(HttpMethod.Get, "http://shop.test/") { Headers = { { "Accept-Encoding", "gzip" } } };
+
+        using var response = await proxy.Http.SendAsync(request);
+
+        Assert.Equal(coding, response.Content.Headers.ContentEncoding.SingleOrDefault());
+    }
+
     [Fact]
     public async Task Each_part_of_a_compressed_stream_arrives_before_the_next()
     {

@@ -99,6 +99,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=measurements-record)", "snapshot.MeasuredNode", "snapshot.MeasuredService", "Standbys[].Needs"],
     });
 
+    /// <summary>No spec may have the property. An older proxy ignores it, and compresses all text.</summary>
+    public static ClusterCapability CompressedTypes { get; } = Add(new("a choice of the types to compress", Release14, Managers)
+    {
+        StoredProperties = ["Routes[].CompressTypes"],
+    });
+
     public static ClusterCapability SharedLogouts { get; } = Add(new("a logout on all managers", Release14, Managers)
     {
         StoredProperties = ["(kind=user-logout)", "Login.Logouts"],

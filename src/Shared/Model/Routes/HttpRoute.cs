@@ -64,6 +64,9 @@ public sealed record HttpRoute
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Compress { get; init; }
 
+    /// <summary>From Traefik's labels: the media types to compress, or after a <c>!</c> those to leave as they are.</summary>
+    public IReadOnlyList<string>? CompressTypes { get; init; }
+
     /// <summary>The task gets the path as the client has sent it, and not its normal form.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RawPath { get; init; }
 

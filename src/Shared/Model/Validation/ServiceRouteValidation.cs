@@ -45,6 +45,7 @@ internal static class ServiceRouteValidation
                 route is not { ErrorService: null, HasTemporaryRedirect: false, HasTemporaryHttpsRedirect: false }
                     || route.ForwardAuth?.Host is not null,
                 $"{Setting}.{index}", "only Traefik's labels make an error service and temporary redirects, and only the managers set a Host");
+            found.When(route.CompressTypes is { Count: > 0 }, $"{Setting}.{index}", "only Traefik's labels choose the types to compress");
             length += RouteText.Length(route);
             patterns.UnionWith(RoutePatterns.List(route));
         }

@@ -12,6 +12,8 @@ internal sealed class TraefikExtensions(TraefikProblems problems, Action<Traefik
     internal HttpRoute? Apply(HttpRoute route, TraefikLabel label, TraefikSection middleware) => label.Name.Split('.', 2) switch
     {
         ["forwardauth", var option] => ForwardAuth(route, option, label, middleware),
+        ["compress", "includedcontenttypes"] => Compress(route, label, ""),
+        ["compress", "excludedcontenttypes"] => Compress(route, label, "!"),
         ["compress", ..] => route with { Compress = route.Compress || label is not { Name: "compress", Flag: false } },
         ["addprefix", "prefix"] => Rewrite(route, new() { Pattern = "^", To = TraefikPatterns.Literal(label.Value.TrimEnd('/')) }),
         ["replacepath", "path"] => Rewrite(route, new() { Pattern = "^.+", To = TraefikPatterns.Literal(label.Value) }),
@@ -26,6 +28,11 @@ internal sealed class TraefikExtensions(TraefikProblems problems, Action<Traefik
         ["headers", var option] when option.StartsWith("accesscontrol", StringComparison.Ordinal) || option == "addvaryheader" =>
             route with { Cors = Cors(middleware) ?? route.Cors },
         _ => null,
+    };
+
+    private static HttpRoute Compress(HttpRoute route, TraefikLabel types, string mark) => route with
+    {
+        Compress = true, CompressTypes = [.. route.CompressTypes ?? [], .. types.Items.Select(type => mark + type.Split(';')[0].Trim())],
     };
 
     private static HttpRoute Rewrite(HttpRoute route, RewriteRule rule) => route with { Rewrites = [.. route.Rewrites, rule] };
