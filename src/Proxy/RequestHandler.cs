@@ -128,7 +128,8 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
 
         if (HttpMethods.IsConnect(exchange.Method))
             return exchange.RefuseAsync(405, "CONNECT is only for WebSockets");
-        if ((route.Spec.RawPath ? FindRawPath(exchange) : Rewrite(exchange, route)) is not { } path)
+        var query = target.Query;
+        if ((route.Spec.RawPath ? FindRawPath(exchange) : Rewrite(exchange, route, ref query)) is not { } path)
             return exchange.RefuseAsync(400, route.Spec.RawPath ? InvalidPath : "the path has a dot segment after its prefix");
         RequestHeaders.Set(http.Request.Headers, route.Spec.RequestHeaders);
         if (route.Spec.Compress)
@@ -137,7 +138,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
             && http.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
             && (exchange.Connection.Http1 is null || http.Request.ContentLength is not null
             || http.Request.Headers.TransferEncoding.Count > 0);
-        var request = new Upstream.TaskRequest(route.Spec, exchange.Method, path, target.Query, http.Request.Headers)
+        var request = new Upstream.TaskRequest(route.Spec, exchange.Method, path, query, http.Request.Headers)
         {
             HasBody = hasBody, Upgrade = RequestHeaders.FindUpgrade(http.Request),
         };
@@ -156,11 +157,12 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
             ? raw
             : null;
 
-    private static string? Rewrite(Exchange exchange, ServedRoute route)
+    private static string? Rewrite(Exchange exchange, ServedRoute route, ref string query)
     {
         if (route.Rewriter is null)
             return exchange.Target.Path;
-        var (headers, path) = (exchange.Http.Request.Headers, route.Rewriter.Rewrite(exchange.Target.Path, route.Path, out var prefix));
+        var path = route.Rewriter.Rewrite(exchange.Target.Path, route.Path, out var prefix, ref query);
+        var headers = exchange.Http.Request.Headers;
         if (prefix is not null)
             headers["X-Forwarded-Prefix"] = prefix;
         if (route.Spec.Rewrites.Count > 0)

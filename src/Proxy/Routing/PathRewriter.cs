@@ -16,7 +16,8 @@ internal sealed class PathRewriter(HttpRoute route, Func<string, Regex> compile)
     /// <summary>Null if the result has a dot segment, and so could lead anywhere.</summary>
     /// <param name="own">The route's own path, in normal form.</param>
     /// <param name="stripped">The prefix that was removed, if any.</param>
-    internal string? Rewrite(string path, string own, out string? stripped)
+    /// <param name="query">The request's query with its question mark. As in nginx, a rule's own query comes before it.</param>
+    internal string? Rewrite(string path, string own, out string? stripped, ref string query)
     {
         stripped = null;
         for (var i = 0; i < prefixes.Length && stripped is null; i++)
@@ -28,6 +29,10 @@ internal sealed class PathRewriter(HttpRoute route, Func<string, Regex> compile)
             result = rewrites[i] is { } pattern ? Replace(pattern, result, to)
                 : own is "" or [.., '/'] || rest is ['/', ..] ? $"{to.TrimEnd('/')}/{rest.TrimStart('/')}"
                 : to + rest;
+
+            // A path in normal form has no question mark, so this one is the rule's.
+            if (result?.Split('?', 2) is [var before, var added])
+                (result, query) = (before, Join(added, query));
             result = result is null ? null : RequestTarget.NormalizeRewritten(result is ['/', ..] ? result : "/" + result);
         }
 
@@ -50,6 +55,9 @@ internal sealed class PathRewriter(HttpRoute route, Func<string, Regex> compile)
 
         return null;
     }
+
+    private static string Join(string added, string query) =>
+        $"?{added.Replace("#", "%23", StringComparison.Ordinal)}{(query.Length > 1 ? $"&{query[1..]}" : "")}";
 
     /// <summary>As in Go, an empty match right after another match is not replaced. Null if the result is too long.</summary>
     private static string? Replace(Regex pattern, string text, string replacement)

@@ -180,6 +180,10 @@ public sealed class TraefikExtensionTests
         types.Split(' '), Read(Config(Exposed), Site, "R.a.middlewares=m", $"M.m.compress.{option}").Routes.Single().CompressTypes);
 
     [Fact]
+    public void A_question_mark_in_a_replaced_path_begins_no_query() => Assert.Equal(
+        "/a%3Fb", Read(Config(Exposed), Site, "R.a.middlewares=m", "M.m.replacepath.path=/a?b").Routes.Single().Rewrites.Single().To);
+
+    [Fact]
     public void A_router_without_a_host_behind_a_redirecting_entry_point_is_reported() => Assert.Contains(
         "not served by HTTPS",
         Assert.Single(Read(

@@ -35,7 +35,9 @@ internal sealed class TraefikExtensions(TraefikProblems problems, Action<Traefik
         Compress = true, CompressTypes = [.. route.CompressTypes ?? [], .. types.Items.Select(type => mark + type.Split(';')[0].Trim())],
     };
 
-    private static HttpRoute Rewrite(HttpRoute route, RewriteRule rule) => route with { Rewrites = [.. route.Rewrites, rule] };
+    /// <summary>Traefik replaces only the path, so a question mark begins no query.</summary>
+    private static HttpRoute Rewrite(HttpRoute route, RewriteRule rule) =>
+        route with { Rewrites = [.. route.Rewrites, rule with { To = rule.To.Replace("?", "%3F", StringComparison.Ordinal) }] };
 
     private static HttpRoute Strip(HttpRoute route, IEnumerable<string> patterns) =>
         Rewrite(route, new() { Pattern = $"^(?:{string.Join('|', patterns.Select(pattern => pattern.TrimStart('^')))})" });
