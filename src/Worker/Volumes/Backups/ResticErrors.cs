@@ -27,7 +27,7 @@ internal static class ResticErrors
             };
         }
 
-        if (!exit.IsTimedOut && lines.Exists(IsMissingConfig))
+        if (exit.IsTimedOut ? StallsOnMissingBucket(lines) : lines.Exists(IsMissingConfig))
             return new($"there is no repository at {repository}: check its name") { Failure = ResticFailure.NoRepository };
 
         // Older releases of restic ask for a missing file again and again, which looks like a stall.
@@ -68,6 +68,11 @@ internal static class ResticErrors
     /// <summary>restic asks "Is there a repository…?" also when the back end is away or refuses, so that question proves nothing.</summary>
     private static bool IsMissingConfig(string line) =>
         line.Contains("unable to open config file", StringComparison.Ordinal) && IsNotFound(line);
+
+    /// <summary>restic 0.18 asks for the file <c>config</c> of a missing bucket for 15 minutes. The last response counts.</summary>
+    private static bool StallsOnMissingBucket(List<string> lines) =>
+        lines.FindLast(line => line.Contains("(<config/", StringComparison.Ordinal)) is { } last
+        && last.Contains("bucket does not exist", StringComparison.Ordinal);
 
     private static bool IsMissingFile(string line) =>
         PrunedFileTypes.Any(type => line.Contains($"Load(<{type}/", StringComparison.Ordinal)) && IsNotFound(line);

@@ -31,6 +31,17 @@ public sealed class ResticErrorsTests
     public void A_repository_is_missing_only_if_its_back_end_says_so(string reason, bool isMissing) =>
         Assert.Equal(isMissing ? ResticFailure.NoRepository : ResticFailure.Other, Describe(NoConfig + reason + Question).Failure);
 
+    [Theory]
+    [InlineData("Stat: The specified bucket does not exist", true)]
+    [InlineData("dial tcp: connect: connection refused", false)]
+    public void A_run_that_stalls_on_a_missing_bucket_has_found_no_repository(string last, bool isMissing)
+    {
+        const string Retry = "Stat(<config/>) returned error, retrying after 1.5s: ";
+        var failure = Describe($"{Retry}Stat: The specified bucket does not exist\n{Retry}{last}\n", isStalled: true);
+
+        Assert.Equal(isMissing ? ResticFailure.NoRepository : ResticFailure.Other, failure.Failure);
+    }
+
     [Fact]
     public void A_stalled_run_counts_as_a_repository_that_does_not_respond() => Assert.Equal(
         "/srv/backups does not respond: check that its server runs, and that this node can reach it",
