@@ -74,6 +74,12 @@ public sealed record BackupSnapshot
     /// <summary>The instant of the data.</summary>
     public DateTimeOffset Time { get; init; }
 
+    /// <summary>Set if a wrong clock has given an earlier snapshot a later time: an instant after that one.</summary>
+    public DateTimeOffset? SortedAt { get; init; }
+
+    /// <summary>Its place among the snapshots of its name, in the order in which they were made.</summary>
+    [JsonIgnore] public DateTimeOffset Order => SortedAt ?? Time;
+
     /// <summary>The id of the volume's record, or of the swarm. It tells apart the clusters that share a repository.</summary>
     public string Source { get => field ?? ""; init; } = "";
 

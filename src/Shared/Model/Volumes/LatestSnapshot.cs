@@ -15,12 +15,12 @@ internal static class LatestSnapshot
         if (complete.Count == 0)
             return new(null, "the repository has no complete snapshot of it");
         var histories = complete.GroupBy(one => one.History, StringComparer.Ordinal).Select(all => new History(all.First(), all.Last()))
-            .OrderByDescending(history => history.Last.Time).ToList();
+            .OrderByDescending(history => history.Last.Order).ToList();
         var newestOwn = own?.FindNewest(complete);
         var chosen = histories.Find(history => history.Last == newestOwn)
             ?? histories.Find(history => history.Last.Source == own?.Source) ?? histories[0];
         var others = histories.FindAll(history => history != chosen);
-        if (chosen.IsProvisional && others.Find(other => other.First.Time < chosen.First.Time) is { } earlier)
+        if (chosen.IsProvisional && others.Find(other => other.First.Order < chosen.First.Order) is { } earlier)
             return Refuse("its data has begun empty less than 7 days before its last backup", chosen, earlier);
         var isCertain = own is { IsLive: true } && own.History == chosen.Last.History;
         if (!isCertain && others.Find(other => IsRival(chosen, other, own?.Source)) is { } rival)
@@ -36,8 +36,8 @@ internal static class LatestSnapshot
     /// Another source counts only if neither is the cluster's own, and both have written side by side.
     /// </summary>
     private static bool IsRival(History chosen, History other, string? source) => other.Last.Source == chosen.Last.Source
-        ? other.Last.Time > chosen.Last.Time || (other.Start < chosen.Start && other.Last.Time > chosen.Start)
-        : chosen.Last.Source != source && other.Last.Time > chosen.First.Time;
+        ? other.Last.Order > chosen.Last.Order || (other.Start < chosen.Start && other.Last.Time > chosen.Start)
+        : chosen.Last.Source != source && other.Last.Order > chosen.First.Order;
 
     private static SnapshotChoice Refuse(string reason, History first, History second) =>
         new(null, $"{reason}, so name one of these snapshots: {first.Describe()}, or {second.Describe()}");

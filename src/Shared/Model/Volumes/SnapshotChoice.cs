@@ -14,7 +14,7 @@ public sealed record SnapshotChoice(BackupSnapshot? Snapshot, string? Notice)
     public static SnapshotChoice Make(IReadOnlyList<BackupSnapshot> all, string? wanted, BackupLineage? own)
     {
         if (wanted is null or Latest)
-            return LatestSnapshot.Find([.. all.Where(s => !s.IsIncomplete).OrderBy(s => s.Time)], own);
+            return LatestSnapshot.Find([.. all.Where(s => !s.IsIncomplete).OrderBy(s => s.Order)], own);
         return all.Where(s => wanted.Length > 0 && s.Id.StartsWith(wanted, StringComparison.Ordinal)).ToList() switch
         {
             [var one] => new(one, one.IsIncomplete ? $"snapshot {one.ShortId} lacks files that restic could not read" : null),

@@ -73,8 +73,8 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
 
         var snapshot = await Task.Run(() => template with
         {
-            Time = instant, SizeBytes = TreeSize.Measure(folder, stop), StoredBytes = VolumeSender.MeasureSize(folder),
-            Root = FolderAccess.Read(folder),
+            Time = instant, SortedAt = SortAfter(known, instant), SizeBytes = TreeSize.Measure(folder, stop),
+            StoredBytes = VolumeSender.MeasureSize(folder), Root = FolderAccess.Read(folder),
         }, stop);
 
         // restic would look for a parent with the same path, which differs from node to node. It reads each file whose inode or ctime has
@@ -110,15 +110,21 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
         {
             instant = restic.Host.Time.GetUtcNow();
             string[] options = ["--stdin", $"--stdin-filename={BackupSnapshot.DumpFile}"];
-            return await new DumpPipe(dump)
-                .RunAsync(restic, [.. Arguments(template with { Time = instant, IsDump = true }), .. options], stop);
+            var snapshot = template with { Time = instant, SortedAt = SortAfter(known, instant), IsDump = true };
+            return await new DumpPipe(dump).RunAsync(restic, [.. Arguments(snapshot), .. options], stop);
         }, stop);
         return Result(instant, exit);
     }
 
     /// <summary>The retention after this backup.</summary>
     public IReadOnlyList<RetentionPlan> PlanRetention(IReadOnlyDictionary<string, string> keep) =>
-        RetentionPlan.Make([.. known, template], template.History, keep);
+        RetentionPlan.Make([.. known, template], template.History, keep, restic.Host.Time.GetUtcNow());
+
+    /// <summary>The <see cref="BackupSnapshot.SortedAt"/> of a new snapshot. Its tag has whole seconds.</summary>
+    internal static DateTimeOffset? SortAfter(IReadOnlyList<BackupSnapshot> earlier, DateTimeOffset instant) =>
+        earlier.Any(one => one.Order > instant)
+            ? DateTimeOffset.FromUnixTimeSeconds(earlier.Max(one => one.Order.ToUnixTimeSeconds()) + 1)
+            : null;
 
     private static string[] Arguments(BackupSnapshot snapshot) =>
     [

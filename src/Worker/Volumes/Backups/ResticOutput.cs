@@ -27,6 +27,7 @@ internal static class ResticOutput
             $"node={snapshot.Node.Replace(',', '_')}",
             snapshot.IsDump ? DumpTag : string.Create(CultureInfo.InvariantCulture, $"size={snapshot.SizeBytes},root={snapshot.Root}"),
             snapshot.StoredBytes is { } stored ? string.Create(CultureInfo.InvariantCulture, $"stored={stored}") : null,
+            snapshot.SortedAt is { } at ? string.Create(CultureInfo.InvariantCulture, $"sorted={at.ToUnixTimeSeconds()}") : null,
             snapshot.BeganEmpty ? BeganEmptyTag : null, snapshot.Fingerprint is { } state ? $"state={state}" : null,
         ];
         return string.Join(',', tags.OfType<string>());
@@ -40,7 +41,7 @@ internal static class ResticOutput
     /// <summary>Reads the output of <c>snapshots --json</c>. Returns the oldest first.</summary>
     internal static List<BackupSnapshot> ReadSnapshots(string output) => Read(output, root => root.ValueKind == JsonValueKind.Null
         ? []
-        : root.EnumerateArray().Select(ReadSnapshot).OrderBy(snapshot => snapshot.Time).ToList());
+        : root.EnumerateArray().Select(ReadSnapshot).OrderBy(snapshot => snapshot.Order).ToList());
 
     /// <summary>Reads the new snapshot's id from the output of <c>backup --json</c>. Older releases print only its beginning.</summary>
     internal static string ReadSnapshotId(string output) => Read(output, root => root.GetProperty("snapshot_id").GetString()!);
@@ -67,6 +68,10 @@ internal static class ResticOutput
         {
             Id = json.GetProperty("id").ToString(),
             Time = json.GetProperty("time").GetDateTimeOffset().ToUniversalTime(),
+            SortedAt = long.TryParse(Value("sorted"), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+                && seconds < DateTimeOffset.MaxValue.ToUnixTimeSeconds()
+                ? DateTimeOffset.FromUnixTimeSeconds(seconds)
+                : null,
             Source = Value("source"),
             Volume = json.GetProperty("hostname").ToString(),
             History = Value("history") + Value("requested"),
