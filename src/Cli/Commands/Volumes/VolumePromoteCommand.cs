@@ -21,6 +21,7 @@ internal static class VolumePromoteCommand
                 .Where(other => other.Volume.Name != begun.Volume.Name && other.Volume.Users.Intersect(begun.Volume.Users).Any());
             foreach (var member in group.Prepend(begun))
                 await shell.Out.WriteLineAsync(Describe(member));
+            await UnusedSiblings.WarnAsync(call, begun.Volume, stop);
             return call.Get(detach) ? 0 : await FollowAsync(call, begun, stop);
         });
     }

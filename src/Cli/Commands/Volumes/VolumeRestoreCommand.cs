@@ -35,6 +35,8 @@ internal static class VolumeRestoreCommand
             var begun = await call.Client.SendAsync<VolumeRestoreRequest, VolumeOverview>(
                 HttpMethod.Post, $"{VolumeQueries.PathOf(volume)}/restore", request, stop);
             await shell.Out.WriteLineAsync(ControlCharacters.Escape(Describe(begun, request, snapshot)));
+            if (before is not null && !call.Get(only))
+                await UnusedSiblings.WarnAsync(call, begun.Volume, stop);
             if (call.Get(detach))
                 return 0;
             List<VolumeOverview> all = [begun];

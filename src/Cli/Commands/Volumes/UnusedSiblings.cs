@@ -1,0 +1,39 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary>
+/// Names the volumes that a promotion or a restore may leave at another instant. Only their tasks make volumes a group, so the cluster
+/// knows no group after the removal of a stack.
+/// </summary>
+internal static class UnusedSiblings
+{
+    internal static async Task WarnAsync(Invocation call, OwnedVolume changed, CancellationToken stop)
+    {
+        if (changed.Users.Count > 0)
+            return;
+        var all = await call.Client.GetAsync<IReadOnlyList<VolumeOverview>>("/orch/volumes", stop);
+        await call.WarnAsync(Describe(changed, all.Select(overview => overview.Volume)));
+    }
+
+    internal static IEnumerable<string> Describe(OwnedVolume changed, IEnumerable<OwnedVolume> all) =>
+        from other in all
+        where other.Name != changed.Name && other.Users.Count == 0 && StackOf(other) is { } stack && stack == StackOf(changed)
+        select $"WARNING: volume {other.Name} of the same stack keeps its data, because no task links it with {changed.Name} at present"
+            + (FindCounterpart(changed, other) is { } copy
+                ? $". For its data of the same instant, run: orch volume promote {other.Name} --from {copy}"
+                : ". If they belong together, bring it to the same instant too");
+
+    private static string? FindCounterpart(OwnedVolume changed, OwnedVolume other)
+    {
+        var name = (changed.Reset?.Origin ?? changed.Origin).Copy;
+        var source = changed.FormerCopies.LastOrDefault(copy => name is not null && copy.KeptAs == name);
+        return other.FormerCopies.Where(copy => copy is { KeptAs: not null, LastTaskStart: not null })
+            .Where(copy => copy.Node == source?.Node && copy.LastTaskStart == source.LastTaskStart).ToList() is [var only]
+            ? only.KeptAs
+            : null;
+    }
+
+    private static string? StackOf(OwnedVolume volume) => volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+}
