@@ -29,6 +29,10 @@ internal sealed class ServerSteps(Shell shell, ServerLogins logins)
             await HostInstaller.CheckAsync(logins.HostOf(changes.Server), stop);
             return "can run containers";
         });
+        var encrypting = plan.Servers
+            .Where(changes => plan.StartsEncryption || (changes.Server.IsNew && plan.Spec.WireGuard is { Enabled: true }));
+        await ForEachAsync([.. encrypting], _ => null, async changes =>
+            await HostInstaller.ProvideWireGuardAsync(logins.HostOf(changes.Server), stop) ? "installed wireguard-go" : "");
         await ForEachAsync([.. plan.Servers.Where(changes => changes.Group is not null)], _ => null, async changes =>
         {
             await RunAsync(changes.Server, "usermod", [$"usermod -aG {ShellQuoting.Quote(changes.Group!)} \"$SUDO_USER\""], stop);
@@ -100,7 +104,8 @@ internal sealed class ServerSteps(Shell shell, ServerLogins logins)
             {
                 try
                 {
-                    await PrintAsync(batch[i].Server.Name, await running[i]);
+                    if (await running[i] is { Length: > 0 } result)
+                        await PrintAsync(batch[i].Server.Name, result);
                 }
                 catch (CommandException failure)
                 {

@@ -66,6 +66,26 @@ internal static class HostInstaller
             throw new CommandException($"{host.Name}: it cannot run containers, as 'orch system check' there says:\n{output.TrimEnd()}");
     }
 
+    /// <summary>Installs wireguard-go if the host cannot make a tunnel without it. Returns whether it has done so.</summary>
+    /// <exception cref="CommandException">The host has no WireGuard.</exception>
+    internal static async Task<bool> ProvideWireGuardAsync(SshHost host, CancellationToken stop)
+    {
+        var output = await host.RunScriptAsync("the check of WireGuard", $$"""
+            if [ -d /sys/module/wireguard ] || command -v wireguard-go >/dev/null; then exit; fi
+            if orch system check 2>/dev/null | grep -q '^ok *WireGuard'; then exit; fi
+            trap '' HUP
+            note() { echo "$*" >&2; }
+            fail() { echo "$*"; exit 1; }
+            {{HostScripts.Read("dependencies.sh")}}
+            install_packages wireguard-go wireguard-go </dev/null
+            if command -v wireguard-go >/dev/null; then echo installed; else echo missing; fi
+            """, stop);
+        return output.Trim() == "missing"
+            ? throw new CommandException($"{host.Name}: the cluster encrypts with WireGuard, but this kernel has no module wireguard, and "
+                + "the package wireguard-go cannot be installed: install either of them there")
+            : output.Trim() == "installed";
+    }
+
     /// <summary>Writes the scripts and their files as a compressed archive, and then the package or program.</summary>
     internal static async Task PackAsync(Stream to, Stream? upload, PackageFormat? format, CancellationToken stop)
     {

@@ -25,12 +25,14 @@ internal static class NodeAddCommand
         return new Command("add", "Install orch on a server through ssh, and add it to the cluster")
             .WithAction(shell, [manager, labels, advertise, .. source.Options, ssh, name], async (call, stop) =>
         {
-            await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager
+            var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager
             using var host = new SshHost(shell, call.Get(name), call.Get(ssh) ?? []);
             var wanted = FlagValues.Pairs(SshLabel.With(SshLabel.For(host.Address.Url)), call.Get(labels));
             using var release = await source.OpenAsync(call, stop);
             await PrepareAsync(shell, host, release, stop);
             await HostInstaller.CheckAsync(host, stop);
+            if (swarm.Spec.WireGuard is { Enabled: true } && await HostInstaller.ProvideWireGuardAsync(host, stop))
+                await PrintAsync(shell, $"{host.Name}: installed wireguard-go");
             using var there = host.Connect();
             var id = await NodeJoin.JoinAsync(call, there, new(host.Name, call.Get(manager), call.Get(advertise)), stop);
             await NodeJoin.CompleteAsync(call, id, call.Get(manager), wanted, stop);
