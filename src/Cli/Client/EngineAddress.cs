@@ -95,6 +95,7 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
             Authority = flags.Authority ?? Own("ca.pem"),
             Certificate = flags.Certificate ?? Own("cert.pem"),
             Key = flags.Key ?? Own("key.pem"),
+            SshOptions = [.. flags.SshOptions.Union(context.SshOptions, StringComparer.Ordinal)],
         }, environment);
         return flags.IsForOneHost ? address : address with { Context = new(store, context) };
 

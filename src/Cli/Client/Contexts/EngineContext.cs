@@ -9,6 +9,8 @@ internal sealed class EngineContext(JsonObject json)
     /// <summary>A key of the context's metadata, in which docker keeps the keys that it does not know.</summary>
     private const string ClusterKey = "orch.cluster";
 
+    private const string SshOptionsKey = "orch.ssh-options";
+
     internal JsonObject Json => json;
 
     internal string Name
@@ -43,6 +45,19 @@ internal sealed class EngineContext(JsonObject json)
                 (json["Metadata"] as JsonObject)?.Remove(ClusterKey);
             else
                 Part(json, "Metadata")[ClusterKey] = WriteCluster(value);
+        }
+    }
+
+    /// <summary>The options of ssh for the cluster's servers, each <c>KEY=VALUE</c>.</summary>
+    internal IReadOnlyList<string> SshOptions
+    {
+        get => [.. ((json["Metadata"] as JsonObject)?[SshOptionsKey] as JsonArray ?? []).Select(option => $"{option}")];
+        set
+        {
+            if (value.Count == 0)
+                (json["Metadata"] as JsonObject)?.Remove(SshOptionsKey);
+            else
+                Part(json, "Metadata")[SshOptionsKey] = new JsonArray([.. value.Select(option => (JsonNode?)option)]);
         }
     }
 

@@ -58,6 +58,7 @@ internal static class ContextTransfer
                 throw new CommandException("invalid context: no metadata found");
             var context = Parse(meta);
             context.Name = wanted;
+            context.SshOptions = []; // they name another machine's files, and one such as ProxyCommand runs a program
             // Everything is checked before the first file is written.
             var material = files.GroupBy(f => Parts(f.Key)[1]).ToDictionary(
                 g => g.Key, g => g.ToDictionary(f => Parts(f.Key)[2], f => f.Value, StringComparer.Ordinal), StringComparer.Ordinal);

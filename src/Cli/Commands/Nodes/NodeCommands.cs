@@ -167,7 +167,7 @@ internal static class NodeCommands
             {
                 if (call.Get(wipe))
                 {
-                    await NodeWipe.RunAsync(call, name, call.Get(ssh) ?? [], call.Get(force), stop);
+                    await NodeWipe.RunAsync(call, name, NodeAddCommand.ListSshOptions(call, ssh), call.Get(force), stop);
                     return;
                 }
 

@@ -18,12 +18,23 @@ internal sealed class ClusterSteps(Invocation call, SetupPlan plan, ServerLogins
     internal async Task<EngineClient> RunAsync(EngineClient? manager, ContextPlan? context, CancellationToken stop)
     {
         manager = await StartClusterAsync(manager, stop);
-        if (context?.Url is { } url)
-            call.Contexts().Save(new([]) { Name = context.Name, Description = "made by orch setup", Host = url });
+        if (context is not null)
+            Save(context);
         if (context is { Selects: true })
             call.Config.SetOwnContext(context.Name);
         await CompleteClusterAsync(call.With(manager), stop);
         return manager;
+    }
+
+    /// <summary>The context gets the options of ssh, because it would not reach the servers without them.</summary>
+    private void Save(ContextPlan context)
+    {
+        var existing = call.Contexts().Find(context.Name);
+        var saved = context.Url is { } url ? new([]) { Name = context.Name, Description = "made by orch setup", Host = url } : existing;
+        if (saved is null || (context.Url is null && logins.Options.Count == 0))
+            return;
+        saved.SshOptions = ContextSshOptions.Merge(existing?.SshOptions ?? [], logins.Options, call.Shell.Folder);
+        call.Contexts().Save(saved);
     }
 
     /// <summary>Starts the cluster, or gives its only node the new address. Returns a client of a manager.</summary>

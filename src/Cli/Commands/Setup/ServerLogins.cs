@@ -19,6 +19,8 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
 
     internal IReadOnlyList<Server> Servers => servers;
 
+    internal IReadOnlyList<string> Options => options;
+
     internal SshHost HostOf(Server server) => hosts[server.Name];
 
     internal EngineClient ClientOf(Server server) => clients[server.Name];
@@ -65,12 +67,13 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
     {
         var own = (await manager.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId;
         var logins = new SshLoginPlan(manager.Server, own);
+        List<string> all = [.. options.Union(manager.Address.Ssh?.Options ?? [], StringComparer.Ordinal)];
         foreach (var node in nodes.Where(node => node.Status.State == NodeState.Ready && !SetupPlan.IsBehindNat(node)))
         {
             if (servers.Exists(server => server.Swarm?.NodeId == node.Id.Value))
                 continue;
             var target = new LoginTarget(node.Id.Value, node.Status.Addr) { Label = node.Spec.Labels.GetValueOrDefault(SshLabel.Key) };
-            if (await TryLoginsAsync(logins.For(target), node, stop) is not { } connection)
+            if (await TryLoginsAsync(logins.For(target), node, all, stop) is not { } connection)
                 continue;
             var name = node.Description?.Hostname is { } hostname && !hosts.ContainsKey(hostname) ? hostname : node.Id.Value;
             (hosts[name], clients[name]) = (connection.Host, connection.Client);
@@ -87,13 +90,14 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
             connection.Dispose();
     }
 
-    private async Task<NodeConnection?> TryLoginsAsync(IReadOnlyList<SshLogin> logins, Node node, CancellationToken stop)
+    private async Task<NodeConnection?> TryLoginsAsync(
+        IReadOnlyList<SshLogin> logins, Node node, IReadOnlyList<string> sshOptions, CancellationToken stop)
     {
         foreach (var login in logins)
         {
             try
             {
-                return Own(await NodeConnection.OpenAsync(shell, login, options, node.Id.Value, stop));
+                return Own(await NodeConnection.OpenAsync(shell, login, sshOptions, node.Id.Value, stop));
             }
             catch (CommandException failure)
             {

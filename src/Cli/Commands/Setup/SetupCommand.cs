@@ -36,16 +36,8 @@ internal static class SetupCommand
         await run.PrintAsync(isDone ? [$"Nothing to change: the cluster has {summary}."] : ["", $"The cluster is ready. It has {summary}."]);
         await run.PrintProblemsAsync(problems);
         await run.PrintAsync(plan.State.NewServers.Any() ? SetupText.NextSteps(plan) : []);
-        if (context is { IsEmpty: false })
-            await call.WarnAsync(WarnOfContext(call, flags, context));
+        if (context is { IsEmpty: false, Name: var name } && call.Context.Name != name)
+            await call.WarnAsync([$"WARNING: {call.Context.ChosenBy} overrides the current context: unset it, or give --context {name}"]);
         return 0;
-    }
-
-    private static IEnumerable<string> WarnOfContext(Invocation call, SetupFlags flags, ContextPlan context)
-    {
-        if (call.Context.Name != context.Name)
-            yield return $"WARNING: {call.Context.ChosenBy} overrides the current context: unset it, or give --context {context.Name}";
-        if (context.Url is not null && call.Has(flags.Ssh))
-            yield return $"WARNING: a context keeps no --ssh-option: write the options for {context.Url} into ssh's file 'config'";
     }
 }

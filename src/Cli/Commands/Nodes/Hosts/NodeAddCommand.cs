@@ -14,6 +14,10 @@ internal static class NodeAddCommand
     internal static Option<string[]> SshOptions() =>
         Flags.List("--ssh-option", "Option for ssh, as in ssh_config(5), such as IdentityFile=~/.ssh/lab", "key=value");
 
+    /// <summary>The values of that flag, and then the options of the command's context.</summary>
+    internal static IReadOnlyList<string> ListSshOptions(Invocation call, Option<string[]> flag) =>
+        [.. (call.Get(flag) ?? []).Union(call.Client.Address.Ssh?.Options ?? [], StringComparer.Ordinal)];
+
     internal static Command Create(Shell shell)
     {
         var manager = Flags.Switch("--manager", "Add the server as a manager");
@@ -26,7 +30,7 @@ internal static class NodeAddCommand
             .WithAction(shell, [manager, labels, advertise, .. source.Options, ssh, name], async (call, stop) =>
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager
-            using var host = new SshHost(shell, call.Get(name), call.Get(ssh) ?? []);
+            using var host = new SshHost(shell, call.Get(name), ListSshOptions(call, ssh));
             var wanted = FlagValues.Pairs(SshLabel.With(SshLabel.For(host.Address.Url)), call.Get(labels));
             using var release = await source.OpenAsync(call, stop);
             await PrepareAsync(shell, host, release, stop);

@@ -37,7 +37,7 @@ internal sealed class NodeUpgradeCommand
             throw new CommandException("name the nodes to upgrade, or give --all, but not both");
         using var release = await source.OpenAsync(call, stop);
         var own = (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm;
-        using var cluster = new ClusterConnections(call, own, call.Get(sshOptions) ?? []);
+        using var cluster = new ClusterConnections(call, own, NodeAddCommand.ListSshOptions(call, sshOptions));
         var abandoned = UpgradeLabels.FindLease((await cluster.OpenAsync(unlocks: !call.Get(dryRun), stop)).Spec);
         if (abandoned is not null)
         {
