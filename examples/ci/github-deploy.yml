@@ -7,6 +7,9 @@
 #
 # In the repository's settings, save the printed token as the secret ORCH_TOKEN, and the URL of your release of the client
 # (docs/reference/releases.md) as the variable ORCH_RELEASE. The token names the managers and their key, so no context has to be imported.
+#
+# A release in a private repository on GitHub needs a login. Save a token that may read that repository's contents as the secret
+# ORCH_RELEASE_TOKEN. ORCH_RELEASE stays https://github.com/OWNER/REPOSITORY/releases/download/TAG.
 name: deploy
 
 on:
@@ -31,8 +34,18 @@ jobs:
         shell: bash # with pipefail
         env:
           ORCH_RELEASE: ${{ vars.ORCH_RELEASE }}
+          GH_TOKEN: ${{ secrets.ORCH_RELEASE_TOKEN }}
         run: |
-          curl -fsSL "${ORCH_RELEASE:?the variable is not set}/install.sh" | sh
+          : "${ORCH_RELEASE:?the variable is not set}"
+          if [ -n "$GH_TOKEN" ]; then
+            # Only GitHub's API serves the files of a private release.
+            release=${ORCH_RELEASE%/} files=$RUNNER_TEMP/orch
+            gh release download "${release##*/}" --repo "${release%/releases/download/*}" --dir "$files" \
+              --pattern install.sh --pattern SHA256SUMS --pattern 'orch-client-linux-*'
+            sh "$files/install.sh" "$files"
+          else
+            curl -fsSL "$ORCH_RELEASE/install.sh" | sh
+          fi
           echo "$HOME/.local/bin" >>"$GITHUB_PATH"
       - name: Deploy
         env:
