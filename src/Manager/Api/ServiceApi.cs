@@ -98,7 +98,8 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var warnings = Warnings(spec);
         spec = UserConstraints.AddTo(OmittedSettings.Merge(access.State, spec, null, warnings), request.Deployer?.Spec);
         var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
-        var reply = await ProposeAsync(request, await CreateResolver(request, warnings).ResolveAsync(create, request.Stop), spec);
+        create = await CreateResolver(request, warnings).ResolveAsync(create, request.Stop);
+        var reply = await ProposeAsync(request, create, create.Spec);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         warnings.AddRange(await access.Manager.AwaitImageCopies([spec.Name], request.Stop));
         await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = [.. warnings, .. reply.Warnings], Plan = reply.Plan }, 201);
@@ -138,7 +139,8 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
         if (request.Deployer is { } deployer && !rollback)
             update = new DeployerSpecPlan(access.State, deployer.Spec, warnings).Adjust(update);
-        var reply = await ProposeAsync(request, await CreateResolver(request, warnings).ResolveAsync(update, request.Stop), update.Spec);
+        update = await CreateResolver(request, warnings).ResolveAsync(update, request.Stop);
+        var reply = await ProposeAsync(request, update, update.Spec);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         warnings.AddRange(await access.Manager.AwaitImageCopies([service.Spec.Name], request.Stop));
         await request.ReplyAsync(rollback ? reply : reply with { Warnings = [.. warnings, .. reply.Warnings] });
