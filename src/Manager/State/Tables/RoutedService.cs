@@ -90,7 +90,8 @@ internal sealed record RoutedService(
         route.ErrorService is { } config && AuthServers?.GetValueOrDefault(config.Service) is { } server
             ? config with
             {
-                Service = server.Id.Value, Port = TraefikErrors.ListServices(server.Spec).First(one => one.Name == config.Service).Port,
+                Service = server.Id.Value,
+                Port = TraefikErrors.ListServices(server.Spec).FirstOrDefault(one => one.Name == config.Service).Port,
             }
             : null;
 
