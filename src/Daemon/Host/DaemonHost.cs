@@ -325,7 +325,7 @@ public sealed class DaemonHost
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
         ImageLookupApi.MapNode(router, worker.Images);
-        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log);
+        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log, worker.Images.ListNames);
         var node = new SwarmNode(
             new()
             {
@@ -333,7 +333,7 @@ public sealed class DaemonHost
                 Local = local,
                 ApiForwardingServer = new ApiForwardingServer(router, new SharedImages(worker.Images), time, log),
                 RouteProxy = proxy,
-                ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, logs)
+                ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, time, logs)
                     .Before(users.ServeUserAsync),
                 Options = options,
                 Time = time,

@@ -33,6 +33,9 @@ public sealed class RouteOptionTests : IAsyncLifetime
     [InlineData("path=/robots.txt match=exact rewrite=/static/robots", "/robots.txt", "/static/robots")]
     [InlineData("rewrite.pattern=^/u/([a-z]+)/(.*) rewrite.to=/$2/of/$1", "/u/ann/a%2Fb", "/a%2Fb/of/ann")]
     [InlineData("rewrite.pattern=^/u/(.*) rewrite.to=/users/$1", "/other", "/other")]
+    [InlineData("rewrite.pattern=^/p/(.*) rewrite.to=/index.php?id=$1", "/p/7", "/index.php?id=7")]
+    [InlineData("rewrite.pattern=^/p/(.*) rewrite.to=/index.php?id=$1", "/p/7?page=2", "/index.php?id=7&page=2")]
+    [InlineData("rewrite.pattern=^/p/(.*) rewrite.to=/$1", "/p/a%3Fb", "/a%3Fb")]
     [InlineData("rewrite.pattern=^/u(.*) rewrite.to=/users/$1", "/u../secret", null)]
     [InlineData("path=/old match=prefix rewrite=/new/", "/old../secret", null)]
     [InlineData("raw_path=true", "/bucket//a/./b%2f%7E?c=%2e", "/bucket//a/./b%2f%7E?c=%2e")]
@@ -139,6 +142,26 @@ public sealed class RouteOptionTests : IAsyncLifetime
         Assert.Equal((coding, "\"1\""), (response.Content.Headers.ContentEncoding.SingleOrDefault(), $"{response.Headers.ETag}"));
         Assert.Equal(Text, await reader.ReadToEndAsync());
         Assert.Equal(coding is not null || accepted == "identity", response.Headers.Vary.Contains("Accept-Encoding"));
+    }
+
+    [Theory]
+    [InlineData("!text/html", null)]
+    [InlineData("!text/css", "gzip")]
+    [InlineData("text/css", null)]
+    [InlineData("text/css,TEXT/HTML", "gzip")]
+    public async Task A_list_of_types_limits_what_is_compressed(string types, string? coding)
+    {
+        await using var site = await FakeTask.StartAsync(http =>
+        {
+            http.Response.ContentType = "text/html; charset=utf-8";
+            return http.Response.WriteAsync(Text);
+        });
+        await proxy.ServeAsync(Route("compress=true") with { CompressTypes = types.Split(',') }, site.Backend);
+        using var request = new HttpRequestMessage(HttpMethod.Get, "http://shop.test/") { Headers = { { "Accept-Encoding", "gzip" } } };
+
+        using var response = await proxy.Http.SendAsync(request);
+
+        Assert.Equal(coding, response.Content.Headers.ContentEncoding.SingleOrDefault());
     }
 
     [Fact]

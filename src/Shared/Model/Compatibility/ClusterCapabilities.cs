@@ -120,6 +120,17 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=measurements-record)", "snapshot.MeasuredNode", "snapshot.MeasuredService", "Standbys[].Needs"],
     });
 
+    /// <summary>No spec may have the property. An older proxy ignores it, and compresses all text.</summary>
+    public static ClusterCapability CompressedTypes { get; } = Add(new("a choice of the types to compress", Release14, Managers)
+    {
+        StoredProperties = ["Routes[].CompressTypes"],
+    });
+
+    public static ClusterCapability SharedLogouts { get; } = Add(new("a logout on all managers", Release14, Managers)
+    {
+        StoredProperties = ["(kind=user-logout)", "Login.Logouts"],
+    });
+
     /// <summary>The leader leaves the host out of the proxies' table, so proxies of every release send that of the request.</summary>
     public static ClusterCapability PreservedAuthHost { get; } = Add(new("a route with forward_auth.preserve_host", Release14, Managers)
     {

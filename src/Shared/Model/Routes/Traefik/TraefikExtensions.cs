@@ -12,6 +12,8 @@ internal sealed class TraefikExtensions(TraefikProblems problems, Action<Traefik
     internal HttpRoute? Apply(HttpRoute route, TraefikLabel label, TraefikSection middleware) => label.Name.Split('.', 2) switch
     {
         ["forwardauth", var option] => ForwardAuth(route, option, label, middleware),
+        ["compress", "includedcontenttypes"] => Compress(route, label, ""),
+        ["compress", "excludedcontenttypes"] => Compress(route, label, "!"),
         ["compress", ..] => route with { Compress = route.Compress || label is not { Name: "compress", Flag: false } },
         ["addprefix", "prefix"] => Rewrite(route, new() { Pattern = "^", To = TraefikPatterns.Literal(label.Value.TrimEnd('/')) }),
         ["replacepath", "path"] => Rewrite(route, new() { Pattern = "^.+", To = TraefikPatterns.Literal(label.Value) }),
@@ -28,7 +30,14 @@ internal sealed class TraefikExtensions(TraefikProblems problems, Action<Traefik
         _ => null,
     };
 
-    private static HttpRoute Rewrite(HttpRoute route, RewriteRule rule) => route with { Rewrites = [.. route.Rewrites, rule] };
+    private static HttpRoute Compress(HttpRoute route, TraefikLabel types, string mark) => route with
+    {
+        Compress = true, CompressTypes = [.. route.CompressTypes ?? [], .. types.Items.Select(type => mark + type.Split(';')[0].Trim())],
+    };
+
+    /// <summary>Traefik replaces only the path, so a question mark begins no query.</summary>
+    private static HttpRoute Rewrite(HttpRoute route, RewriteRule rule) =>
+        route with { Rewrites = [.. route.Rewrites, rule with { To = rule.To.Replace("?", "%3F", StringComparison.Ordinal) }] };
 
     private static HttpRoute Strip(HttpRoute route, IEnumerable<string> patterns) =>
         Rewrite(route, new() { Pattern = $"^(?:{string.Join('|', patterns.Select(pattern => pattern.TrimStart('^')))})" });
