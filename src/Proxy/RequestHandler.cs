@@ -32,7 +32,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
 
         // RFC 9110, section 9.3.7: it asks about the server itself, as the health checks of load balancers do.
         if (exchange.RawTarget == "*")
-            return exchange.RespondAsync(200, "");
+            return RespondToCheckAsync(exchange, "");
         var parsed = RequestTarget.Parse(exchange.RawTarget)
             ?? (table.Routes.TakesAnyPath(exchange.Host) ? RequestTarget.ParseVerbatim(exchange.RawTarget) : null);
         if (parsed is not { } target)
@@ -47,7 +47,12 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         var scheme = exchange.IsHttps ? RouteSchemes.Https : RouteSchemes.Http;
         if (table.Routes.Find(exchange.Host, target, scheme, request, exchange.Guards) is not { } route
             || (route.Spec.Schemes == RouteSchemes.Http && exchange.Connection.IsTls))
-            return exchange.RefuseAsync(404, "no route matches this host and path");
+        {
+            return target.Path == Readiness.Path
+                ? RespondToCheckAsync(exchange, "ready\n")
+                : exchange.RefuseAsync(404, "no route matches this host and path");
+        }
+
         if (IsMisdirected(exchange))
             return exchange.RefuseAsync(421, "the connection was made for another host");
         exchange.Accept(route);
@@ -89,6 +94,9 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
 
     private static bool IsPreflight(Exchange exchange, ServedRoute route) =>
         route.Cors is not null && CorsPolicy.IsPreflight(exchange.Http.Request);
+
+    private Task RespondToCheckAsync(Exchange exchange, string ready) =>
+        table.Readiness.FindReason(time) is { } reason ? exchange.RefuseAsync(503, reason) : exchange.RespondAsync(200, ready);
 
     /// <summary>The cheap checks come first, and no password is asked for before the redirect to HTTPS.</summary>
     private Task GuardAsync(Exchange exchange, ServedRoute route)

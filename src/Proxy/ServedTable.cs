@@ -16,6 +16,8 @@ internal sealed class ServedTable(ProxyOptions options)
 {
     private volatile ProxySettings settings = new(new());
 
+    internal Readiness Readiness { get; } = new();
+
     internal TableState State { get; } = new();
 
     internal RouteTable Routes { get; } = new();
@@ -49,6 +51,8 @@ internal sealed class ServedTable(ProxyOptions options)
             if (!Routes.Has(service))
                 Backends.Prune(service);
         }
+
+        Readiness.Apply(sent);
     }
 
     /// <summary>

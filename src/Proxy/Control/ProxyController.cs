@@ -164,6 +164,9 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         {
             log.TableUnreadable(failure.Message);
         }
+
+        if (parts.Table.State.Config is not null)
+            parts.Table.Readiness.AwaitTable(parts.Clock.Time);
     }
 
     private async Task<ControlReply> ApplyAsync(ControlRequest request, ProxyChanges changes)

@@ -10,6 +10,7 @@ public sealed class ProxyChangeSet
     private readonly Dictionary<ServiceId, RouteBackends> backends = [];
     private readonly Dictionary<string, HostCertificate> certificates = new(StringComparer.Ordinal);
     private readonly Dictionary<string, HttpChallenge> challenges = new(StringComparer.Ordinal);
+    private bool? isOut;
 
     public bool IsComplete { get; private set; }
 
@@ -24,6 +25,7 @@ public sealed class ProxyChangeSet
     public ProxyChangeSet Add(ProxyChanges changes)
     {
         (IsComplete, Config) = (IsComplete || changes.Complete, changes.Config ?? Config);
+        isOut = changes.IsOut ?? (changes.Complete ? null : isOut);
         Edit(routes, changes.Routes, entry => entry.ServiceId, entry => entry.IsRemoval());
         Edit(backends, changes.Backends, entry => entry.ServiceId, entry => entry.Backends.Count == 0);
         Edit(certificates, changes.Certificates, entry => entry.Host, entry => entry.Chain is null);
@@ -47,7 +49,7 @@ public sealed class ProxyChangeSet
 
     public ProxyChanges ToChanges() => new()
     {
-        Complete = IsComplete, Config = Config, Routes = [.. routes.Values], Backends = [.. backends.Values],
+        Complete = IsComplete, Config = Config, IsOut = isOut, Routes = [.. routes.Values], Backends = [.. backends.Values],
         Certificates = [.. certificates.Values], Challenges = [.. challenges.Values],
     };
 }

@@ -13,6 +13,9 @@ public sealed record ProxyChanges
     /// <summary>Null: unchanged.</summary>
     public ProxyConfig? Config { get; init; }
 
+    /// <summary>Load balancers should send this node no traffic. Null: unchanged, and false in a complete change.</summary>
+    public bool? IsOut { get; init; }
+
     /// <summary>Each replaces the routes of its service. An entry without routes removes them.</summary>
     public IReadOnlyList<ServiceRoutes> Routes { get; init => field = value ?? []; } = [];
 

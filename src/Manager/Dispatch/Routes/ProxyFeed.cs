@@ -12,6 +12,7 @@ internal sealed class ProxyFeed(EndpointMap map, NodeEntry node)
 {
     private ProxyTable sent = ProxyTable.Empty;
     private Dictionary<ServiceId, RouteBackends>? backends;
+    private bool isOut;
 
     /// <summary>Adds the changes since the last call to the message.</summary>
     /// <param name="pools">The pools in which the node's subset may have changed.</param>
@@ -19,12 +20,15 @@ internal sealed class ProxyFeed(EndpointMap map, NodeEntry node)
     {
         if (!map.Proxies.Nodes.Contains(node))
         {
-            (var ran, sent, backends) = (!ReferenceEquals(sent, ProxyTable.Empty), ProxyTable.Empty, null);
+            (var ran, sent, backends, isOut) = (!ReferenceEquals(sent, ProxyTable.Empty), ProxyTable.Empty, null, false);
             return ran ? message with { Proxy = new() { Complete = true } } : message;
         }
 
         (var former, sent) = (sent, map.Proxies.Table);
         var changes = ReferenceEquals(former, sent) ? null : sent.ChangesSince(former);
+        (var wasOut, isOut) = (isOut, map.Proxies.IsOut(node));
+        if (isOut != wasOut)
+            changes = (changes ?? new()) with { IsOut = isOut };
         var services = parts.HasFlag(FeedParts.Networks) ? sent.Routes.Keys : pools.Select(pool => pool.Service.Id);
         return message with
         {

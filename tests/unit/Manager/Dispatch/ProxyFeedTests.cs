@@ -69,6 +69,29 @@ public sealed class ProxyFeedTests
     }
 
     [Fact]
+    public void A_node_that_leaves_DNS_fails_the_check_of_load_balancers_unless_all_nodes_do()
+    {
+        Impair(2);
+        Assert.True(dispatch[2].Next()!.Proxy!.IsOut);
+        Assert.Null(dispatch[3].Next()?.Proxy?.IsOut);
+        Assert.True(dispatch.Open(new("node-2"), acceptsDifferences: true).Next()!.Proxy is { Complete: true, IsOut: true });
+        Impair(1);
+        Assert.True(dispatch[1].Next()!.Proxy!.IsOut);
+        Impair(3);
+        Assert.False(dispatch[1].Next()!.Proxy!.IsOut);
+
+        void Impair(int number)
+        {
+            var node = scene.State.Nodes[new($"node-{number}")];
+            NodeCondition failing = new() { Type = ConditionTypes.ProxyFailing, Subject = ProxySubjects.Process, Message = "no" };
+            scene.Do(new RegisterNode(node.Id, node.Description!, node.Status.Addr!)
+            {
+                At = scene.Now, Rules = ApplyRules.Newest, Conditions = [failing],
+            });
+        }
+    }
+
+    [Fact]
     public void A_node_of_an_older_release_gets_no_table()
     {
         var older = Scene.NodeOf(3).Description! with { Engine = new() { EngineVersion = "0.10.0" } };
