@@ -21,7 +21,7 @@ internal sealed record ServerChanges(Server Server)
     /// <summary>The server is a manager in the finished cluster.</summary>
     internal bool IsManager { get; init; }
 
-    /// <summary>The labels that its node lacks: <see cref="SshLabel"/>, and those of the node that it replaces.</summary>
+    /// <summary>The labels that its node lacks: its login, its public address, and those of the node that it replaces.</summary>
     internal IReadOnlyDictionary<string, string> Labels { get; init; } = SshLabel.With(login: null);
 
     internal bool MakesDeployKey { get; init; }

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Commands.Setup;
 
@@ -65,7 +66,8 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
                 Firewalls = firewalls.FindAll(firewall => firewall.Commands.Count > 0),
                 Address = network.Addresses.GetValueOrDefault(server.Name),
                 IsManager = isManager,
-                Labels = ListMissingLabels(server, state.NodeOf(server), request.Replaced),
+                Labels = ListMissingLabels(
+                    server, state.NodeOf(server), request.Replaced, PublicAddressPlan.Find(state, server, network)),
                 MakesDeployKey = request.MakesDeployKeys && isManager && !server.Facts.HasDeployKey,
             });
         }
@@ -115,13 +117,15 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
         return spec with { WireGuard = config with { Enabled = true, Port = port } };
     }
 
-    /// <summary>Labels that the node has already stay as they are.</summary>
-    private static Dictionary<string, string> ListMissingLabels(Server server, Node? node, Node? replaced)
+    /// <summary>Labels that the node has already stay as they are. A successor inherits no label about the old server.</summary>
+    private static Dictionary<string, string> ListMissingLabels(Server server, Node? node, Node? replaced, string? publicAddress)
     {
         var wanted = SshLabel.With(SshLabel.For(server.Url));
+        if (publicAddress is not null)
+            wanted[PublicAddressLabel.Key] = publicAddress;
         foreach (var (key, value) in (server.Url is null ? null : replaced?.Spec.Labels) ?? SshLabel.With(login: null))
         {
-            if (key != SshLabel.Key)
+            if (key != SshLabel.Key && (key != PublicAddressLabel.Key || value == PublicAddressLabel.None))
                 wanted[key] = value;
         }
 

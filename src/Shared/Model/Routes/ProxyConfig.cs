@@ -81,7 +81,7 @@ public sealed record AcmeConfig
     /// <summary>The name of a program in the managers' folder of hooks that sets DNS-01 records.</summary>
     public string? DnsHook { get; init; }
 
-    /// <summary><see cref="Rfc2136"/>, or one of lexicon's providers. It sets DNS-01 records in place of a hook.</summary>
+    /// <summary><see cref="Rfc2136"/>, or a provider by its name in lexicon. It sets DNS-01 records in place of a hook.</summary>
     public string? DnsProvider { get; init; }
 
     /// <summary>The name of the secret with the provider's login, as lines <c>NAME=VALUE</c>.</summary>

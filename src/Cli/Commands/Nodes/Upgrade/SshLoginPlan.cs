@@ -1,5 +1,6 @@
 using System.Net;
 using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 

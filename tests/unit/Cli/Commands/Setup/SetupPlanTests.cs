@@ -18,14 +18,45 @@ public sealed class SetupPlanTests
               install orch.deb
               open in ufw: 2377/tcp, 4789/udp, esp from 10.0.0.2; 80/tcp, 443/tcp from everywhere
               start the cluster as a manager at 10.0.0.1, on the link eth1
+              add the label orch.public-address=203.0.113.1
 
             b: b, Linux 6.1.0, x86_64, 8 GiB free
               install orch.deb
               open in ufw: 2377/tcp, 4789/udp, esp from 10.0.0.1; 80/tcp, 443/tcp from everywhere
               join as a worker at 10.0.0.2, on the link eth1
+              add the label orch.public-address=203.0.113.2
 
             Save the context orch (ssh://a), and make it current for orch.
             """, string.Join('\n', SetupText.Plan(plan, new(), ContextPlan.Create(plan, new(), [], null))));
+    }
+
+    [Theory]
+    [InlineData("203.0.113.1 eth0,2001:db8::1 eth0", null, "203.0.113.1")]
+    [InlineData("2001:db8::1 eth0", null, "2001:db8::1")]
+    [InlineData("10.0.0.1 eth0", "198.51.100.1", "198.51.100.1")]
+    [InlineData("10.0.0.1 eth0", "10.0.0.1", null)]
+    public void A_node_gets_the_public_address_of_its_link_or_of_its_login(string links, string? resolved, string? expected)
+    {
+        var hosting = new FakeHosting(new FakeServer("a", links.Split(',')) { Resolved = resolved });
+        Assert.Equal(expected, PublicAddresses(hosting.Plan("a")).Single());
+    }
+
+    [Fact]
+    public void A_login_address_that_servers_share_is_no_public_address_of_theirs()
+    {
+        var hosting = new FakeHosting(
+            new FakeServer("a", "10.0.0.1 eth0 one") { Resolved = "198.51.100.1" },
+            new FakeServer("b", "10.0.0.2 eth0 one") { Resolved = "198.51.100.1" });
+        Assert.Equal([null, null], PublicAddresses(hosting.Plan("a b")));
+    }
+
+    [Fact]
+    public void A_successor_gets_its_own_public_address()
+    {
+        var hosting = InNetwork();
+        hosting.Run("a b");
+        var plan = hosting.Plan("c", new(new()) { Replaced = hosting.Plan("a").State.Nodes[1] });
+        Assert.Equal("203.0.113.3", PublicAddresses(plan).First());
     }
 
     [Theory]
@@ -125,6 +156,9 @@ public sealed class SetupPlanTests
         var onServer = plan with { State = plan.State with { Servers = [plan.State.Servers[0] with { IsLocal = true }] } };
         Assert.Null(ContextPlan.Create(onServer, new(), [], null));
     }
+
+    private static IEnumerable<string?> PublicAddresses(SetupPlan plan) =>
+        plan.Servers.Select(changes => changes.Labels.GetValueOrDefault("orch.public-address"));
 
     private static FakeHosting InNetwork() => Five(number => "one");
 

@@ -1,9 +1,9 @@
 using System.Net;
 
-namespace Orchestrator.Cli.Commands;
+namespace Orchestrator.Shared.Model.Formats;
 
 /// <summary>Distinguishes private addresses from those of the internet.</summary>
-internal static class AddressScope
+public static class AddressScope
 {
     /// <summary>With the range of carrier-grade NAT, which VPNs such as Tailscale use.</summary>
     private static readonly IPNetwork[] PrivateRanges =
@@ -12,5 +12,5 @@ internal static class AddressScope
             .Select(range => IPNetwork.Parse(range)),
     ];
 
-    internal static bool IsPrivate(IPAddress address) => PrivateRanges.Any(range => range.Contains(address));
+    public static bool IsPrivate(IPAddress address) => PrivateRanges.Any(range => range.Contains(address));
 }
