@@ -56,6 +56,12 @@ internal static class CertificateOverviews
         if (need.FindBlocker(state) is { } blocker)
             return (null, blocker);
 
+        if (FindWait(state, record, need) is { } wait)
+        {
+            isQueued = true;
+            return (null, wait);
+        }
+
         // The addresses of a site behind NAT are no problem while it has a certificate and nothing fails.
         var addresses = record.Issued is null || record.Failure?.Refusals > 0 ? record.Addresses?.Problem : null;
         var (problem, account) = (Join(addresses, record.Failure?.Message), AccountPlan.Find(state));
@@ -68,6 +74,17 @@ internal static class CertificateOverviews
         isQueued = problem is null;
         var turn = $"it waits for its turn: after {budget.Capacity} new names, one is ordered every {budget.Refill.TotalSeconds:0} s";
         return (availableAt, Join(problem, turn));
+    }
+
+    /// <summary>The name servers may take many minutes, and that is no failure.</summary>
+    private static string? FindWait(ClusterState state, SiteCertificate record, CertificateNeed need)
+    {
+        var hasProvider = state.Swarm?.Spec.Acme?.DnsProvider is not null;
+        if (hasProvider && record is { Issued: null, Failure: null, Order: not null, Challenge.Hook: not null })
+            return "it waits until the name servers have its TXT record";
+        return record.Failure is null && CertificatePlan.AwaitsAddress(state, record, need.UsesDns)
+            ? "it waits until the name servers have its address records"
+            : null;
     }
 
     private static string? Join(string? first, string? second) => first is null ? second : second is null ? first : $"{first}; {second}";

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.DnsRecords;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
@@ -51,6 +52,10 @@ internal static class CertificatePlan
             : retryAt;
     }
 
+    /// <summary>A failed validation counts against the name's rate limit, and the authority's resolver caches the missing record.</summary>
+    internal static bool AwaitsAddress(ClusterState state, SiteCertificate record, bool usesDns) =>
+        !usesDns && record is { Issued: null, Order: null } && AddressRecordPlan.IsAwaited(state, record.Host);
+
     /// <summary>The certificate of a former authority stays in use until the next one has issued its own.</summary>
     private static SiteCertificate DropObsolete(ClusterState state, SiteCertificate record)
     {
@@ -83,6 +88,8 @@ internal static class CertificatePlan
             return Due(advance, Decision.Later(orderAt, schedule.PollAt), now);
         }
 
+        if (AwaitsAddress(state, record, usesDns))
+            return new();
         var current = record.Issued?.Issuer == state.Swarm!.Spec.Acme!.Directory ? record.Issued : null;
         var order = Due(current is null ? CertificateStep.Begin : CertificateStep.BeginRenewal, orderAt, now);
         if (order.Step is not null)

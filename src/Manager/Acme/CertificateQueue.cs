@@ -21,7 +21,7 @@ internal sealed class CertificateQueue
         if (!ReferenceEquals(state.Swarm, seen.Swarm) || !ReferenceEquals(state.PrivateCas, seen.PrivateCas)
             || ProxySecrets.FindAcmeVersion(state) != ProxySecrets.FindAcmeVersion(seen))
             seen = ClusterState.Empty;
-        foreach (var host in CertificateNeed.ChangedHosts(seen, state).Concat(UpdatedHosts(state)))
+        foreach (var host in CertificateNeed.ChangedHosts(seen, state).Concat(UpdatedHosts(state)).Concat(ListAddressedHosts(state)))
             changed.Add(host);
         seen = state;
         while (timers.TakeDue(now) is { } due)
@@ -36,6 +36,10 @@ internal sealed class CertificateQueue
 
     /// <summary>The hosts that have asked for the step, oldest first. A host's need may have changed since.</summary>
     internal HostQueue Waiting(CertificateStep step) => waiting[(int)step];
+
+    /// <summary>A first order waits for the address records of the name, or of its wildcard.</summary>
+    private IEnumerable<string> ListAddressedHosts(ClusterState state) => state.AddressRecords.ChangesSince(seen.AddressRecords)
+        .SelectMany(change => state.RouteIndex.Below(change.Key).Prepend(change.Key));
 
     /// <summary>An update of a service brings the retries of its names forward.</summary>
     private IEnumerable<string> UpdatedHosts(ClusterState state) => state.RouteIndex.IsEmpty ? []

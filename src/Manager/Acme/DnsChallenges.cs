@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.DnsRecords;
 using Orchestrator.Manager.State.RouteCertificates;
@@ -19,6 +20,9 @@ internal sealed class DnsChallenges(DnsHooks hooks, Func<DnsHookCall, DnsAccess>
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
+    /// <summary>The change that is under way for each record's name.</summary>
+    private readonly ConcurrentDictionary<string, Task> changing = new(StringComparer.Ordinal);
+
     internal static DnsChallenges Create(IReadOnlyList<string> ownClient, TimeProvider time) => new(
         new(DnsHooks.DefaultDirectory, time), call => DnsAccess.Open(call.Provider!, call.Login, new(call.Image, ownClient, time), time),
         time);
@@ -37,18 +41,17 @@ internal sealed class DnsChallenges(DnsHooks hooks, Func<DnsHookCall, DnsAccess>
     }
 
     /// <summary>A manager that has no resolver, and reaches its provider through an HTTP proxy, goes on without the zone.</summary>
-    private static async Task<(DnsRecord Record, DnsZone? Zone)> LocateAsync(DnsHookCall call, ZoneLookup lookup, CancellationToken stop)
+    private static async Task<ChallengeRecord> LocateAsync(DnsHookCall call, ZoneLookup lookup, CancellationToken stop)
     {
-        var record = new DnsRecord(null, call.Record.TrimEnd('.'), RecordType.Txt, call.Value);
+        var record = new ChallengeRecord(call.Record.TrimEnd('.'), call.Value, null);
         try
         {
             var name = await lookup.FollowAsync(record.Name, stop);
-            var zone = await lookup.FindZoneAsync(name, stop);
-            return (record with { Zone = zone.Name, Name = name }, zone);
+            return record with { Name = name, Zone = await lookup.FindZoneAsync(name, stop) };
         }
         catch (DnsException)
         {
-            return (record, null);
+            return record;
         }
     }
 
@@ -56,20 +59,41 @@ internal sealed class DnsChallenges(DnsHooks hooks, Func<DnsHookCall, DnsAccess>
     {
         await hooks.RunAsync(call, stop);
         if (call.Action == DnsHookCall.PresentAction
-            && await LocateAsync(call, ZoneLookup.For(ProviderLogin.Read(null, null)), stop) is (var record, { } zone))
+            && await LocateAsync(call, ZoneLookup.For(ProviderLogin.Read(null, null)), stop) is { Zone: { } zone } record)
             await WaitAsync(record, zone, MaxHookPropagation, stop);
     }
 
+    /// <summary>
+    /// A domain and its wildcard share one record. A provider's change reads the record's values and writes all of them, so of two at
+    /// once one would be lost. The next change begins when the name servers have this one, because a provider's reads may lag too.
+    /// </summary>
     private async Task RunProviderAsync(DnsHookCall call, DnsAccess access, CancellationToken stop)
     {
-        var (record, zone) = await LocateAsync(call, access.Lookup, stop);
+        var record = await LocateAsync(call, access.Lookup, stop);
+        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        while (changing.GetOrAdd(record.Name, own.Task) is var other && other != own.Task)
+            await other.WaitAsync(stop);
+        try
+        {
+            await ChangeAsync(call, record, access, stop);
+        }
+        finally
+        {
+            changing.TryRemove(record.Name, out _);
+            own.SetResult();
+        }
+    }
+
+    private async Task ChangeAsync(DnsHookCall call, ChallengeRecord record, DnsAccess access, CancellationToken stop)
+    {
+        var (zone, value) = (record.Zone, new DnsRecord(RecordType.Txt, record.Value));
         if (call.Action != DnsHookCall.PresentAction)
         {
-            await access.Provider.RemoveAsync(record, stop);
+            await access.Provider.ChangeAsync(new(zone?.Name, record.Name) { Removed = [value] }, stop);
             return;
         }
 
-        await access.Provider.AddAsync(record, stop);
+        await access.Provider.ChangeAsync(new(zone?.Name, record.Name) { Added = [value] }, stop);
         await Task.Delay(access.Login.Propagation ?? TimeSpan.Zero, time, stop);
         var late = zone is null ? null : await WaitAsync(record, zone, MaxPropagation, stop);
         if (late is null && access.Login.Propagation is null)
@@ -85,7 +109,7 @@ internal sealed class DnsChallenges(DnsHooks hooks, Func<DnsHookCall, DnsAccess>
     }
 
     /// <summary>Returns the servers that lack the record in the end; null if none responds.</summary>
-    private async Task<List<ServedValues>?> WaitAsync(DnsRecord record, DnsZone zone, TimeSpan limit, CancellationToken stop)
+    private async Task<List<ServedValues>?> WaitAsync(ChallengeRecord record, DnsZone zone, TimeSpan limit, CancellationToken stop)
     {
         var (began, hasResponded) = (time.GetTimestamp(), false);
         while (true)
@@ -100,4 +124,7 @@ internal sealed class DnsChallenges(DnsHooks hooks, Func<DnsHookCall, DnsAccess>
             await Task.Delay(PollInterval, time, stop);
         }
     }
+
+    /// <param name="Zone">Null if DNS could not be asked for it.</param>
+    private sealed record ChallengeRecord(string Name, string Value, DnsZone? Zone);
 }

@@ -41,6 +41,7 @@ internal static class RouteOverviews
             [
                 found.Problem?.Line ?? (found is { Forwards: true, Backends: [] } && !isIdle ? NoTask : null),
                 nodes.Count == 0 ? RouteProblems.FindNoProxy(state, service, found.Route).Line : proxies,
+                RouteProblems.FindRecordProblem(state, service, found.Route)?.Line,
             ];
             return new()
             {

@@ -102,7 +102,8 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         if (provider is null or "" || wanted?.DnsHook is not null || (provider, image) == (before?.DnsProvider, before?.DnsImage))
             return;
         var lexicon = new Lexicon(image == "" ? null : image, access.Manager.OwnClient, access.Time);
-        if (await ProviderCheck.FindProblemAsync(provider, lexicon, stop) is { } problem)
+        var secret = access.State.SecretData(wanted?.DnsEnv ?? before?.DnsEnv);
+        if (await ProviderCheck.FindProblemAsync(provider, secret, lexicon, access.Time, stop) is { } problem)
             throw new ApiException(400, ControlCharacters.Escape(problem));
     }
 

@@ -7,7 +7,8 @@ internal sealed class AddressQueue
     private const int MaxPerTurn = 128;
 
     private readonly SortedSet<string> due = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> heldChanges = new(StringComparer.Ordinal), heldChecks = new(StringComparer.Ordinal);
+    private readonly SortedSet<string>[] heldByKind =
+        [new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal)];
     private readonly Dictionary<string, DateTimeOffset> times = new(StringComparer.Ordinal);
     private readonly PriorityQueue<string, DateTimeOffset> timed = new();
 
@@ -20,12 +21,12 @@ internal sealed class AddressQueue
     }
 
     /// <summary>The name waits for the end of another name's step of this kind.</summary>
-    internal void Hold(string host, bool isChange) => (isChange ? heldChanges : heldChecks).Add(host);
+    internal void Hold(string host, AddressStepKind kind) => heldByKind[(int)kind].Add(host);
 
     /// <summary>The name's step has ended.</summary>
-    internal void Release(string host, bool isChange)
+    internal void Release(string host, AddressStepKind kind)
     {
-        var held = isChange ? heldChanges : heldChecks;
+        var held = heldByKind[(int)kind];
         Add([host, .. held]);
         held.Clear();
     }

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.DnsRecords;
@@ -16,16 +17,18 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
     /// <summary>A stack that is removed and deployed again keeps its records. Resolvers would cache their absence for long.</summary>
     internal static readonly TimeSpan RemovalDelay = TimeSpan.FromMinutes(2);
 
-    /// <summary>Of each kind, so that no change waits for looks at the zones.</summary>
+    /// <summary>Of each kind.</summary>
     private const int MaxRunning = 4;
 
     private static readonly Backoff Retry = new() { First = TimeSpan.FromSeconds(2), Max = TimeSpan.FromMinutes(5) };
 
     private readonly Dictionary<string, NameState> names = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (bool IsChange, Task<AddressRecords> Result)> running = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RunningStep> running = new(StringComparer.Ordinal);
     private readonly AddressQueue queue = new();
     private ClusterState seen = ClusterState.Empty;
-    private DateTimeOffset? budgetFullAt;
+
+    /// <summary>All changes spend the first budget, but a removal waits only for the second, which only removals spend.</summary>
+    private DateTimeOffset? budgetFullAt, removalsFullAt;
 
     internal IEnumerable<Task> Running => running.Values.Select(step => step.Result);
 
@@ -52,13 +55,23 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
 
     private void Follow(ClusterState state, DateTimeOffset now)
     {
-        var before = nodes.Addresses;
+        var (before, publicBefore) = (nodes.Addresses, nodes.InPublicZones);
         if (!ReferenceEquals(seen.Nodes, state.Nodes) || !ReferenceEquals(seen.RouteIndex, state.RouteIndex) || now >= nodes.DueAt)
             nodes.Update(state, now);
-        if (ReferenceEquals(seen, ClusterState.Empty) || !before.SequenceEqual(nodes.Addresses, StringComparer.Ordinal))
+        var isSame = before.SequenceEqual(nodes.Addresses, StringComparer.Ordinal)
+            && publicBefore.SequenceEqual(nodes.InPublicZones, StringComparer.Ordinal);
+        if (ReferenceEquals(seen, ClusterState.Empty) || !isSame)
+        {
+            // The failures of an earlier change do not delay this one.
+            foreach (var name in names.Values)
+                (name.Failures, name.RetryAt, name.CheckAt) = (0, null, name.Rechecks > 0 ? null : name.CheckAt);
             queue.Add(state.AddressRecords.Keys.Concat(state.RouteIndex.ByHost.Keys));
+        }
+
         var routed = state.RouteIndex.ByHost.ChangesSince(seen.RouteIndex.ByHost).Select(change => change.Key).ToList();
         queue.Add(routed.Concat(routed.Where(HostNames.IsWildcard).SelectMany(state.RouteIndex.Below)));
+        foreach (var host in routed.Where(HostNames.IsWildcard).SelectMany(state.RouteIndex.Below).Where(names.ContainsKey))
+            names[host].CheckAt = null; // it may have lost the wildcard's addresses
         seen = state;
     }
 
@@ -66,16 +79,20 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
     private List<AddressRecords> Collect(ClusterState state, DateTimeOffset now)
     {
         var results = new List<AddressRecords>();
-        foreach (var (host, (isChange, task)) in running.Where(entry => entry.Value.Result.IsCompleted).ToList())
+        foreach (var (host, (kind, task)) in running.Where(entry => entry.Value.Result.IsCompleted).ToList())
         {
             var (result, name) = (task.GetAwaiter().GetResult(), names[host]);
             running.Remove(host);
             name.Failures = result.Error is null ? 0 : name.Failures + 1;
             name.RetryAt = result.Error is null ? null : now + Retry.Delay(name.Failures, 0);
+            var earlier = kind == AddressStepKind.Check ? name.Rechecks : 0;
+            name.Rechecks = AddressRecordPlan.IsUnsettled(result) ? earlier + 1 : 0;
             if (result.Error is null)
-                name.CheckAt = now + AddressRecordPlan.CheckInterval;
-            queue.Release(host, isChange);
-            if (state.AddressRecords.GetValueOrDefault(host)?.HasSameContent(result) != true)
+                name.CheckAt = now + (name.Rechecks > 0 ? Retry.Delay(name.Rechecks, 0) : AddressRecordPlan.CheckInterval);
+            queue.Release(host, kind);
+            if (!ClusterCapabilities.ObservedZones.IsAvailable(state.NodeIndex.Outdated.Values))
+                result = result with { IsPublicZone = false, IsUnresolved = false };
+            if (!result.HasSameContent(state.AddressRecords.GetValueOrDefault(host) ?? new() { Host = host }))
                 results.Add(result);
         }
 
@@ -87,7 +104,7 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
     {
         var (host, isOwn) = (records.Host, records.Owner == RecordOwner.Cluster);
         var name = names.TryGetValue(host, out var known) ? known : names[host] = new();
-        name.UnroutedAt = AddressRecordPlan.IsWanted(state, host, steps.HasOwnServer) ? null : name.UnroutedAt ?? now;
+        name.UnroutedAt = AddressRecordPlan.IsWanted(state, records, steps.HasOwnServer) ? null : name.UnroutedAt ?? now;
         if (name.UnroutedAt is not null && (!isOwn || records.Served.Count + records.Pending.Count == 0))
         {
             names.Remove(host);
@@ -95,35 +112,46 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
         }
 
         var isEnding = now >= name.UnroutedAt + RemovalDelay;
-        var wanted = isEnding ? [] : nodes.Addresses;
+        var serving = records.IsPublicZone ? nodes.InPublicZones : nodes.Addresses;
+        var wanted = isEnding ? [] : serving;
         var change = isOwn && (isEnding || wanted.Count > 0) ? AddressRecordPlan.Compare(records, wanted) : new([], []);
         var announced = AddressRecordPlan.Announce(records, change);
         if (!announced.HasSameContent(records))
             return announced;
-        var dueAt = Decision.Later(name.RetryAt ?? now, change.Count > 0 ? FindBudgetTime(now) : name.CheckAt ?? now);
+        var dueAt = Decision.Later(name.RetryAt ?? now, change.Count > 0 ? FindBudgetTime(change, now) : name.CheckAt ?? now);
         if (dueAt > now)
             queue.AddAt(host, isEnding ? dueAt : Decision.Earlier(dueAt, name.UnroutedAt + RemovalDelay)!.Value);
-        else if (running.Values.Count(step => step.IsChange == change.Count > 0) >= MaxRunning)
-            queue.Hold(host, isChange: change.Count > 0);
+        else if (running.Values.Count(step => step.Kind == change.Kind) >= MaxRunning)
+            queue.Hold(host, change.Kind);
         else
             Start(state, records, change, now, stop);
         return records;
     }
 
-    private DateTimeOffset FindBudgetTime(DateTimeOffset now) =>
-        steps.HasOwnServer ? now : RateBudget.DnsCalls.AvailableAt(budgetFullAt, now);
+    private DateTimeOffset FindBudgetTime(AddressChange change, DateTimeOffset now)
+    {
+        var fullAt = change.Kind == AddressStepKind.Removal ? removalsFullAt : budgetFullAt;
+        return steps.HasOwnServer ? now : RateBudget.DnsCalls.AvailableAt(fullAt, now);
+    }
 
     private void Start(ClusterState state, AddressRecords records, AddressChange change, DateTimeOffset now, CancellationToken stop)
     {
         for (var call = 0; call < change.Count; call++)
             budgetFullAt = RateBudget.DnsCalls.Spend(budgetFullAt, now);
+        for (var call = 0; call < change.Removed.Count; call++)
+            removalsFullAt = RateBudget.DnsCalls.Spend(removalsFullAt, now);
         var step = change.Count > 0 ? steps.ChangeAsync(records, change, stop) : steps.ObserveAsync(state, records, stop);
-        running[records.Host] = (change.Count > 0, step);
+        running[records.Host] = new(change.Kind, step);
         wakeup.SetAfter(step);
     }
 
+    private sealed record RunningStep(AddressStepKind Kind, Task<AddressRecords> Result);
+
     private sealed class NameState
     {
+        /// <summary>The looks in a row that have found the name unsettled.</summary>
+        internal int Rechecks { get; set; }
+
         internal int Failures { get; set; }
 
         internal DateTimeOffset? RetryAt { get; set; }

@@ -1,5 +1,8 @@
+using Orchestrator.Manager.DnsRecords.Providers;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Routes;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.DnsRecords;
 
@@ -23,25 +26,81 @@ internal sealed class AddressSteps(DnsAccess access, Func<DateTimeOffset> now) :
         TryAsync(records, async () =>
         {
             var zone = await access.Lookup.FindZoneAsync(records.Host, stop);
-            var (first, second) = (
-                await ZoneLookup.ReadAsync(zone, records.Host, RecordType.A, stop),
-                await ZoneLookup.ReadAsync(zone, records.Host, RecordType.Aaaa, stop));
-            if (first.Count == 0 || second.Count == 0)
-                throw new DnsException($"no name server of the zone {zone.Name} responds to the leading manager");
-            var found = AddressRecordPlan.Sorted(first.Concat(second).SelectMany(server => server.Values));
-            return AddressRecordPlan.Observe(state, records, first.Exists(server => server.IsAlias) ? null : found, now());
+            var isOwn = records.Owner == RecordOwner.Cluster;
+            var wildcard = isOwn || records.Host == zone.Name ? null : AddressRecordPlan.FindWildcard(state, records.Host);
+            var inherited = wildcard is null ? null : await ReadAsync(zone, wildcard, stop);
+            var found = await ReadAsync(zone, records.Host, stop);
+            var isInherited = inherited is not null && inherited.Alias == found.Alias
+                && inherited.Addresses.SequenceEqual(found.Addresses, StringComparer.Ordinal);
+
+            // Name servers hide a proxied record and an alias of Route 53, and show a wildcard's records as the name's own.
+            var isAsStored = isOwn && found.Addresses.SequenceEqual(records.Served, StringComparer.Ordinal);
+            var mayHaveRecords = found.Addresses.Count > 0 || records.Owner == RecordOwner.Other;
+            if (access.Provider is ApiProvider api && found.Alias is null && mayHaveRecords && !isAsStored)
+            {
+                var listed = await api.ListAsync(zone.Name, records.Host, stop);
+                isInherited = inherited is not null && listed.TrueForAll(one => one.Record.Type == RecordType.Txt);
+                found = Unmask(found, listed, records.Owner);
+            }
+
+            return isInherited ? new() { Host = records.Host }
+                : AddressRecordPlan.Observe(state, records, found, now()) with { IsPublicZone = IsPublic(zone, records.Host) };
         });
 
     public Task<AddressRecords> ChangeAsync(AddressRecords records, AddressChange change, CancellationToken stop) =>
         TryAsync(records, async () =>
         {
-            var zone = (await access.Lookup.FindZoneAsync(records.Host, stop)).Name;
-            foreach (var address in change.Added)
-                await access.Provider.AddAsync(DnsRecord.ForAddress(zone, records.Host, address), stop);
-            foreach (var address in change.Removed)
-                await access.Provider.RemoveAsync(DnsRecord.ForAddress(zone, records.Host, address), stop);
+            var zone = await access.Lookup.FindZoneAsync(records.Host, stop);
+            var wanted = new RecordChange(zone.Name, records.Host)
+            {
+                Added = DnsRecord.ForAddresses(change.Added), Removed = DnsRecord.ForAddresses(change.Removed),
+                Kept = DnsRecord.ForAddresses(records.Served.Except(change.Added.Concat(change.Removed), StringComparer.Ordinal)),
+            };
+            if (access.Provider is not ApiProvider api)
+                await access.Provider.ChangeAsync(await FindKeptAsync(zone, wanted, stop), stop);
+            else if (!await api.TryChangeAsync(wanted, stop))
+                return new() { Host = records.Host, Owner = RecordOwner.Other, Mismatch = "somebody has pointed it elsewhere" };
             return AddressRecordPlan.Confirm(records, change, now(), TimeSpan.FromSeconds(access.Login.Ttl));
         });
+
+    private static async Task<FoundAddresses> ReadAsync(DnsZone zone, string host, CancellationToken stop)
+    {
+        var (first, second) = (
+            await ZoneLookup.ReadAsync(zone, host, RecordType.A, stop), await ZoneLookup.ReadAsync(zone, host, RecordType.Aaaa, stop));
+        if (first.Count == 0 || second.Count == 0)
+            throw new DnsException($"no name server of the zone {zone.Name} responds to the leading manager");
+        return new(AddressRecordPlan.Sorted(first.Concat(second).SelectMany(server => server.Values)))
+        {
+            Alias = first.Select(server => server.Alias).FirstOrDefault(alias => alias is not null),
+            IsResolved = first.TrueForAll(HasValues) || second.TrueForAll(HasValues),
+        };
+
+        static bool HasValues(ServedValues server) => server.Values.Count > 0;
+    }
+
+    /// <summary>For the cluster's own names the name servers count, because they show a change that has not arrived.</summary>
+    private static FoundAddresses Unmask(FoundAddresses served, List<ApiRecord> listed, RecordOwner owner)
+    {
+        if (listed.Find(one => one.Record.Type == RecordType.Cname) is { } alias)
+            return served with { Alias = alias.Record.Value };
+        var addresses = AddressRecordPlan.Sorted(listed.Where(one => one.Record.Type != RecordType.Txt).Select(one => one.Record.Value));
+        var isListed = listed.Exists(one => one.IsProxied) || (owner != RecordOwner.Cluster && addresses.Count > 0);
+        return isListed ? served with { Addresses = addresses } : served;
+    }
+
+    /// <summary>An adopted address is added like a new one, which lexicon may refuse. A removal needs an address that stays.</summary>
+    private async Task<RecordChange> FindKeptAsync(DnsZone zone, RecordChange change, CancellationToken stop)
+    {
+        if (HasOwnServer || change is not { Kept: [], Added: [_, ..], Removed: [_, ..] })
+            return change;
+        var served = await ReadAsync(zone, change.Name, stop);
+        return change with { Kept = [.. change.Added.Where(record => served.Addresses.Contains(record.Value, StringComparer.Ordinal))] };
+    }
+
+    /// <summary>The zone of a name server of the operator's is private if the internet cannot ask any of its servers.</summary>
+    private bool IsPublic(DnsZone zone, string host) => !HostNames.IsPrivate(host) && (access.Provider is ApiProvider
+        ? access.Login.IsPrivateZone != true
+        : zone.Servers.Any(server => !AddressScope.IsPrivate(server.Address)));
 
     private static async Task<AddressRecords> TryAsync(AddressRecords records, Func<Task<AddressRecords>> step)
     {

@@ -4,26 +4,40 @@ namespace Orchestrator.Manager.DnsRecords;
 internal enum RecordType
 {
     A = 1,
+    Cname = 5,
     Txt = 16,
     Aaaa = 28,
 }
 
-/// <summary>One record. Names have no final dot.</summary>
-/// <param name="Zone">Null if DNS could not be asked for it.</param>
-internal sealed record DnsRecord(string? Zone, string Name, RecordType Type, string Value)
+/// <summary>One record of a name. Addresses are in their normal form, and names have no final dot.</summary>
+internal sealed record DnsRecord(RecordType Type, string Value)
 {
-    internal static DnsRecord ForAddress(string zone, string name, string address) =>
-        new(zone, name, address.Contains(':', StringComparison.Ordinal) ? RecordType.Aaaa : RecordType.A, address);
+    internal string TypeName => Type.ToString().ToUpperInvariant();
+
+    internal static List<DnsRecord> ForAddresses(IEnumerable<string> addresses) =>
+        [.. addresses.Select(text => new DnsRecord(text.Contains(':', StringComparison.Ordinal) ? RecordType.Aaaa : RecordType.A, text))];
 }
 
-/// <summary>The API of the operator of some zones. Each call may be repeated, and leaves other records of the name alone.</summary>
+/// <summary>A change of one name's addresses, or of its TXT records. Records that it does not list stay.</summary>
+/// <param name="Zone">Null if DNS could not be asked for it.</param>
+internal sealed record RecordChange(string? Zone, string Name)
+{
+    internal IReadOnlyList<DnsRecord> Added { get; init; } = [];
+
+    internal IReadOnlyList<DnsRecord> Removed { get; init; } = [];
+
+    /// <summary>The wanted records that are known to exist.</summary>
+    internal IReadOnlyList<DnsRecord> Kept { get; init; } = [];
+
+    internal bool IsText => Added.Concat(Removed).Any(record => record.Type == RecordType.Txt);
+}
+
+/// <summary>The API of the operator of some zones.</summary>
 internal interface IDnsProvider
 {
-    /// <exception cref="DnsException">The call has failed.</exception>
-    Task AddAsync(DnsRecord record, CancellationToken stop);
-
-    /// <inheritdoc cref="AddAsync"/>
-    Task RemoveAsync(DnsRecord record, CancellationToken stop);
+    /// <summary>A change may be repeated. Its removals do not depend on its additions, unless the name would have no record.</summary>
+    /// <exception cref="DnsException">The change has failed, or a part of it.</exception>
+    Task ChangeAsync(RecordChange change, CancellationToken stop);
 }
 
 /// <summary>A failure of a name server or a provider. Its message is for the operator, and has no credentials.</summary>

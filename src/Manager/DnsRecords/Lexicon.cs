@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.DnsRecords;
@@ -8,8 +9,6 @@ internal sealed class Lexicon(string? image, IReadOnlyList<string> ownClient, Ti
 {
     internal const string Advice = "run \"apt-get install lexicon\" on every manager, or name its image with --acme-dns-image";
 
-    private const int MinHiddenLength = 4;
-
     /// <summary>The folders in which the host's is looked for; null: the daemon's <c>PATH</c>.</summary>
     internal string? SearchPath { get; init; }
 
@@ -17,23 +16,16 @@ internal sealed class Lexicon(string? image, IReadOnlyList<string> ownClient, Ti
 
     /// <summary>Returns its output.</summary>
     /// <exception cref="DnsException">It could not be run, or has failed.</exception>
-    internal Task<string> RunAsync(
-        string subject, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> login, CancellationToken stop)
+    internal Task<string> RunAsync(string subject, IEnumerable<string> arguments, ProviderLogin login, CancellationToken stop)
     {
         var variables = ChildEnvironment.CreateWithProxies();
-        foreach (var (name, value) in login)
+        foreach (var (name, value) in login.Lexicon)
             variables[name] = value;
         var program = new ChildProcess([.. FindCommand(subject, variables.Keys), .. arguments])
         {
             Environment = variables, KeepsOutput = true,
         };
-
-        // An error may repeat the URL of a request, and some providers have their token in it.
-        var hidden = login.Values.Where(value => value.Length >= MinHiddenLength)
-            .SelectMany(value => new[] { value, Uri.EscapeDataString(value) });
-        return DnsProgram.RunAsync(
-            program, subject, errors => hidden.Aggregate(errors, (text, value) => text.Replace(value, "***", StringComparison.Ordinal)),
-            time, stop);
+        return DnsProgram.RunAsync(program, subject, login.Redact, time, stop);
     }
 
     /// <summary>The container gets the variables' values from the client's environment, so they are in no command line.</summary>

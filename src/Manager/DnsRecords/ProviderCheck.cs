@@ -1,4 +1,5 @@
-using System.Collections.ObjectModel;
+using Orchestrator.Manager.DnsRecords.Providers;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
 
@@ -24,9 +25,10 @@ internal static class ProviderCheck
     };
 
     /// <summary>Returns the reason to refuse the provider. Returns null if the provider is accepted.</summary>
-    internal static async Task<string?> FindProblemAsync(string provider, Lexicon lexicon, CancellationToken stop)
+    internal static async Task<string?> FindProblemAsync(
+        string provider, byte[]? secret, Lexicon lexicon, TimeProvider time, CancellationToken stop)
     {
-        if (provider is AcmeConfig.Rfc2136 or "ddns")
+        if (provider is AcmeConfig.Rfc2136 or "ddns" || !NeedsLexicon(provider, secret, time))
             return null;
         var known = RouteOptions.Split(KnownProviders);
         if (!lexicon.Exists)
@@ -40,7 +42,19 @@ internal static class ProviderCheck
             return failure.Message;
         }
 
-        Task<string> AskAsync(string flag) => lexicon.RunAsync("lexicon", [flag], ReadOnlyDictionary<string, string>.Empty, stop);
+        Task<string> AskAsync(string flag) => lexicon.RunAsync("lexicon", [flag], ProviderLogin.Read(null, null), stop);
+    }
+
+    private static bool NeedsLexicon(string provider, byte[]? secret, TimeProvider time)
+    {
+        try
+        {
+            return ApiProvider.Open(provider, ProviderLogin.Read(provider, secret), ApiTransport.Connect, time) is null;
+        }
+        catch (InvalidDataException)
+        {
+            return !DnsProviders.HasApi(provider); // the check of the settings reports the invalid secret
+        }
     }
 
     /// <param name="help">It lists the providers as <c>{aliyun,aurora,…}</c>.</param>

@@ -11,21 +11,31 @@ internal sealed class Rfc2136Provider(UpdateServer server, int ttl, TimeProvider
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    public Task AddAsync(DnsRecord record, CancellationToken stop) => SendAsync(record, ttl, stop);
-
-    public Task RemoveAsync(DnsRecord record, CancellationToken stop) => SendAsync(record, null, stop);
-
-    private async Task SendAsync(DnsRecord record, int? lifetime, CancellationToken stop)
+    /// <summary>The server makes all changes of one message, or none.</summary>
+    public async Task ChangeAsync(RecordChange change, CancellationToken stop)
     {
-        if (record.Zone is null)
-            throw new DnsException($"the name server {server} does not respond, or has no zone for {record.Name}");
+        try
+        {
+            await SendAsync(change, stop);
+        }
+        catch (DnsException refused) when (refused.InnerException is null && change is { Kept: [_, ..], Added: [_, ..], Removed: [_, ..] })
+        {
+            await SendAsync(change with { Added = [] }, stop);
+            throw;
+        }
+    }
+
+    private async Task SendAsync(RecordChange change, CancellationToken stop)
+    {
+        if (change.Zone is null)
+            throw new DnsException($"the name server {server} does not respond, or has no zone for {change.Name}");
         var id = (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue);
         using var deadline = new Deadline(Timeout, time, stop);
         try
         {
-            var response = await ExchangeAsync(UpdateMessage.Write(id, record, lifetime, server, time.GetUtcNow()), deadline.Token);
+            var response = await ExchangeAsync(UpdateMessage.Write(id, change, ttl, server, time.GetUtcNow()), deadline.Token);
             if (UpdateMessage.FindRefusal(response, id) is { } refusal)
-                throw new DnsException($"the name server {server} has not changed {record.Name} in the zone {record.Zone}: {refusal}");
+                throw new DnsException($"the name server {server} has not changed {change.Name} in the zone {change.Zone}: {refusal}");
         }
         catch (Exception failure) when (failure is SocketException or IOException or OperationCanceledException)
         {

@@ -21,6 +21,9 @@ internal sealed class ServingNodes
     /// <summary>Sorted. Empty if no node serves.</summary>
     internal IReadOnlyList<string> Addresses { get; private set; } = [];
 
+    /// <summary>The same for a public zone.</summary>
+    internal IReadOnlyList<string> InPublicZones { get; private set; } = [];
+
     /// <summary>The time at which the addresses may change although the state does not.</summary>
     internal DateTimeOffset? DueAt { get; private set; }
 
@@ -34,8 +37,9 @@ internal sealed class ServingNodes
         if (!listings.Values.Any(listing => listing.IsListed))
             listings = listings.ToDictionary(entry => entry.Key, entry => entry.Value with { IsListed = entry.Value.IsReady });
         DueAt = listings.Values.Select(listing => listing.DueAt).Aggregate((DateTimeOffset?)null, Decision.Earlier);
-        var listed = listings.Where(entry => entry.Value.IsListed).SelectMany(entry => PublicAddresses.List(state.Nodes[entry.Key]));
-        Addresses = AddressRecordPlan.Sorted(listed);
+        var listed = listings.Where(entry => entry.Value.IsListed).Select(entry => state.Nodes[entry.Key]).ToList();
+        Addresses = AddressRecordPlan.Sorted(listed.SelectMany(PublicAddresses.List));
+        InPublicZones = AddressRecordPlan.Sorted(listed.SelectMany(node => PublicAddresses.List(node, isPublicZone: true)));
     }
 
     /// <summary>A new leader goes on with the addresses that are in DNS.</summary>

@@ -7,7 +7,7 @@ using Orchestrator.Manager.State.RouteCertificates;
 
 namespace Orchestrator.Manager.DnsRecords;
 
-/// <summary>The messages that add or delete one record (RFC 2136), with their signature (RFC 8945). DnsClient has none of these.</summary>
+/// <summary>The messages that change a name's records (RFC 2136), with their signature (RFC 8945). DnsClient has none of these.</summary>
 internal static class UpdateMessage
 {
     private const int UpdateOpcode = 5 << 11, SoaType = 6, TsigType = 250, InClass = 1, NoneClass = 254, AnyClass = 255;
@@ -17,24 +17,23 @@ internal static class UpdateMessage
 
     private const int HeaderBytes = 12;
 
-    /// <param name="ttl">Null deletes the record.</param>
-    internal static byte[] Write(ushort id, DnsRecord record, int? ttl, UpdateServer key, DateTimeOffset now)
+    internal static byte[] Write(ushort id, RecordChange change, int ttl, UpdateServer key, DateTimeOffset now)
     {
-        var data = WriteData(record);
-        byte[] body =
+        List<byte[]> updates =
         [
-            .. Name(record.Zone!), .. Short(SoaType), .. Short(InClass),
-            .. Name(record.Name), .. Short((int)record.Type), .. Short(ttl is null ? NoneClass : InClass), .. Number(ttl ?? 0, 4),
-            .. Short(data.Length), .. data,
+            .. change.Removed.Select(record => WriteUpdate(change.Name, record, NoneClass, 0)),
+            .. change.Kept.Concat(change.Added).Select(record => WriteUpdate(change.Name, record, InClass, ttl)),
         ];
+        byte[] body = [.. Name(change.Zone!), .. Short(SoaType), .. Short(InClass), .. updates.SelectMany(update => update)];
         byte[] algorithm = [.. Name(key.Algorithm), .. Number(now.ToUnixTimeSeconds(), 6), .. Short(FudgeSeconds)];
         byte[] noError = [0, 0, 0, 0];
-        byte[] signed = [.. Header(id, 0), .. body, .. Name(key.KeyName), .. Short(AnyClass), .. Number(0, 4), .. algorithm, .. noError];
+        byte[] signed =
+            [.. Header(id, updates.Count, 0), .. body, .. Name(key.KeyName), .. Short(AnyClass), .. Number(0, 4), .. algorithm, .. noError];
         var mac = CryptographicOperations.HmacData(key.Hash, key.Secret, signed);
         byte[] signature = [.. algorithm, .. Short(mac.Length), .. mac, .. Short(id), .. noError];
         return
         [
-            .. Header(id, 1), .. body,
+            .. Header(id, updates.Count, 1), .. body,
             .. Name(key.KeyName), .. Short(TsigType), .. Short(AnyClass), .. Number(0, 4), .. Short(signature.Length), .. signature,
         ];
     }
@@ -58,8 +57,14 @@ internal static class UpdateMessage
 
     internal static byte[] Short(int value) => Number(value, 2);
 
-    private static byte[] Header(ushort id, int additional) =>
-        [.. Short(id), .. Short(UpdateOpcode), .. Short(1), .. Short(0), .. Short(1), .. Short(additional)];
+    private static byte[] Header(ushort id, int updates, int additional) =>
+        [.. Short(id), .. Short(UpdateOpcode), .. Short(1), .. Short(0), .. Short(updates), .. Short(additional)];
+
+    private static byte[] WriteUpdate(string name, DnsRecord record, int recordClass, int ttl)
+    {
+        var data = WriteData(record);
+        return [.. Name(name), .. Short((int)record.Type), .. Short(recordClass), .. Number(ttl, 4), .. Short(data.Length), .. data];
+    }
 
     private static byte[] WriteData(DnsRecord record) => record.Type switch
     {

@@ -10,7 +10,8 @@ namespace Orchestrator.Manager.DnsRecords;
 internal sealed record DnsZone(string Name, IReadOnlyList<IPEndPoint> Servers);
 
 /// <summary>The values that one of a zone's servers has for a name.</summary>
-internal sealed record ServedValues(IPEndPoint Server, bool IsAlias, IReadOnlyList<string> Values);
+/// <param name="Alias">The target of the name's CNAME record.</param>
+internal sealed record ServedValues(IPEndPoint Server, string? Alias, IReadOnlyList<string> Values);
 
 /// <summary>Asks DNS. Nothing is cached. Names have no final dot.</summary>
 /// <param name="resolvers">They are asked in this order.</param>
@@ -64,7 +65,8 @@ internal sealed class ZoneLookup(IReadOnlyList<IPEndPoint> resolvers)
         return
         [
             .. zone.Servers.Zip(responses).Where(one => one.Second is { Header.HasAuthorityAnswer: true }).Select(one => new ServedValues(
-                one.First, one.Second!.Answers.CnameRecords().Any(), [.. one.Second.Answers.Select(ValueOf).OfType<string>()])),
+                one.First, one.Second!.Answers.CnameRecords().Select(alias => Plain(alias.CanonicalName)).FirstOrDefault(),
+                [.. one.Second.Answers.Select(ValueOf).OfType<string>()])),
         ];
     }
 

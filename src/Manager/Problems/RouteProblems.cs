@@ -49,13 +49,33 @@ internal static class RouteProblems
 
         foreach (var route in PublicAddresses.AreKept(state) ? service.All.DistinctBy(route => route.Host) : [])
         {
-            if (state.AddressRecords.GetValueOrDefault(route.Host) is { Problem: not null } or { Owner: RecordOwner.Adoptable })
-                yield return DescribeRecords(Subject(state, service, route), state.AddressRecords[route.Host]);
+            if (FindRecordProblem(state, service, route) is { } problem)
+                yield return problem;
         }
 
         // The text repeats the label's value.
         if (service.Problems is [var first, ..] && state.Services.TryGetValue(service.Id, out var stored))
             yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("error", first)) with { IsConfidential = true };
+    }
+
+    /// <summary>A node's missing address comes before the records that seem foreign without it. It passes over all nodes.</summary>
+    internal static ClusterProblem? FindRecordProblem(ClusterState state, RoutedService service, HttpRoute route)
+    {
+        if (!PublicAddresses.AreKept(state) || state.AddressRecords.GetValueOrDefault(route.Host) is not { } records
+            || records is { Owner: RecordOwner.Other or RecordOwner.Unknown, Problem: null })
+            return null;
+        var lacking = records.Error is null ? PublicAddresses.FindLacking(state, records.IsPublicZone) : null;
+        var type = records switch
+        {
+            _ when lacking is not null => AddressRecordsLackNode,
+            { Owner: RecordOwner.Other, Error: null } => AddressRecordsForeign,
+            { Problem: not null } => AddressRecordsFailing,
+            { Owner: RecordOwner.Adoptable } => AddressRecordsNotAdopted,
+            _ => null,
+        };
+        return type?.On(
+            Subject(state, service, route), ("part", $"{records.Host}/records"), ("error", records.Problem),
+            ("node", lacking?.Description?.Hostname ?? lacking?.Id.Value));
     }
 
     internal static ClusterProblem FindNoProxy(ClusterState state, RoutedService service, HttpRoute route) =>
@@ -129,10 +149,6 @@ internal static class RouteProblems
         route.BasicAuth is { } users && PasswordLines.FindProblem(ServedRoutes.UsersOf(state, users)) is { } error
             ? Found(RouteUserLockedOut, state, service, route, ("error", error))
             : null;
-
-    private static ClusterProblem DescribeRecords(ProblemSubject route, AddressRecords records) =>
-        (records.Problem is null ? AddressRecordsNotAdopted : AddressRecordsFailing)
-        .On(route, ("part", $"{records.Host}/records"), ("error", records.Problem));
 
     /// <summary>A server at zero replicas has no problem of its own, but it closes the routes of another service.</summary>
     private static string? FindServerProblem(ClusterState state, Service server) =>

@@ -31,6 +31,7 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
             nameof(RoutePortClosed) or nameof(RoutePortUnknown) => OfTasks(service.Id) is
                 { Code: nameof(TaskWrongPort) or nameof(TaskOnLocalhost) or nameof(TaskNotListening) } port ? port : null,
             nameof(AddressRecordsNotAdopted) or nameof(AddressRecordsFailing) => all.WithCode(effect.Code).First(),
+            nameof(AddressRecordsLackNode) => all.WithCode(effect.Code).First(),
             nameof(PortsBlocked) => all.WithCode(ConditionTypes.PortConflict).FirstOrDefault(conflict => Holds(conflict, service)),
             nameof(RequestsFailing) => OfTasks(service.Id) ?? OfRoutes(service) ?? OfDependency(service) ?? OfNetwork(service, effect),
             nameof(TaskNodeDown) => First(nodes, all.FindAbsence),
@@ -64,6 +65,7 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
 
     private ClusterProblem? OfRoutes(Service service) => all.About(ProblemSubject.Route, service.Id.Value).FirstOrDefault(
         problem => problem.Code is not (nameof(CertificateMissing) or nameof(CertificateExpired) or nameof(CertificateNotRenewed)
+            or nameof(AddressRecordsLackNode) or nameof(AddressRecordsForeign)
             or nameof(RouteUserLockedOut) or nameof(AddressRecordsNotAdopted) or nameof(AddressRecordsFailing)));
 
     private ClusterProblem? OfVolume(string name) => all.About(ProblemSubject.Volume, name).FirstOrDefault(

@@ -120,6 +120,8 @@ public sealed partial class LimitTableTests
         ["CertificateChain.MaxCertificates"],
         ["AcmeTransport.MaxResponseBytes", "AcmeTransport.Timeout"],
         ["DnsProgram.Timeout", "DnsChallenges.MaxPropagation"],
+        ["ApiTransport.MaxResponseBytes", "ApiTransport.Timeout", "ApiTransport.MaxPages"],
+        ["AddressRecordPlan.MaxCheckedBelowWildcard"],
         ["GitCheckout.Timeout"],
         ["WatchedBuild.Timeout"],
         ["ApiLimits.MaxHeadBytes"],

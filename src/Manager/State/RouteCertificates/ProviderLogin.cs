@@ -13,15 +13,22 @@ internal sealed class ProviderLogin
 
     private const string PropagationVariable = "PROPAGATION_SECONDS", TtlVariable = "RECORD_TTL", ResolversVariable = "DNS_RESOLVERS";
 
-    /// <summary>Many providers refuse a shorter time than a minute.</summary>
-    private const int OwnServerTtl = 30, ProviderTtl = 60, MaxTtl = 86_400;
+    private const string UrlVariable = "API_URL";
+
+    private const int OwnServerTtl = 30, MaxTtl = 86_400, MinHiddenLength = 4;
+
+    private readonly string? provider;
 
     private ProviderLogin(string? provider, Dictionary<string, string> variables)
     {
+        this.provider = provider;
         Lexicon = variables.Where(variable => IsLexicons(variable.Key)).ToDictionary(StringComparer.Ordinal);
         Server = UpdateServer.Read(provider, variables);
         Propagation = ReadNumber(PropagationVariable, MaxPropagationSeconds) is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
-        Ttl = ReadNumber(TtlVariable, MaxTtl) ?? (Server is null ? ProviderTtl : OwnServerTtl);
+        Ttl = ReadNumber(TtlVariable, MaxTtl) ?? (Server is null ? FindMinTtl(provider) : OwnServerTtl);
+        ApiUrl = variables.GetValueOrDefault(UrlVariable);
+        if (ApiUrl is not null && !(Uri.TryCreate(ApiUrl, UriKind.Absolute, out var url) && url.Scheme == Uri.UriSchemeHttps))
+            throw new InvalidDataException($"{UrlVariable} must be a URL with https://");
         var resolvers = RouteOptions.Split(variables.GetValueOrDefault(ResolversVariable, ""));
         Resolvers = [.. resolvers.Select(one => ReadServer(ResolversVariable, one))];
 
@@ -44,6 +51,12 @@ internal sealed class ProviderLogin
     /// <summary>That of address records, in seconds.</summary>
     internal int Ttl { get; }
 
+    /// <summary>Null: the provider's own.</summary>
+    internal string? ApiUrl { get; }
+
+    /// <summary>Whether the zones are private ones of Route 53; null if the secret does not say.</summary>
+    internal bool? IsPrivateZone => FindOption("PRIVATE_ZONE") is { } text ? text.ToUpperInvariant() is "TRUE" or "YES" : null;
+
     /// <summary>Empty: the host's.</summary>
     internal IReadOnlyList<IPEndPoint> Resolvers { get; }
 
@@ -60,12 +73,32 @@ internal sealed class ProviderLogin
         return server.Port == 0 ? new(server.Address, 53) : server;
     }
 
+    /// <summary>An option of the provider, such as <c>AUTH_TOKEN</c>. lexicon also takes its variable without <c>AUTH_</c>.</summary>
+    internal string? FindOption(string option) => new[] { option, option.Replace("AUTH_", "", StringComparison.Ordinal) }
+        .Select(name => Lexicon.GetValueOrDefault($"LEXICON_{provider?.ToUpperInvariant()}_{name}"))
+        .FirstOrDefault(value => !string.IsNullOrEmpty(value));
+
+    /// <summary>An error may repeat the URL of a request, and some providers have their token in it.</summary>
+    internal string Redact(string text) => Lexicon.Values.Where(value => value.Length >= MinHiddenLength)
+        .SelectMany(value => new[] { value, Uri.EscapeDataString(value) })
+        .Aggregate(text, (rest, value) => rest.Replace(value, "***", StringComparison.Ordinal));
+
+    /// <summary>The providers refuse a shorter time. Most numbers are those that lego enforces.</summary>
+    private static int FindMinTtl(string? provider) => provider switch
+    {
+        "desec" => 3_600,
+        "arvancloud" or "godaddy" or "porkbun" => 600,
+        "gandi" or "ionos" or "linode" or "linode4" or "luadns" or "namecom" or "wedos" => 300,
+        _ => 60,
+    };
+
     /// <summary>lexicon runs as root, and other variables could make Python run any code.</summary>
     private static string? FindMistake(string name) =>
-        name is PropagationVariable or TtlVariable or ResolversVariable || IsLexicons(name) || UpdateServer.Variables.Contains(name)
+        name is PropagationVariable or TtlVariable or ResolversVariable or UrlVariable
+        || IsLexicons(name) || UpdateServer.Variables.Contains(name)
             ? null
             : "sets a variable that is not accepted: use lexicon's, such as LEXICON_CLOUDFLARE_AUTH_TOKEN, or "
-            + string.Join(", ", [.. UpdateServer.Variables, PropagationVariable, TtlVariable, ResolversVariable]);
+            + string.Join(", ", [.. UpdateServer.Variables, PropagationVariable, TtlVariable, ResolversVariable, UrlVariable]);
 
     private static bool IsLexicons(string name) =>
         name.StartsWith("LEXICON_", StringComparison.Ordinal) && name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');

@@ -24,8 +24,17 @@ internal sealed record AddressRecords
     /// <summary>The last step's failure.</summary>
     public string? Error { get; init; }
 
-    /// <summary>The difference that the last look at the zone's servers has found. Some providers confirm a change that fails.</summary>
+    /// <summary>
+    /// The difference that the last look at the zone's servers has found. Some providers confirm a change that fails. For a name that
+    /// leads elsewhere, it says where; an alias of another route's name has none.
+    /// </summary>
     public string? Mismatch { get; init; }
+
+    /// <summary>The internet can ask the name's zone, so it gets a private address only from a node's label.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPublicZone { get; init; }
+
+    /// <summary>The name is new, and some of its zone's servers have no address for it yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsUnresolved { get; init; }
 
     [JsonIgnore] public string? Problem => Error ?? Mismatch;
 

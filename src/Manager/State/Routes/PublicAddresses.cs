@@ -8,19 +8,32 @@ namespace Orchestrator.Manager.State.Routes;
 /// <summary>The addresses at which visitors find the nodes' proxies.</summary>
 internal static class PublicAddresses
 {
-    /// <summary>A label of the node. A node cannot set that itself.</summary>
-    internal const string Label = "orch.public-address";
-
     /// <summary>The longest wait of a planned stop for its node's addresses to leave DNS and the clients' caches.</summary>
     internal static readonly TimeSpan MaxStopDelay = TimeSpan.FromSeconds(75);
 
     internal static bool AreKept(ClusterState state) => state.Swarm?.Spec.Acme?.DnsRecords is not null;
 
     /// <summary>Those of its label, or else the one that it advertises.</summary>
-    internal static IEnumerable<string> List(Node node) =>
-        RouteOptions.Split(node.Spec.Labels.GetValueOrDefault(Label) ?? node.Status.Addr ?? "")
+    internal static IEnumerable<string> List(Node node) => List(node, isPublicZone: false);
+
+    /// <summary>Only a label puts a private address into a public zone.</summary>
+    internal static IEnumerable<string> List(Node node, bool isPublicZone)
+    {
+        var label = node.Spec.Labels.GetValueOrDefault(PublicAddressLabel.Key);
+        return RouteOptions.Split(label ?? node.Status.Addr ?? "")
             .Select(text => AddressText.TryRead(text, out var address) ? address : null).OfType<IPAddress>()
-            .Where(address => !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any)).Select(address => address.ToString());
+            .Where(address => !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any))
+            .Where(address => label is not null || !isPublicZone || !AddressScope.IsPrivate(address))
+            .Select(address => address.ToString());
+    }
+
+    /// <summary>A proxy's node that has no address for such a zone. One with the label <c>none</c> counts only if all have it.</summary>
+    internal static Node? FindLacking(ClusterState state, bool isPublicZone)
+    {
+        var asked = ProxyNodes.List(state)
+            .Where(node => node.Spec.Labels.GetValueOrDefault(PublicAddressLabel.Key) != PublicAddressLabel.None).ToList();
+        return asked.Count == 0 ? ProxyNodes.List(state).FirstOrDefault() : asked.Find(node => !List(node, isPublicZone).Any());
+    }
 
     /// <summary>Whether it is known that the node's proxy does not serve, or will not for long.</summary>
     internal static bool IsOut(ClusterState state, Node node) =>

@@ -67,6 +67,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Status.DataRootFailedAt", "Status.VolumeDiskFailedAt", "LeaseRevokedAt"],
     });
 
+    /// <summary>The leader stores whether a routed name's zone is public, and whether its servers have the name.</summary>
+    public static ClusterCapability ObservedZones { get; } = Add(new("keeping private addresses out of DNS", Release14, Managers)
+    {
+        StoredProperties = ["IsPublicZone", "IsUnresolved"],
+    });
+
     /// <summary>Without it, a new leader does not know a node's host, and a newer copy takes over only within its maximum age.</summary>
     public static ClusterCapability NodeBoots { get; } = Add(new("noticing a node that went back in time", Release14, Managers)
     {

@@ -192,6 +192,21 @@ public static partial class ProblemTypes
         Command = "orch swarm update --dns-records adopt", Remedies = "route",
     });
 
+    public static ProblemType AddressRecordsLackNode { get; } = Add(new(
+        Warning, "the address records of {name} lack a node", "no public address of node {node} is known")
+    {
+        Advice = "run \"orch node update --label-add orch.public-address=ADDRESS {node}\". A private address is accepted there, "
+            + "and none leaves the node out",
+        Remedies = "route",
+    });
+
+    public static ProblemType AddressRecordsForeign { get; } = Add(new(Warning, "the address records of {name} are not kept", "{error}")
+    {
+        Advice = "delete the name's records at the provider, and the cluster makes its own. If the name has to lead there, "
+            + "as to a load balancer, run \"orch problems silence {code} {name} --for 8760h\"",
+        Remedies = "route",
+    });
+
     public static ProblemType DashboardWithoutUsers { get; } = Route(
         "the dashboard's logins are the tokens of users, and the cluster has none", "run \"orch user create --role admin NAME\"", "");
 

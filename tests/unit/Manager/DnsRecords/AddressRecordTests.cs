@@ -63,13 +63,39 @@ public sealed class AddressRecordTests
         scene.Zone["cdn.example"] = ["192.0.2.2", "203.0.113.9"];
         scene.AddRoutes(Host, "cdn.example");
         scene.RunFor(30);
-        Assert.Equal((0, "AddressRecordsNotAdopted"), (scene.Calls, scene.Cluster.Codes.Single()));
+        Assert.Equal(0, scene.Calls);
+        Assert.Equal(["AddressRecordsForeign", "AddressRecordsNotAdopted"], scene.Cluster.Codes.Order(StringComparer.Ordinal));
 
         scene.SetMode("adopt");
         scene.RunFor(30);
 
         Assert.Equal(("123", 2), (scene.Served, scene.Zone["cdn.example"].Count));
-        Assert.Empty(scene.Cluster.Codes);
+        Assert.Equal(["AddressRecordsForeign"], scene.Cluster.Codes);
+    }
+
+    [Fact]
+    public void A_dead_node_leaves_at_once_while_new_names_wait_for_the_providers_rate()
+    {
+        Serve();
+        scene.AddRoutes("many", Enumerable.Range(0, 90).Select(n => $"z{n}.example"));
+        scene.RunFor(5);
+        scene.Cluster.Lose(new("node-2"));
+        scene.RunFor(1);
+        Assert.Equal("13", scene.Served);
+        Assert.Contains(scene.Zone.Values, addresses => addresses.Count == 0);
+    }
+
+    [Fact]
+    public void Earlier_failures_do_not_delay_the_removal_of_a_dead_node()
+    {
+        Serve();
+        scene.Failure = "503";
+        scene.Label(3, "192.0.2.4");
+        scene.RunFor(600);
+        scene.Failure = null;
+        scene.Cluster.Lose(new("node-2"));
+        scene.RunFor(1);
+        Assert.Equal("14", scene.Served);
     }
 
     [Fact]

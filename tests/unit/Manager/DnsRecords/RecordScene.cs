@@ -13,17 +13,16 @@ internal sealed class RecordScene : IAddressSteps
 {
     internal const string Host = "shop.example";
 
+    private readonly IAddressSteps steps;
     private AddressReconciler reconciler;
 
-    internal RecordScene()
+    /// <param name="access">A provider in place of the zone in memory.</param>
+    internal RecordScene(DnsAccess? access = null)
     {
-        reconciler = new(this, new(), new());
-        foreach (var node in Scene.State.Nodes.Values)
-        {
-            Dictionary<string, string> labels = new() { [PublicAddresses.Label] = $"192.0.2.{node.Id.Value[^1]}" };
-            Cluster.Do(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Labels = labels }) { At = Scene.Now });
-        }
-
+        steps = access is null ? this : new AddressSteps(access, () => Scene.Now);
+        reconciler = new(steps, new(), new());
+        foreach (var node in Enumerable.Range(1, 3))
+            Label(node, $"192.0.2.{node}");
         SetMode("on");
     }
 
@@ -42,11 +41,29 @@ internal sealed class RecordScene : IAddressSteps
     /// <summary>The last numbers of the addresses of <see cref="Host"/>.</summary>
     internal string Served => string.Concat(Find(Host).Select(address => address[^1]));
 
-    internal ServiceId AddRoutes(params IEnumerable<string> hosts) =>
-        Cluster.Create(Scene.Spec("web", 0) with
+    internal ServiceId AddRoutes(params string[] hosts) => AddRoutes("web", hosts.AsEnumerable());
+
+    internal ServiceId AddRoutes(string service, IEnumerable<string> hosts) =>
+        Cluster.Create(Scene.Spec(service, 0) with
         {
             Orch = new() { Routes = [.. hosts.Select(host => new HttpRoute { Host = host, Schemes = RouteSchemes.Http })] },
         });
+
+    /// <param name="address">Null removes the label.</param>
+    internal void Label(int number, string? address)
+    {
+        var (node, labels) = (Scene.State.Nodes[new($"node-{number}")], new Dictionary<string, string>(StringComparer.Ordinal));
+        if (address is not null)
+            labels[PublicAddressLabel.Key] = address;
+        Cluster.Do(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Labels = labels }) { At = Scene.Now });
+    }
+
+    /// <summary>The node loses its label, and advertises <c>10.0.0.N</c>.</summary>
+    internal void MakePrivate(int node)
+    {
+        Label(node, null);
+        Cluster.Do(new RegisterNode(new($"node-{node}"), Scene.NodeOf(node).Description!, $"10.0.0.{node}") { At = Scene.Now });
+    }
 
     internal void SetMode(string mode)
     {
@@ -56,7 +73,7 @@ internal sealed class RecordScene : IAddressSteps
         ChangeLeader();
     }
 
-    internal void ChangeLeader() => reconciler = new(this, new(), new());
+    internal void ChangeLeader() => reconciler = new(steps, new(), new());
 
     internal void RunFor(int seconds)
     {
@@ -70,8 +87,27 @@ internal sealed class RecordScene : IAddressSteps
         }
     }
 
-    public Task<AddressRecords> ObserveAsync(ClusterState state, AddressRecords records, CancellationToken stop) =>
-        Task.FromResult(AddressRecordPlan.Observe(state, records, [.. Find(records.Host)], Scene.Now));
+    /// <summary>For a provider, whose steps end later.</summary>
+    internal async Task RunAsync(int seconds = 1)
+    {
+        for (var passed = 0; passed < seconds; passed++, Scene.Advance(1))
+        {
+            for (var turn = 0; turn < 8; turn++)
+            {
+                foreach (var command in reconciler.Turn(Scene.State, Scene.Now, CancellationToken.None).Commands)
+                    Cluster.Do(command);
+                await Task.WhenAll(reconciler.Running);
+            }
+        }
+    }
+
+    public Task<AddressRecords> ObserveAsync(ClusterState state, AddressRecords records, CancellationToken stop)
+    {
+        var found = new FoundAddresses([.. Find(records.Host)]) { IsResolved = Find(records.Host).Count > 0 };
+        return Task.FromResult(found.Addresses.Count == 0 && AddressRecordPlan.FindWildcard(state, records.Host) is not null
+            ? new() { Host = records.Host }
+            : AddressRecordPlan.Observe(state, records, found, Scene.Now) with { IsPublicZone = true });
+    }
 
     public Task<AddressRecords> ChangeAsync(AddressRecords records, AddressChange change, CancellationToken stop)
     {

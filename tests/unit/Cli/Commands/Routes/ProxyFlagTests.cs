@@ -80,6 +80,18 @@ public sealed class ProxyFlagTests
         Assert.Equal("GET /swarm", engine.Calls.Single().Call);
     }
 
+    [Theory]
+    [InlineData("ovh", "^WARNING: the DNS provider ovh is untested")]
+    [InlineData("hetzner", "^$")]
+    [InlineData("rfc2136", "^$")]
+    public async Task A_DNS_provider_without_tests_is_called_untested(string provider, string warning)
+    {
+        await using var engine = await EngineAsync(Configured);
+        var ran = await engine.RunAsync("swarm", "update", "--acme-dns", provider);
+        Assert.Equal(0, ran.Code);
+        Assert.Matches(warning, ran.Error);
+    }
+
     [Fact]
     public async Task A_manager_that_drops_the_settings_is_an_error()
     {
