@@ -33,6 +33,7 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
             nameof(AddressRecordsNotAdopted) or nameof(AddressRecordsFailing) => all.WithCode(effect.Code).First(),
             nameof(PortsBlocked) when effect.Argument("routes") is not null => all.WithCode(ConditionTypes.ProxyFailing)
                 .FirstOrDefault(proxy => proxy.Argument("part")?.EndsWith("/tcp", StringComparison.Ordinal) == true),
+            nameof(AddressRecordsLackNode) => all.WithCode(effect.Code).First(),
             nameof(PortsBlocked) => all.WithCode(ConditionTypes.PortConflict).FirstOrDefault(conflict => Holds(conflict, service)),
             nameof(RequestsFailing) => OfTasks(service.Id) ?? OfRoutes(service) ?? OfDependency(service) ?? OfNetwork(service, effect),
             nameof(TaskNodeDown) => First(nodes, all.FindAbsence),
@@ -67,6 +68,7 @@ internal sealed class ServiceCauses(ClusterState state, ProblemCauses all, IRead
 
     private ClusterProblem? OfRoutes(Service service) => all.About(ProblemSubject.Route, service.Id.Value).FirstOrDefault(
         problem => problem.Code is not (nameof(CertificateMissing) or nameof(CertificateExpired) or nameof(CertificateNotRenewed)
+            or nameof(AddressRecordsLackNode) or nameof(AddressRecordsForeign)
             or nameof(RouteUserLockedOut) or nameof(AddressRecordsNotAdopted) or nameof(AddressRecordsFailing)));
 
     private ClusterProblem? OfVolume(string name) => all.About(ProblemSubject.Volume, name).FirstOrDefault(
