@@ -23,7 +23,10 @@ internal sealed class AlertLoop(LeaderContext leader, ProblemFinder finder)
             plannedAt = uptime;
             var report = finder.Report();
             (var alerts, timers) = IsOn(report.State) ? AlertPlan.Plan(report, timers, uptime) : (null, AlertTimers.None);
-            return new([.. new Command?[] { ProblemRecordPlan.Plan(report), alerts }.OfType<Command>()], now + Interval(state));
+
+            // The alerts come first: a record may say that one of them has announced it.
+            Command?[] commands = [alerts, ProblemRecordPlan.Plan(report, alerts, timers)];
+            return new([.. commands.OfType<Command>()], now + Interval(state));
         }
     }
 

@@ -33,9 +33,9 @@ internal static class AlertPlan
         var (state, now) = (report.State, report.At);
         var after = state.Swarm!.Spec.Notifications!.After;
 
-        // Events and the lack of a leader have their own announcements.
+        // Events, failovers and the lack of a leader have their own announcements.
         var found = report.Problems
-            .Where(problem => problem.Type != ProblemTypes.NoLeader && !(problem.Type.IsEvent && ProblemRecordPlan.IsOn(state)))
+            .Where(problem => problem.Type != ProblemTypes.NoLeader && !ProblemRecordPlan.Announces(state, problem))
             .ToDictionary(problem => problem.Key, StringComparer.Ordinal);
         if (found.Values.Count(problem => problem.NeedsPerson) is > MaxAlerts and var count)
             found[Overflow] =
@@ -54,11 +54,12 @@ internal static class AlertPlan
                     ? old
                     : new PendingAlert(change.IsEnd, uptime),
                 StringComparer.Ordinal);
-        if (uptime - timers.NotifiedAt < after || !pending.Values.Any(change => uptime - change.Since >= after))
+        var ready = pending.Where(change => !AwaitsFailover(change.Key, change.Value)).ToList();
+        if (uptime - timers.NotifiedAt < after || !ready.Exists(change => uptime - change.Value.Since >= after))
             return (null, timers with { Pending = pending });
 
         // One failure has effects that appear over some seconds. They go into the same notification.
-        var due = pending.Where(change => uptime - change.Value.Since >= after / 2)
+        var due = ready.Where(change => uptime - change.Value.Since >= after / 2)
             .ToLookup(change => change.Value.IsEnd, change => (change.Key, At: now - (uptime - change.Value.Since)));
         List<Alert> resolved = [.. due[true].Select(end => new Alert { Key = end.Key, Until = end.At })];
         var capacity = MaxAlerts - state.Alerts.Keys.Count(key => key != Overflow) + resolved.Count(alert => alert.Key != Overflow);
@@ -72,6 +73,9 @@ internal static class AlertPlan
         return firing.Count + resolved.Count == 0
             ? (null, timers with { Pending = pending })
             : (new EditAlerts { At = now, Firing = firing, Resolved = resolved }, new(pending, uptime));
+
+        bool AwaitsFailover(string key, PendingAlert change) =>
+            !change.IsEnd && uptime - change.Since < after + FailoverProblems.SettleTime && FailoverProblems.IsUnderWay(state, found[key]);
     }
 
     private static bool IsUnknown(ProblemReport report, string key) =>

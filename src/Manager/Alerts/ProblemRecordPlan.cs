@@ -2,6 +2,7 @@ using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Alerts;
 
@@ -11,8 +12,13 @@ internal static class ProblemRecordPlan
     /// <summary>An older manager could not read the entries. Events are then alerts like any other.</summary>
     internal static bool IsOn(ClusterState state) => ClusterCapabilities.ProblemCodes.IsAvailable(state.NodeIndex.Outdated.Values);
 
+    /// <summary>Whether the problem is announced with its record, and has no alert.</summary>
+    internal static bool Announces(ClusterState state, ClusterProblem problem) =>
+        (problem.Type.IsEvent || problem.Type == ProblemTypes.NodeFailedOver) && IsOn(state);
+
+    /// <param name="alerts">The result of <see cref="AlertPlan"/> for the same report, as are the timers.</param>
     /// <returns>Null if nothing is to change.</returns>
-    internal static EditProblems? Plan(ProblemReport report)
+    internal static EditProblems? Plan(ProblemReport report, EditAlerts? alerts, AlertTimers timers)
     {
         var records = report.State.ProblemRecords;
         if (records.Count + report.Past.Count == 0 || !IsOn(report.State))
@@ -26,17 +32,32 @@ internal static class ProblemRecordPlan
         // A failed run or a rollback needs no record: the service's status has it.
         var added = report.Problems.Where(problem => problem.IsPast && (problem.Type.IsEvent || !problem.Type.IsPast))
             .Where(problem => !records.ContainsKey(problem.Key)).Take(ProblemRecord.MaxCount - records.Count).ToList();
+        var events = added.FindAll(problem => problem is { Type.IsEvent: true, NeedsPerson: true });
+
+        // The alert of its node tells of a failover, unless that alert is older or never comes.
+        foreach (var failover in report.Problems.Where(problem => IsNewFailover(report, problem)))
+        {
+            var isInAlert = alerts?.Firing.Any(alert => alert.Key == failover.CausedBy) == true;
+            if (!isInAlert && ShouldWait(report, failover, timers))
+                continue;
+            added.Add(failover);
+            if (!isInAlert && failover.SilencedUntil is null)
+                events.Add(failover);
+        }
+
         return removed.Count + added.Count == 0 ? null : new()
         {
             At = report.At, Removed = removed,
             Added = added.ConvertAll(problem =>
                 new ProblemRecord(problem.Key) { Problem = problem with { SilencedUntil = null, CausedBy = null, Effects = null } }),
-            Events =
-            [
-                .. from problem in added
-                   where problem is { Type.IsEvent: true, NeedsPerson: true }
-                   select AlertText.From(problem, problem.Since ?? report.At) with { IsEvent = true },
-            ],
+            Events = events.ConvertAll(problem => AlertText.From(problem, problem.Since ?? report.At) with { IsEvent = true }),
         };
     }
+
+    private static bool IsNewFailover(ProblemReport report, ClusterProblem problem) =>
+        problem.Type == ProblemTypes.NodeFailedOver && report.State.ProblemRecords.GetValueOrDefault(problem.Key)?.IsAbout(problem) != true;
+
+    private static bool ShouldWait(ProblemReport report, ClusterProblem failover, AlertTimers timers) =>
+        timers.Pending.ContainsKey(failover.CausedBy ?? "")
+        || (report.At - failover.Since < FailoverProblems.SettleTime && FailoverProblems.IsUnderWay(report.State, failover));
 }

@@ -26,6 +26,7 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
     [
         .. from problem in problems
            let isShared = problem.Kind is ProblemSubject.Cluster or ProblemSubject.Node
+           where request.Deployer is null || problem.Type != ProblemTypes.NodeFailedOver // it names the services of all stacks
            where request.Deployer is not { } deployer || isShared || (problem.Stack is { } stack && deployer.Spec.HasStack(stack))
            let shown = request.Deployer is not null && isShared ? WithoutVolume(problem) : problem
            select request.IsRedacted || (request.Deployer is not null && isShared) ? Confidential.Redact(shown) : shown,
@@ -34,6 +35,7 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
     /// <summary>The lines that the volumes' own responses have, by the volume's name.</summary>
     internal static ILookup<string, string> VolumeLines(RunningManager manager, ApiRequest request) =>
         Visible(manager.Problems.Report().Problems.Where(problem => problem.Kind == ProblemSubject.Volume), request)
+            .Where(problem => problem.Severity != ProblemSeverity.Notice)
             .ToLookup(problem => problem.Subject, problem => problem.Line, StringComparer.Ordinal);
 
     /// <summary>The verdict as the caller may see it, with its problem's texts.</summary>
@@ -94,10 +96,10 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
     {
         var wanted = await ReadAsync(request);
         var report = access.Manager.Problems.Report();
-        var causes = report.Past.Where(Matches).Select(problem => problem.Key).ToList();
-        var effects = report.Problems.Where(problem => causes.Contains(problem.CausedBy ?? "")).Select(problem => problem.Key).ToList();
-        var past = report.Past.Where(problem => Matches(problem) || effects.Contains(problem.Key))
-            .Select(problem => new ProblemRecord(problem.Key) { Problem = problem, IsAcknowledged = true });
+        var causes = new ProblemCauses(report.State, report.Problems, report.At);
+        var past = report.Past
+            .Where(problem => Matches(problem) || causes.ListCauses(problem).Exists(cause => cause.IsPast && Matches(cause)))
+            .Select(problem => new ProblemRecord(problem.Key) { Problem = problem with { SilencedUntil = null }, IsAcknowledged = true });
         if (past.ToList() is not [_, ..] records)
         {
             throw report.Problems.Any(Matches)

@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Problems;
 /// <summary>Renders a problem as an alert.</summary>
 internal static partial class AlertText
 {
-    private const int MaxSummaryLength = 200, MaxReasonLength = 400;
+    private const int MaxSummaryLength = 200, MaxReasonLength = 400, MaxEffectsLength = 800;
 
     internal static Alert From(ClusterProblem problem, DateTimeOffset since)
     {
@@ -19,7 +19,8 @@ internal static partial class AlertText
         return new()
         {
             Key = problem.Key, Code = problem.Code, Name = OneLine(problem.Subject, MaxSummaryLength), Since = since,
-            Summary = OneLine(texts.Summary ?? "", MaxSummaryLength), Reason = OneLine(reason ?? "", MaxReasonLength) + OneLine(effects, MaxReasonLength),
+            Summary = OneLine(texts.Summary ?? "", MaxSummaryLength),
+            Reason = OneLine(reason ?? "", MaxReasonLength) + OneLine(effects, MaxEffectsLength),
             Advice = texts.Advice is { } advice ? OneLine(advice, MaxReasonLength) : null,
             Command = texts.Command is { } command ? OneLine(command, MaxReasonLength) : null,
             IsCritical = problem.Severity == ProblemSeverity.Critical, IsConfidential = problem.IsConfidential,

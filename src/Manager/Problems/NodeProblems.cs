@@ -133,8 +133,9 @@ internal static class NodeProblems
             return DescribeNoLeader(state, view, view.Self);
         var isLost = view.ReachableVoters <= view.Voters / 2;
         var subject = new ProblemSubject(ProblemSubject.Cluster, "", "managers");
-        return view.ReachableVoters < view.Voters && view.ReachableVoters <= (view.Voters / 2) + 1
-            ? QuorumAtRisk.On(subject, ("reachable", view.ReachableVoters), ("managers", view.Voters), ("lost", isLost))
-            : null;
+        if (view.ReachableVoters == view.Voters || view.ReachableVoters > (view.Voters / 2) + 1)
+            return null;
+        var problem = QuorumAtRisk.On(subject, ("reachable", view.ReachableVoters), ("managers", view.Voters), ("lost", isLost));
+        return isLost ? problem with { Severity = ProblemSeverity.Critical } : problem;
     }
 }

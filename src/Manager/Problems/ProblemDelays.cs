@@ -5,7 +5,7 @@ namespace Orchestrator.Manager.Problems;
 /// <summary>Holds back the problems that may still be a normal step, and the effects of a cause that has just ended.</summary>
 internal sealed class ProblemDelays
 {
-    /// <summary>A service and its requests need this long to be seen to work again.</summary>
+    /// <summary>A service, its requests and a standby copy need this long to be seen to work again.</summary>
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(45);
 
     /// <summary>The last time at which a problem had a cause, by its key and code.</summary>
@@ -43,7 +43,8 @@ internal sealed class ProblemDelays
     }
 
     private static bool Recovers(ClusterProblem problem) =>
-        problem.Type == ProblemTypes.RequestsFailing || problem is { IsPast: false, Type.Aspect: ProblemTypes.TasksAspect };
+        problem.Code is nameof(ProblemTypes.RequestsFailing) or nameof(ProblemTypes.StandbyStale)
+        || problem is { IsPast: false, Type.Aspect: ProblemTypes.TasksAspect };
 
     /// <summary>
     /// The delay of a task's wait has passed already: it counts for each task. So has that of a node that is marked down.

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Problems;
 
-/// <summary>Makes one problem of one event: a cause stands for its effects, and is as severe as the worst of them.</summary>
+/// <summary>Makes one problem of one event: a cause stands for its effects, and is as severe as the worst present one.</summary>
 internal static class ProblemEffects
 {
     private const int MaxListed = 8;
@@ -18,7 +18,7 @@ internal static class ProblemEffects
         var causes = new ProblemCauses(state, problems, now);
         var roots = problems.ConvertAll(problem => problem.Severity == ProblemSeverity.Notice ? null : causes.FindRoot(problem));
         var linked = problems.Zip(roots, (problem, root) => root is null ? problem : problem with { CausedBy = root.Key }).ToList();
-        var critical = linked.Where(problem => problem is { Severity: ProblemSeverity.Critical, SilencedUntil: null })
+        var critical = linked.Where(problem => problem is { Severity: ProblemSeverity.Critical, SilencedUntil: null, IsPast: false })
             .Select(problem => problem.CausedBy).ToHashSet(StringComparer.Ordinal);
         return
         [
@@ -39,15 +39,20 @@ internal static class ProblemEffects
             .. problems.Select(problem => problem with
             {
                 CausedBy = problem.CausedBy is { } cause && keys.Contains(cause) ? cause : null,
-                Effects = byCause.Contains(problem.Key) ? ListLines([.. byCause[problem.Key]]) : null,
+                Effects = byCause.Contains(problem.Key) ? ListLines(problem, [.. byCause[problem.Key]]) : null,
             }),
         ];
     }
 
-    private static List<string> ListLines(List<ClusterProblem> effects)
+    /// <summary>A failover comes first, and speaks for the lost writes and former copies of its volumes.</summary>
+    private static List<string>? ListLines(ClusterProblem cause, List<ClusterProblem> effects)
     {
-        var listed = effects.OrderBy(effect => (int)effect.Severity).Take(MaxListed);
-        List<string> lines = [.. listed.Select(effect => effect.EffectLine).Distinct()];
-        return effects.Count > MaxListed ? [.. lines, FormattableString.Invariant($"and {effects.Count - MaxListed} more")] : lines;
+        if (effects.Append(cause).Any(problem => problem.Type == ProblemTypes.NodeFailedOver))
+            effects.RemoveAll(effect => effect.Argument("epoch") is not null);
+        var lines = effects.OrderBy(effect => effect.Type == ProblemTypes.NodeFailedOver ? -1 : (int)effect.Severity)
+            .Select(effect => effect.EffectLine).Distinct().ToList();
+        if (lines.Count > MaxListed)
+            return [.. lines[..MaxListed], FormattableString.Invariant($"and {lines.Count - MaxListed} more")];
+        return lines.Count > 0 ? lines : null;
     }
 }

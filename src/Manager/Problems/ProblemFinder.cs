@@ -15,7 +15,7 @@ namespace Orchestrator.Manager.Problems;
 
 /// <summary>The problems of one state.</summary>
 /// <param name="Problems">Those that are not acknowledged, not rendered, causes first.</param>
-/// <param name="Past">The past problems, also those that are acknowledged.</param>
+/// <param name="Past">The problems that can be acknowledged, also those that are.</param>
 /// <param name="Unknown">
 /// The keys of problems that are not found, and have not been seen to end. Each also stands for the keys below it.
 /// </param>
@@ -121,23 +121,32 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             known[key] = problem with { Key = key, Since = Start(problem, before.GetValueOrDefault(key), now) };
         }
 
-        // An event outlasts its evidence, until it is acknowledged or its volume is removed.
-        foreach (var record in state.ProblemRecords.Values)
-        {
-            if (record is { IsAcknowledged: false, Problem: { Type.IsEvent: true } kept }
-                && (kept.Type.IsLoss || state.Volumes.ContainsKey(kept.SubjectId)))
-                known.TryAdd(kept.Key, kept);
-        }
-
-        var open = known.Values
-            .Where(problem => !(state.ProblemRecords.GetValueOrDefault(problem.Key) is { IsAcknowledged: true } record
-                && record.IsAbout(problem)))
-            .Select(problem => Silenced(state, problem, now));
+        foreach (var kept in KeptEvents.List(state))
+            known.TryAdd(kept.Key, kept);
+        var open = ListOpen(state, now);
         var linked = ProblemEffects.Link(state, InOrder(open), now);
         var early = delays.FindEarly(linked, now);
         unknown.UnionWith(early);
         var shown = ProblemEffects.Describe(InOrder(linked.Where(problem => !early.Contains(problem.Key))));
-        return new(state, now, shown, [.. known.Values.Where(problem => problem.IsPast)], unknown) { MayHideOld = delays.MayHideOld };
+        var past = known.Values.Where(problem => problem.IsPast || problem.Type.IsAcceptable)
+            .Concat(open.Where(problem => problem.Type == ProblemTypes.NodeFailedOver));
+        return new(state, now, shown, [.. past], unknown) { MayHideOld = delays.MayHideOld };
+    }
+
+    /// <summary>An acknowledgement ends a past problem, and makes a notice of a present one.</summary>
+    private List<ClusterProblem> ListOpen(ClusterState state, DateTimeOffset now)
+    {
+        var open = new List<ClusterProblem>();
+        foreach (var problem in known.Values)
+        {
+            if (state.ProblemRecords.GetValueOrDefault(problem.Key) is not { IsAcknowledged: true } record || !record.IsAbout(problem))
+                open.Add(Silenced(state, problem, now));
+            else if (!problem.IsPast)
+                open.Add(problem with { Severity = ProblemSeverity.Notice });
+        }
+
+        return FailoverProblems.AddTo(state, open)
+            .ConvertAll(problem => problem.Type == ProblemTypes.NodeFailedOver ? Silenced(state, problem, now) : problem);
     }
 
     private static List<ClusterProblem> InOrder(IEnumerable<ClusterProblem> problems) =>

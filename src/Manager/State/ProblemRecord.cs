@@ -19,6 +19,7 @@ internal sealed record ProblemRecord(string Key)
     /// <param name="subject">Empty for all subjects.</param>
     internal static string SilenceKey(string code, string subject) => $"silence/{code}/{subject}";
 
-    /// <summary>A later occurrence of the problem has the same key, and another start.</summary>
-    internal bool IsAbout(ClusterProblem problem) => problem.IsPast && (Problem?.Code, Problem?.Since) == (problem.Code, problem.Since);
+    /// <summary>A later occurrence of a past problem has the same key, and another start. A present one ends its record.</summary>
+    internal bool IsAbout(ClusterProblem problem) =>
+        Problem?.Code == problem.Code && (problem.IsPast ? Problem.Since == problem.Since : problem.Type.IsAcceptable);
 }

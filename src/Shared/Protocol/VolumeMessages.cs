@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
@@ -48,6 +49,9 @@ public sealed record VolumeReport : IWritesEmpty
     /// it, and those that are missing here are deleted. Null: it has not got that far.
     /// </summary>
     public IReadOnlyList<FormerCopy>? FormerCopies { get; init; }
+
+    /// <summary>From a former primary: its kept copy has the <see cref="VolumeStatus.Fingerprint"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasEqualCopy { get; init; }
 
     /// <summary>From a standby: the nodes of its <see cref="OwnedVolume.KnownStops"/>. Null: the record has them already.</summary>
     public IReadOnlyList<NodeId>? StoppedNodes { get; init; }

@@ -150,6 +150,18 @@ public sealed partial class VolumeStore
         return true;
     }, CancellationToken.None);
 
+    /// <summary>Deletes a kept copy that no container uses. Its other operations wait, so nothing writes it after the check.</summary>
+    internal Task<bool> DiscardKeptAsync(string name, Func<Task<bool>> isRedundant, CancellationToken stop) => DoAsync(name, async entry =>
+    {
+        if (entry is not { Volume: { Kept: not null } volume, Mounted.Count: 0, Users.Count: 0 } || !await isRedundant())
+            return false;
+        stop.ThrowIfCancellationRequested();
+        await local.RemoveAsync(entry);
+        Set(entry, null);
+        Publish("destroy", volume);
+        return true;
+    }, stop);
+
     /// <summary>
     /// Holds up the volume's other operations, among them the starts of containers, until <paramref name="released"/> completes. Returns
     /// the containers that have mounted it.

@@ -47,7 +47,7 @@ public sealed class NotificationTests
     {
         var (leader, _) = await lab.RolesAsync();
         await lab.CutAsync(leader);
-        await ArrivesOnceAsync(lab, $"Critical: node {leader} is (down|unreachable) .*As a result, the quorum has no manager to spare");
+        await ArrivesOnceAsync(lab, $"Warning: node {leader} is (down|unreachable) .*As a result, the quorum has no manager to spare");
         await lab.HealAsync();
         await ArrivesOnceAsync(lab, $"Resolved[^|]*: node {leader} is (down|unreachable)");
     }

@@ -149,8 +149,8 @@ public sealed class NotificationTests
 
         Assert.Equal(
             [
-                "firing critical the quorum has no manager to spare", "firing critical manager host-1 finds no leader",
-                "resolved critical manager host-1 finds no leader", "resolved critical the quorum has no manager to spare",
+                "firing warning the quorum has no manager to spare", "firing critical manager host-1 finds no leader",
+                "resolved critical manager host-1 finds no leader", "resolved warning the quorum has no manager to spare",
             ],
             lab.Lines());
     }

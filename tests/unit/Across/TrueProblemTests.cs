@@ -19,7 +19,7 @@ public sealed class TrueProblemTests
     public async Task Lost_writes_are_announced_once_hide_no_later_problem_and_stay_until_they_are_acknowledged()
     {
         var scene = FailOver(hasReceiver: true);
-        Assert.Single(scene.Sent.SelectMany(sent => sent.Firing), alert => alert is { IsEvent: true, Code: "VolumeWritesLost" });
+        Assert.Single(scene.Sent.SelectMany(sent => sent.Firing), alert => alert is { IsEvent: true, Code: "NodeFailedOver" });
         Assert.DoesNotContain(scene.Scene.State.Alerts.Values, alert => alert.Key.EndsWith("/data/data", StringComparison.Ordinal));
 
         scene.Lose(scene.Scene.State.Volumes["data"].Standbys.Single());
@@ -29,12 +29,12 @@ public sealed class TrueProblemTests
         scene.Scene.Advance(30 * 86_400);
         scene.ChangeLeader();
         scene.Obey();
-        Assert.Contains("VolumeWritesLost", scene.Codes);
+        Assert.Contains("VolumeWritesLost", AllCodes(scene));
         Assert.Equal(204, (await scene.SendAsync("POST", "/orch/problems/ack", Lost)).Status);
         scene.Obey();
-        Assert.DoesNotContain("VolumeWritesLost", scene.Codes);
-        Assert.Single(scene.Sent.SelectMany(sent => sent.Firing.Concat(sent.Resolved)), alert => alert.Code == "VolumeWritesLost");
-        Assert.Empty(scene.Scene.State.ProblemRecords.Keys);
+        Assert.Empty(AllCodes(scene).Intersect(["VolumeWritesLost", "NodeFailedOver"]));
+        Assert.Single(scene.Sent.SelectMany(sent => sent.Firing.Concat(sent.Resolved)), alert => alert.Code == "NodeFailedOver");
+        Assert.Equal(["VolumeDiverged"], scene.Scene.State.ProblemRecords.Values.Select(record => record.Problem!.Code));
     }
 
     [Fact]
@@ -42,11 +42,12 @@ public sealed class TrueProblemTests
     {
         var scene = FailOver(hasReceiver: false);
         await using var engine = await scene.ServeAsync();
-        Assert.Contains("$ orch problems ack VolumeWritesLost data\n", (await engine.RunAsync("problems")).Out, StringComparison.Ordinal);
+        var listed = await engine.RunAsync("problems", "--all");
+        Assert.Contains("$ orch problems ack VolumeWritesLost data\n", listed.Out, StringComparison.Ordinal);
         Assert.Equal(0, (await engine.RunAsync("problems", "ack", "VolumeWritesLost", "data")).Code);
         scene.ChangeLeader();
         scene.Obey();
-        Assert.DoesNotContain("VolumeWritesLost", scene.Codes);
+        Assert.DoesNotContain("VolumeWritesLost", AllCodes(scene));
     }
 
     [Theory]
@@ -219,6 +220,8 @@ public sealed class TrueProblemTests
             VolumeProblems.List(scene.Scene.State, scene.Scene.State.Volumes["data"], scene.Scene.Now),
             problem => problem.Line.Contains($"{ProblemType.Time(decided.AddSeconds(until))} are missing", StringComparison.Ordinal));
     }
+
+    private static IEnumerable<string> AllCodes(ProblemScene scene) => scene.Node.Problems.Report().Problems.Select(one => one.Code);
 
     /// <summary>The volume goes on from its standby copy, and has a new standby.</summary>
     private static ProblemScene FailOver(bool hasReceiver)

@@ -38,6 +38,8 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
             status = status with { IsWritten = null };
         if (!ClusterCapabilities.NodeBoots.IsAvailable(state.NodeIndex.Managers.Values))
             status = status with { WentBack = false };
+        if (!ClusterCapabilities.FailoverOutcomes.IsAvailable(state.NodeIndex.Outdated.Values))
+            status = status with { Fingerprint = null };
         if (!ClusterCapabilities.Measurements.IsAvailable(state.NodeIndex.Outdated.Values))
             status = status with { Standbys = [.. status.Standbys.Select(standby => standby with { Needs = null })] };
         return report with { Status = status };

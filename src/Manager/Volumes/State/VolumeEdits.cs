@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -81,9 +82,12 @@ internal static class VolumeEdits
         if (origin.Kind is not (VolumeOriginKind.Existing or VolumeOriginKind.Rejoin) && VolumeIncidents.AreStored(state))
             next = WithLastTaskStart(state, next, volume.FormerCopies);
         next = WithoutStandby(continues ? KeepReplica(next, primary) : next, primary);
+        var namesFormer = origin is { Kind: VolumeOriginKind.Failover, Copy: null } && primary != volume.Primary
+            && ClusterCapabilities.FailoverOutcomes.IsAvailable(state.NodeIndex.Outdated.Values);
         return next with
         {
-            Epoch = volume.Epoch + 1, Primary = primary, Origin = origin with { WasUnwritten = isAfterLoss && volume.IsUnwritten },
+            Epoch = volume.Epoch + 1, Primary = primary,
+            Origin = origin with { WasUnwritten = isAfterLoss && volume.IsUnwritten, From = namesFormer ? volume.Primary : null },
             Files = volume.Files is { } files ? files with { IsDeploy = false } : null,
             Reset = null, Loss = null, LeaseRevokedAt = null,
             FormerCopies =

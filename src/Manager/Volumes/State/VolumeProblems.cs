@@ -71,10 +71,15 @@ internal static class VolumeProblems
         {
             var part = ("part", fenced.ToUnixTimeMilliseconds());
             var newer = volume.Status.Backup is { } backup && backup.SnapshotTime > from && backup.SnapshotTime < fenced ? backup : null;
-            var until = volume.MissingUntil();
-            yield return VolumeWritesLost.On(
-                Subject(volume), part, ("from", from), ("until", until), ("snapshot", newer?.Snapshot), ("saved", newer?.SnapshotTime))
-                    with { Since = fenced };
+            var former = volume.Origin.From;
+            if (!volume.Origin.LostNothing)
+            {
+                yield return VolumeWritesLost.On(
+                    Subject(volume), part, ("from", from), ("until", volume.MissingUntil()), ("snapshot", newer?.Snapshot),
+                    ("saved", newer?.SnapshotTime), ("epoch", volume.Epoch - 1), ("former", former?.Value),
+                    ("node", former is { } node ? FormerName(state, volume, node, fenced) : null)) with { Since = fenced };
+            }
+
             if (volume.Status.Damage is { } damage)
             {
                 yield return VolumeCopyDamaged.On(Subject(volume), part, ("damage", damage), ("node", Hostname(state, volume.Primary)))
@@ -90,6 +95,13 @@ internal static class VolumeProblems
                 Subject(volume), ("part", at.ToUnixTimeMilliseconds()), ("node", Hostname(state, repair.Node)), ("at", at))
                     with { Since = at };
         }
+    }
+
+    /// <summary>After the node's removal, only the record of the loss has its name.</summary>
+    private static string FormerName(ClusterState state, OwnedVolume volume, NodeId node, DateTimeOffset fenced)
+    {
+        var key = VolumeWritesLost.On(Subject(volume), ("part", fenced.ToUnixTimeMilliseconds())).Key;
+        return state.ProblemRecords.GetValueOrDefault(key)?.Problem?.Argument("node") ?? Hostname(state, node);
     }
 
     /// <summary>The nodes are blamed only if too few of them qualify. That passes over the nodes until it has found enough.</summary>
@@ -128,9 +140,11 @@ internal static class VolumeProblems
         from copy in volume.FormerCopies
         where copy.Kind == FormerCopyKind.Diverged && !(volume.IsLeftInPlace(copy) && volume.Policy.Data == VolumeDataMode.Local)
         where copy.KeptAs is not null || !(volume.Origin.WasUnwritten && copy.Epoch == volume.Epoch - 1)
+        let isOfFailover = copy.Node == volume.Origin.From && copy.Epoch == volume.Epoch - 1
+        where !(isOfFailover && volume.Origin.LostNothing)
         select (volume.IsLeftInPlace(copy) ? VolumeLeftBehind : VolumeDiverged).On(
             Subject(volume), ("part", FormattableString.Invariant($"{copy.Node}/{copy.Epoch}")), ("node", Hostname(state, copy.Node)),
-            ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs),
+            ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs), ("epoch", copy.Epoch),
             ("copy", copy.Node == volume.Primary || FindTie(state, volume) is null ? copy.KeptAs : null));
 
     private static IEnumerable<ClusterProblem> ListSeparate(ClusterState state, OwnedVolume volume) =>

@@ -24,6 +24,8 @@ internal static class VolumeReports
             volume = volume with { FormerCopies = MergeCopies(volume, node, kept) };
         if (volume.Restore is { IsDownloading: true } restore && restore.Node == node && report.Restore?.Id == restore.Id)
             volume = volume with { Restore = restore with { IsDownloaded = report.Restore.IsDownloaded, Error = report.Restore.Error } };
+        if (report.HasEqualCopy && volume.Origin.From == node)
+            volume = volume with { Origin = volume.Origin with { LostNothing = true } };
         if (report.StoppedNodes is { } stopped)
             volume = volume.WithKnownStops(node, stopped);
         if (node != volume.Primary)
@@ -45,7 +47,7 @@ internal static class VolumeReports
             : null,
         Status = report.Status is not { } status ? null : status with
         {
-            Error = Cut(status.Error), Damage = Cut(status.Damage),
+            Error = Cut(status.Error), Damage = Cut(status.Damage), Fingerprint = Cut(status.Fingerprint),
             Files = Cut(status.Files),
             Move = status.Move is { } move ? move with { Error = Cut(move.Error) } : null,
             Backup = Cut(status.Backup), Verification = Cut(status.Verification),

@@ -73,6 +73,17 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Description.Boot", "Status.WentBack"],
     });
 
+    /// <summary>Without it, each volume reports its lost writes alone, and every former copy stays. No remedy is stored.</summary>
+    public static ClusterCapability FailoverOutcomes { get; } = Add(new("one problem for a failover", Release14, Managers)
+    {
+        StoredProperties = ["Origin.From", "Origin.LostNothing", "Status.Fingerprint", "HasEqualCopy", "DestructiveRemedies"],
+    });
+
+    public static ClusterCapability CommitSubjects { get; } = Add(new("the message of a version's commit", Release14, Managers)
+    {
+        StoredProperties = ["Commit.Subject"],
+    });
+
     /// <summary>An older manager would write such data as absent, which means the stored data.</summary>
     public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 

@@ -59,8 +59,11 @@ public sealed record ClusterProblem
     /// <summary>The one command that helps most, quoted for a shell.</summary>
     public string? Command { get; init; }
 
-    /// <summary>The actions that a user interface offers, the most likely one first.</summary>
+    /// <summary>The actions that a user interface offers: the safe ones first, and of those the most likely one.</summary>
     public IReadOnlyList<string> Remedies { get; init => field = value ?? []; } = [];
+
+    /// <summary>Those of the <see cref="Remedies"/> that give data up. Null instead of an empty list.</summary>
+    public IReadOnlyList<string>? DestructiveRemedies { get; init; }
 
     [JsonIgnore] public bool NeedsPerson => Severity != ProblemSeverity.Notice && SilencedUntil is null && CausedBy is null;
 
@@ -83,9 +86,9 @@ public sealed record ClusterProblem
     [JsonIgnore]
     public string EffectLine => (Type.Fill(Type.Advice, this), Type.FillCommand(this)) switch
     {
-        ({ } advice, { } command) when Type.KeepsAdvice => $"{Type.Fill(Type.Summary, this)}: {advice} ({command})",
-        ({ } advice, null) when Type.KeepsAdvice => $"{Type.Fill(Type.Summary, this)}: {advice}",
-        _ => Type.Fill(Type.Summary, this) ?? "",
+        ({ } advice, { } command) when Type.KeepsAdvice => $"{Type.Fill(Type.Effect, this)}: {advice} ({command})",
+        ({ } advice, null) when Type.KeepsAdvice => $"{Type.Fill(Type.Effect, this)}: {advice}",
+        _ => Type.Fill(Type.Effect, this) ?? "",
     };
 
     public string? Argument(string name) => Arguments.GetValueOrDefault(name);
@@ -98,12 +101,18 @@ public sealed record ClusterProblem
 
     public override int GetHashCode() => HashCode.Combine(Key, Code);
 
-    public ClusterProblem Rendered() => this with
+    public ClusterProblem Rendered()
     {
-        Summary = Type.Fill(Type.Summary, this), Message = Type.Fill(Type.Message, this), Advice = Type.Fill(Type.Advice, this),
-        Command = Type.FillCommand(this),
-        Remedies = Type.Fill(Type.Remedies, this)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [],
-    };
+        var remedies = Type.Fill(Type.Remedies, this)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        var destructive = Array.FindAll(remedies, ProblemType.IsDestructive);
+        return this with
+        {
+            Summary = Type.Fill(Type.Summary, this), Message = Type.Fill(Type.Message, this), Advice = Type.Fill(Type.Advice, this),
+            Command = Type.FillCommand(this),
+            Remedies = [.. remedies.Where(remedy => !ProblemType.IsDestructive(remedy)), .. destructive],
+            DestructiveRemedies = destructive.Length > 0 ? destructive : null,
+        };
+    }
 }
 
 [JsonNames]

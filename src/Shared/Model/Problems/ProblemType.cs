@@ -14,8 +14,17 @@ public sealed record ProblemType(ProblemSeverity Severity, string Summary, strin
     public string Advice { get; init; } = "";
     public string Command { get; init; } = "";
 
-    /// <summary>Separated by spaces.</summary>
+    /// <summary>Separated by spaces. Those of <see cref="IsDestructive"/> are offered last.</summary>
     public string Remedies { get; init; } = "";
+
+    /// <summary>The things that it takes away from others.</summary>
+    public Resources Breaks { get; init; }
+
+    /// <summary>The things whose loss can cause it. Without any, it always stands alone.</summary>
+    public Resources Needs { get; init; }
+
+    /// <summary>Its words among the effects of its cause; by default the summary. Advice that is kept needs its warning here.</summary>
+    public string Effect { get => field ?? Summary; init; }
 
     /// <summary>
     /// The part of the key after the subject; by default the code. Types that are stages or causes of one problem share it, so that its
@@ -32,6 +41,9 @@ public sealed record ProblemType(ProblemSeverity Severity, string Summary, strin
     /// <summary>It is an event for something that a change has taken away, and it outlasts its subject.</summary>
     public bool IsLoss { get; init; }
 
+    /// <summary>It is a present state that a person may acknowledge. It is a notice from then on.</summary>
+    public bool IsAcceptable { get; init; }
+
     /// <summary>A node with this problem does not serve its tasks' traffic.</summary>
     public bool ImpairsNode { get; init; }
 
@@ -40,6 +52,9 @@ public sealed record ProblemType(ProblemSeverity Severity, string Summary, strin
 
     /// <summary>The state is a normal step for this long, and only then a problem.</summary>
     public TimeSpan Delay { get; init; }
+
+    /// <summary>Whether the remedy gives data up.</summary>
+    public static bool IsDestructive(string remedy) => remedy is "abandon" or "restore" or "removeNode";
 
     public static string Time(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);

@@ -11,19 +11,28 @@ public static partial class ProblemTypes
 
     private const string Logs = "[task?orch service logs {task}][task!orch service logs {name}]", Ps = "orch service ps {name}";
 
+    /// <summary>A program may fail because of any of these.</summary>
+    private const Resources ProgramNeeds = Resources.Data | Resources.WorkingHost | Resources.Peers;
+
+    private const Resources VolumeNeeds = Resources.Data | Resources.Move | Resources.Host;
+
     public static ProblemType TaskExited { get; } = OfTasks("the program exits with an error", "log variable", Logs);
 
     public static ProblemType TaskEnded { get; } =
-        OfTasks("give the service a command that keeps running, or restart: on-failure if it is meant to end", "command log", Logs);
+        OfTasks("give the service a command that keeps running, or restart: on-failure if it is meant to end", "command log", Logs)
+            .Depends(Resources.None);
 
     public static ProblemType TaskOutOfMemory { get; } =
-        OfTasks("raise the memory limit, or find out why the program needs more", "resources log", Logs);
+        OfTasks("raise the memory limit, or find out why the program needs more", "resources log", Logs)
+            .Depends(Resources.None, Resources.Peers);
 
     /// <summary>The node or its kernel has killed the task below the task's own limit.</summary>
     public static ProblemType TaskNodeOutOfMemory { get; } = OfTasks(
-        "its node lacked memory. If the program keeps growing, find out why. Otherwise add memory, or a node", "log nodes resources");
+        "its node lacked memory. If the program keeps growing, find out why. Otherwise add memory, or a node", "log nodes resources")
+        .Depends(Resources.Memory, Resources.Peers);
 
-    public static ProblemType TaskProgramMissing { get; } = OfTasks("the image lacks the program of the command", "command image");
+    public static ProblemType TaskProgramMissing { get; } = OfTasks("the image lacks the program of the command", "command image")
+        .Depends(Resources.None);
 
     public static ProblemType TaskUnhealthy { get; } = OfTasks("the program runs, but its health check fails", "log healthCheck", Logs, 10);
 
@@ -37,9 +46,10 @@ public static partial class ProblemTypes
     /// <summary>A tool may stop a container for a short time, as for a backup. This is the cause until the task serves again.</summary>
     public static ProblemType TaskStopped { get; } = OfTasks(
         "unless a backup or another tool still needs it stopped, run \"orch start CONTAINER\" on its node, or replace the task",
-        "restart", "orch service restart {name}", 60);
+        "restart", "orch service restart {name}", 60).Depends(Resources.None);
 
-    public static ProblemType TaskNotListening { get; } = OfTasks("the program has not opened its port yet", "log ports", Logs, 10);
+    public static ProblemType TaskNotListening { get; } = OfTasks("the program has not opened its port yet", "log ports", Logs, 10)
+        .Depends(ProgramNeeds, Resources.Listener);
 
     /// <summary>No task reports an error, and none serves.</summary>
     public static ProblemType TaskNotStarted { get; } = OfTasks("", "log restart", Logs);
@@ -53,15 +63,19 @@ public static partial class ProblemTypes
             + "[error?its container runs, but the program has ended or hangs. A health check would replace such a task]"
             + "[program?its log may say why, and \"orch route logs {name}\" shows the requests]",
         Command = "orch service logs {name}", Remedies = "log [error?restart healthCheck] versions",
+        Needs = Resources.Tasks | Resources.Routes | Resources.WorkingHost | Resources.Peers | Resources.Network,
     });
 
     public static ProblemType TaskWrongPort { get; } =
-        OfTasks("a published port or a route leads to a port on which the program does not listen", "routePort ports log", Logs);
+        OfTasks("a published port or a route leads to a port on which the program does not listen", "routePort ports log", Logs)
+            .Depends(Resources.None, Resources.Listener);
 
-    public static ProblemType TaskOnLocalhost { get; } = OfTasks("make the program listen on 0.0.0.0", "variable command", Logs);
+    public static ProblemType TaskOnLocalhost { get; } = OfTasks("make the program listen on 0.0.0.0", "variable command", Logs)
+        .Depends(Resources.None, Resources.Listener);
 
     public static ProblemType TaskImageMissing { get; } =
-        OfTasks("check the image's name and tag. If its registry needs a login, deploy with --with-registry-auth", "image");
+        OfTasks("check the image's name and tag. If its registry needs a login, deploy with --with-registry-auth", "image")
+            .Depends(Resources.WorkingHost | Resources.Image, Resources.Image);
 
     public static ProblemType ServiceDataSplit { get; } = Add(new(
         Warning, "the data of service {name} is split",
@@ -85,7 +99,7 @@ public static partial class ProblemTypes
     public static ProblemType TaskFailed { get; } = OfTasks("", "log restart", Logs);
 
     public static ProblemType TaskNodeDown { get; } =
-        OfTasks("tasks start on other nodes when their node counts as lost, unless their data is there", "nodes");
+        OfTasks("tasks start on other nodes when their node counts as lost, unless their data is there", "nodes").Depends(Resources.Host);
 
     public static ProblemType TaskNodesUnavailable { get; } =
         Unplaced("the nodes are drained, paused or down. Activate one, or add a node", "activate");
@@ -98,17 +112,19 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskPortTaken { get; } = Unplaced("another task has this port. Choose another one", "ports scale");
 
-    public static ProblemType TaskPlatformUnsupported { get; } = Unplaced("the image is for another CPU architecture", "image");
+    public static ProblemType TaskPlatformUnsupported { get; } = Unplaced("the image is for another CPU architecture", "image")
+        .Depends(Resources.None);
 
-    public static ProblemType TaskPluginMissing { get; } = Unplaced("install the plugin on a node, or use another driver", "file nodes");
+    public static ProblemType TaskPluginMissing { get; } = Unplaced("install the plugin on a node, or use another driver", "file nodes")
+        .Depends(Resources.None);
 
     public static ProblemType TaskUnplaced { get; } = Unplaced("", "nodes");
 
     public static ProblemType TaskAwaitsService { get; } = OfTasks("", "file", Ps, 10);
 
-    public static ProblemType TaskVolumeUnavailable { get; } = OfTasks("", "volumes", "orch volume ls", 10);
+    public static ProblemType TaskVolumeUnavailable { get; } = OfTasks("", "volumes", "orch volume ls", 10).Depends(VolumeNeeds);
 
-    public static ProblemType TaskVolumeFailing { get; } = OfTasks("", "volumes", "orch volume ls", 10);
+    public static ProblemType TaskVolumeFailing { get; } = OfTasks("", "volumes", "orch volume ls", 10).Depends(VolumeNeeds);
 
     /// <summary>A copy may take any time.</summary>
     public static ProblemType TaskAwaitsCopy { get; } = Add(new(Notice, "service {name} waits for its data", "{error}")
@@ -119,26 +135,28 @@ public static partial class ProblemTypes
     public static ProblemType PortsBlocked { get; } = Add(new(Critical, "service {name} is down", "no node can publish its ports")
     {
         Advice = "stop the program that holds them, or publish others", Command = "orch node ls", Remedies = "ports nodes",
-        Delay = TimeSpan.FromSeconds(10),
+        Delay = TimeSpan.FromSeconds(10), Needs = Resources.Port,
     });
 
     public static ProblemType UpdateFailed { get; } = Add(new(Warning, "the update of service {name} has failed", "it is paused: {error}")
     {
         Advice = "roll it back, or resume it if the cause is fixed",
         Command = "[alone?orch service rollback {name}][stack?orch stack rollback {stack}][rollback?" + Ps + "]",
-        Remedies = "[alone?rollBack] resume", Aspect = "update", KeepsAdvice = true,
+        Remedies = "[alone?rollBack] resume", Aspect = "update", KeepsAdvice = true, Needs = Resources.Tasks,
     });
 
     public static ProblemType DeployFailed { get; } = Add(new(
         Warning, "the deploy of stack {name} has failed", "[rollback?it was rolled back][rollback!the stack was not updated]: {error}")
     {
         Advice = "fix the cause, and deploy again", Command = "[task?orch service logs {task}]", Remedies = "acknowledge", IsPast = true,
+        Breaks = Resources.Deploy,
     });
 
     public static ProblemType UpdateRolledBack { get; } = Add(new(
         Warning, "the update of service {name} has failed", "it was rolled back: {error}")
     {
         Advice = "the service runs its previous version", Remedies = "versions acknowledge", Aspect = "update", IsPast = true,
+        Needs = Resources.Deploy,
     });
 
     public static ProblemType UpdatesPaused { get; } = Add(new(Notice, "updates of service {name} are paused", "an operator paused them")
@@ -184,12 +202,14 @@ public static partial class ProblemTypes
     {
         Advice = "visitors may be sent to a node that is down. Check the provider and its secret, which \"orch swarm update\" names",
         Command = "orch route ls", Remedies = "route",
+        Breaks = Resources.DnsProvider, Needs = Resources.DnsProvider,
     });
 
     public static ProblemType AddressRecordsNotAdopted { get; } = Add(new(
         Warning, "the address records of {name} are not kept", "they lead to nodes, but the cluster has not made them")
     {
         Command = "orch swarm update --dns-records adopt", Remedies = "route",
+        Breaks = Resources.DnsProvider, Needs = Resources.DnsProvider,
     });
 
     public static ProblemType DashboardWithoutUsers { get; } = Route(
@@ -212,9 +232,9 @@ public static partial class ProblemTypes
 
     public static ProblemType RoutePortUnknown { get; } = Route(
         "the program listens on [ports?the ports {ports}][ports!no TCP port below 32768 at 0.0.0.0]",
-        "name [ports?one][ports!its port] in the route", "routePort file");
+        "name [ports?one][ports!its port] in the route", "routePort file").Depends(Resources.Listener);
 
-    public static ProblemType RoutePortClosed { get; } = Route("the program {error}", "", "routePort file");
+    public static ProblemType RoutePortClosed { get; } = Route("the program {error}", "", "routePort file").Depends(Resources.Listener);
 
     public static ProblemType RouteWithoutProxy { get; } =
         Route("no node runs a proxy: none of release 0.11.0 or later has the label {label}", "", "nodes");
@@ -242,16 +262,17 @@ public static partial class ProblemTypes
         {
             Advice = advice, Command = command, Aspect = TasksAspect, Delay = TimeSpan.FromSeconds(delay),
             Remedies = $"[updating?rollBack] {remedies} [updated?rollBack] [givenUp?restart] [idle?acknowledge]",
+            Breaks = Resources.Tasks, Needs = ProgramNeeds,
         },
         code);
 
     private static ProblemType Unplaced(string advice, string remedies, [CallerMemberName] string code = "") =>
-        OfTasks(advice, remedies, Ps, 10, code);
+        OfTasks(advice, remedies, Ps, 10, code).Depends(Resources.Host);
 
     private static ProblemType Route(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
         new(Critical, "route {name}{path} is not served", message)
         {
-            Advice = advice, Command = "orch route ls", Remedies = $"{remedies} route", Aspect = "",
+            Advice = advice, Command = "orch route ls", Remedies = $"{remedies} route", Aspect = "", Breaks = Resources.Routes,
         },
         code);
 

@@ -37,18 +37,20 @@ public static partial class ProblemTypes
     {
         Advice = "[replaced?\"orch volume move {name} {node}\" goes back to the former data]",
         Remedies = "[replaced?move] [backup?restore] volume",
+        Breaks = Resources.Data, Needs = Resources.Disk,
     });
 
     public static ProblemType VolumeCannotFailOver { get; } = Volume(
-        "cannot fail over", "volume {name} cannot fail over: {reason}", $"[tie?drain its node, {LeavePath}, and ][lost?{Promote}]", "");
+        "cannot fail over", "volume {name} cannot fail over: {reason}", $"[tie?drain its node, {LeavePath}, and ][lost?{Promote}]", "")
+        .Depends(Resources.Data | Resources.Copy | Resources.Disk).KeepingAdvice("volume {name} cannot fail over[lost? ({reason})]");
 
     public static ProblemType VolumeCannotLeave { get; } =
-        Volume("cannot move", Title + " cannot leave node {node}: {error}", "", "");
+        Volume("cannot move", Title + " cannot leave node {node}: {error}", "", "").Depends(Resources.WorkingHost);
 
     public static ProblemType VolumeMoveFailing { get; } = Volume(
         "cannot move",
         Title + " cannot be moved to node {target}: {error}[kept?. That node keeps former copies: {kept}]",
-        "\"orch volume move {name} NODE\" chooses another node", "move");
+        "\"orch volume move {name} NODE\" chooses another node", "move").Depends(Resources.WorkingHost, Resources.Move);
 
     public static ProblemType VolumeHoldsTasks { get; } = Volume(
         "cannot move", "the tasks have to leave their node, but {reason}", "", "nodes [older?abandon]");
@@ -72,7 +74,8 @@ public static partial class ProblemTypes
     public static ProblemType VolumeWritesLost { get; } = Event(
         Critical, "has lost its last writes",
         "volume {name} went on from a standby copy: the writes between {from} and {until} are missing",
-        "[snapshot?snapshot {snapshot} of {saved} has some of them, and no retention removes it]");
+        "[snapshot?snapshot {snapshot} of {saved} has some of them, and no retention removes it]")
+        .Depends(Resources.FormerPrimary, Resources.Writes);
 
     public static ProblemType VolumeCopyDamaged { get; } = Event(
         Critical, "may have damaged data", "volume {name} went on from a standby copy that is damaged, at least in {damage}",
@@ -98,16 +101,19 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType BackupFailed { get; } =
-        Backup($"the backup of volume {{name}} has failed, and {LastBackup}: {{error}}", "", "backUp");
+        Backup($"the backup of volume {{name}} has failed, and {LastBackup}: {{error}}", "", "backUp")
+            .Depends(Resources.WorkingHost | Resources.Repository);
 
     public static ProblemType BackupOverdue { get; } =
-        Backup($"the backup of volume {{name}} is overdue, and {LastBackup}", "run \"orch volume backup {name}\"", "backUp");
+        Backup($"the backup of volume {{name}} is overdue, and {LastBackup}", "run \"orch volume backup {name}\"", "backUp")
+            .Depends(Resources.WorkingHost);
 
     /// <summary>The next backup may find it again.</summary>
     public static ProblemType BackupRepositoryUnreadable { get; } = Add(new(
         Warning, "the backups of volume {name} cannot be read", "the repository of volume {name} cannot be read: {error}")
     {
         Remedies = "volume", Aspect = "backup", Delay = TimeSpan.FromMinutes(5),
+        Breaks = Resources.Repository, Needs = Resources.Repository,
     });
 
     public static ProblemType BackupRetentionFailed { get; } = Volume(
@@ -128,7 +134,8 @@ public static partial class ProblemTypes
 
     public static ProblemType StandbyImpossible { get; } = Volume(
         "lacks a standby copy", "volume {name} has {count} of {copies} standby copies",
-        $"[older?{Upgrade}][older!add an active node of release 0.11.0 or later that satisfies the constraints of its services]", "nodes");
+        $"[older?{Upgrade}][older!add an active node of release 0.11.0 or later that satisfies the constraints of its services]", "nodes")
+        .Depends(Resources.SpareNode);
 
     /// <summary>Enough nodes qualify, so the leader normally adds one at once.</summary>
     public static ProblemType StandbyMissing { get; } = Add(new(
@@ -142,7 +149,7 @@ public static partial class ProblemTypes
         "has an outdated standby copy",
         "the standby copy of volume {name} on node {node} [last?is of {last}][last!is not complete]: "
         + "[away?that node is not ready]{error}[slow?the copies do not keep up]",
-        "[slow?check the network and the disks, or make \"every\" longer]", "");
+        "[slow?check the network and the disks, or make \"every\" longer]", "").Depends(Resources.Copy | Resources.WorkingHost);
 
     public static ProblemType StandbyImageMissing { get; } = Volume(
         "has a standby without an image",
@@ -158,7 +165,8 @@ public static partial class ProblemTypes
         Advice = "[kept?take what you need from its volume {kept}, then remove that with \"orch volume rm --node {node} {kept}\"]"
             + "[copy?; or go on from it with \"orch volume promote {name} --from {node}:{copy}\"]"
             + "[kept!it becomes a volume with another name when that node reports]",
-        Remedies = "[kept?keptCopy] volume",
+        Remedies = "[kept?keptCopy] volume acknowledge",
+        IsAcceptable = true, Needs = Resources.Writes | Resources.Copy,
     });
 
     public static ProblemType VolumeLeftBehind { get; } = Add(new(
@@ -184,15 +192,23 @@ public static partial class ProblemTypes
     private static ProblemType Volume(string effect, string message, string advice, string remedies, [CallerMemberName] string code = "") =>
         Add(new(Warning, $"{Title} {effect}", message) { Advice = advice, Remedies = $"{remedies} volume" }, code);
 
+    private static ProblemType KeepingAdvice(this ProblemType row, string effect) =>
+        rows![row.Code] = row with { KeepsAdvice = true, Effect = effect };
+
     private static ProblemType Unavailable(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
         new(Critical, Title + " is not available", message)
         {
             Advice = advice, Remedies = $"{remedies} volume", Aspect = "data", KeepsAdvice = true,
+            Effect = Title + " is not available[reason? ({reason})]", Breaks = Resources.Data, Needs = Resources.Host,
         },
         code);
 
     private static ProblemType Backup(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
-        new(Warning, "volume {name} is not backed up", message) { Advice = advice, Remedies = $"{remedies} volume", Aspect = "backup" },
+        new(Warning, "volume {name} is not backed up", message)
+        {
+            Advice = advice, Remedies = $"{remedies} volume", Aspect = "backup",
+            Breaks = Resources.Repository, Needs = Resources.Repository,
+        },
         code);
 
     private static ProblemType Event(

@@ -8,6 +8,9 @@ public static partial class ProblemTypes
 {
     private const string DeployAgain = "if that was not meant, deploy the stack with all of its files, or roll it back";
 
+    private const string FailoverOutcome = "[serving?the failover has brought back {serving}; ][unserved?no replica of {unserved} serves; ]"
+        + "the writes between {from} and {until} are missing in volume[many?s] {volumes}";
+
     // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
     private static Dictionary<string, ProblemType>? rows;
 
@@ -23,10 +26,10 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType QuorumAtRisk { get; } = Add(new(
-        Critical, "the quorum has no manager to spare", "{reachable} of {managers} managers remain")
+        Warning, "the quorum has no manager to spare", "{reachable} of {managers} managers remain")
     {
         Advice = "the loss of another one stops all changes", Command = "orch node ls", Remedies = "nodes", Aspect = "quorum",
-        Delay = ElectionTime,
+        Delay = ElectionTime, Needs = Resources.Manager,
     });
 
     public static ProblemType BackupPasswordShared { get; } = Add(new(
@@ -58,12 +61,22 @@ public static partial class ProblemTypes
     /// A loss passes through these stages within seconds. They share a code, so that one silence and one alert cover them.
     /// </summary>
     public static ProblemType NodeDown { get; } = Add(new(
-        Warning, "node {name} is [down?down][down!unreachable]",
+        Warning, "node {name} is [down?down][down!unreachable][recovered?, and its services run on other nodes]",
         "[stopped?it was stopped on purpose at {stopped}, and ][down?the node is down: the managers no longer hear from it][disconnected?the node has lost its connection to the managers]"
         + "[unknown?the node has not connected to the leader yet][ready?the other managers do not reach this manager]")
     {
         Advice = "[down?start the host or its daemon, or remove the node if it is gone for good][down!check its daemon and the network]",
         Command = "orch node ps {name}", Remedies = "[down?removeNode] node", Aspect = "", Delay = ElectionTime,
+        Breaks = Resources.Node, Needs = Resources.Disk,
+    });
+
+    /// <summary>It stands for the lost writes and former copies of the node's volumes. It is critical while a service is down.</summary>
+    public static ProblemType NodeFailedOver { get; } = Add(new(
+        Warning, "node {name} has failed over[recovered?, and its services run again]", FailoverOutcome)
+    {
+        Advice = "[snapshot?a backup has some of those writes, which \"orch problems --all\" names; ]"
+            + "[kept?look for the writes in {kept} on that node if you need them, then ]acknowledge the failover, which deletes nothing",
+        Remedies = "acknowledge volumes", Effect = FailoverOutcome, IsPast = true, Breaks = Resources.FormerPrimary, Needs = Resources.Host,
     });
 
     /// <summary>It has the key of <see cref="NodeDown"/>, which it becomes if the node stays away.</summary>
@@ -71,7 +84,7 @@ public static partial class ProblemTypes
         Notice, "node {name} [back?has restarted][back!was stopped on purpose]",
         "[back?it is back since {back}, and its tasks and copies are catching up][back!it counts as down if it is not back by {until}]")
     {
-        Remedies = "node", Aspect = "",
+        Remedies = "node", Aspect = "", Breaks = Resources.Node,
     });
 
     public static ProblemType LeaderClockSkew { get; } = Add(new(
@@ -91,11 +104,11 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.AddressConflict, "has a container with a foreign address"),
         Condition(ConditionTypes.AddressNotLocal, "lacks the address that it advertises"),
         Condition(ConditionTypes.AppArmorFailed, "runs containers without AppArmor", "drain"),
-        Condition(ConditionTypes.BackupFailing, "cannot back up the cluster", "[part?backUpCluster]"),
+        Condition(ConditionTypes.BackupFailing, "cannot back up the cluster", "[part?backUpCluster]", needs: Resources.Disk),
         Condition(ConditionTypes.BehindNat, "is behind NAT, and other nodes cannot reach it"),
         Condition(ConditionTypes.CdiSpecInvalid, "has a CDI file that cannot be used"),
-        Condition(ConditionTypes.CertificateStale, "cannot renew or use its certificate"),
-        Condition(ConditionTypes.CleanupBlocked, "cannot free its disk"),
+        Condition(ConditionTypes.CertificateStale, "cannot renew or use its certificate", needs: Resources.Disk),
+        Condition(ConditionTypes.CleanupBlocked, "cannot free its disk", needs: Resources.Disk | Resources.DiskReserve),
         Condition(ConditionTypes.ClockSkew, "has a wrong clock"),
         Condition(ConditionTypes.ContainerFillsDisk, "has a container that fills its disk"),
         Condition(ConditionTypes.CsiPluginDown, "has a CSI plugin that does not respond"),
@@ -106,34 +119,39 @@ public static partial class ProblemTypes
                     + "The node takes tasks again when the disk works[volume?. Volume {volume} does not fail over by itself: "
                     + "\"orch volume promote {volume}\" goes on from its standby copy, without the last writes]",
                 Command = "orch node ps {name}", Remedies = "node",
+                Breaks = Resources.Node | Resources.Disk,
             },
             ConditionTypes.DiskFailed),
-        Disk(ConditionTypes.DiskFull, "has a full disk"),
-        Disk(ConditionTypes.DiskPressure, "is running out of disk space"),
-        Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain"),
+        Disk(ConditionTypes.DiskFull, "has a full disk", Resources.DiskSpace | Resources.Copy, Resources.None),
+        Disk(ConditionTypes.DiskPressure, "is running out of disk space", Resources.DiskReserve, Resources.DiskSpace),
+        Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain", Resources.Network),
         Condition(ConditionTypes.ExportFailing, "cannot export metrics or logs"),
         Condition(ConditionTypes.FilesNotApplied, "runs a task without the files of its version"),
-        Condition(ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain"),
-        Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work"),
+        Condition(
+            ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain", Resources.Network | Resources.Firewall,
+            Resources.Firewall),
+        Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work", needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
-        Condition(ConditionTypes.MemoryPressure, "is short of memory"),
-        Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain"),
+        Condition(ConditionTypes.MemoryPressure, "is short of memory", breaks: Resources.Memory),
+        Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain", Resources.Network),
         Condition(ConditionTypes.NodeCloned, "has a clone"),
         Condition(ConditionTypes.NodeWentBack, "has gone back in time"),
         Condition(ConditionTypes.NotificationFailing, "cannot send alerts"),
         Condition(ConditionTypes.PluginDown, "cannot start a plugin"),
-        Condition(ConditionTypes.PortConflict, "cannot open a published port", "ports"),
-        Condition(ConditionTypes.ProxyFailing, "has a failing proxy", "routes"),
+        Condition(ConditionTypes.PortConflict, "cannot open a published port", "ports", Resources.Port, Resources.Port),
+        Condition(ConditionTypes.ProxyFailing, "has a failing proxy", "routes", needs: Resources.Disk),
         Condition(ConditionTypes.RecordsUnreadable, "runs without records that it could not read"),
         Condition(ConditionTypes.RecoveryIncomplete, "has not taken over everything from its previous daemon"),
-        Condition(ConditionTypes.RegistryDown, "cannot serve the cluster's registry"),
-        Condition(ConditionTypes.RepeatedFailure, "has work that keeps failing"),
+        Condition(ConditionTypes.RegistryDown, "cannot serve the cluster's registry", needs: Resources.Disk),
+        Condition(ConditionTypes.RepeatedFailure, "has work that keeps failing", needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.SettingsNotApplied, "runs with other settings than its file has"),
         Condition(ConditionTypes.SocketLost, "has a container that has lost the daemon's socket"),
-        Condition(ConditionTypes.TunnelDown, "has no tunnels to other nodes", "drain"),
+        Condition(
+            ConditionTypes.TunnelDown, "has no tunnels to other nodes", "drain", Resources.Network | Resources.Tunnels,
+            Resources.Firewall | Resources.Tunnels),
         Condition(ConditionTypes.UserPortClosed, "cannot open the port for users"),
         Condition(ConditionTypes.VolumeStillMounted, "cannot unmount a cluster volume"),
-        Condition(ConditionTypes.VolumeStuck, "cannot retire its former copy of a volume"),
+        Condition(ConditionTypes.VolumeStuck, "cannot retire its former copy of a volume", needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.VolumeWriteMissed, "has found a write that earlier copies of a volume lack"),
     ];
 
@@ -185,6 +203,7 @@ public static partial class ProblemTypes
     public static ProblemType MigrationStopped { get; } = Add(new(Warning, "migration {name} was stopped", "{error}")
     {
         Advice = "fix the cause, and deploy again", Command = "orch service logs {name}", Remedies = "log", Aspect = "migration",
+        Needs = Resources.Deploy,
     });
 
     public static ProblemType MigrationOutdated { get; } = Add(new(
@@ -204,14 +223,14 @@ public static partial class ProblemTypes
         Warning, "service {name} has no task", "no active node satisfies its constraints[constraints? ({constraints})] and its platform")
     {
         Advice = "correct the constraints, or label or activate a node", Command = "orch node ls", Remedies = "constraints nodes",
-        Aspect = "nodes", Delay = TimeSpan.FromSeconds(10),
+        Aspect = "nodes", Delay = TimeSpan.FromSeconds(10), Needs = Resources.Host,
     });
 
     public static ProblemType ServiceStalled { get; } = Add(new(
         Warning, "service {name} makes no progress", "it has made no progress for {time}[error?: {error}]")
     {
         Advice = "the cluster goes on waiting. Remove the cause, or roll the change back", Command = "orch service ps {name}",
-        Remedies = "log versions",
+        Remedies = "log versions", Needs = Resources.Tasks,
     });
 
     public static ProblemType VolumeStalled { get; } = Add(new(
@@ -219,6 +238,7 @@ public static partial class ProblemTypes
     {
         Advice = "the cluster goes on trying. \"orch volume move {name} {node}\" cancels a move, or the download of a restore",
         Command = "orch volume inspect {name}", Remedies = "move volume",
+        Needs = Resources.WorkingHost,
     });
 
     public static bool Contains(string code) => rows!.ContainsKey(code);
@@ -238,22 +258,28 @@ public static partial class ProblemTypes
     private static ProblemType Loss(string effect, string message, string advice = DeployAgain, [CallerMemberName] string code = "") => Add(
         new(Warning, $"a change[by? by {{by}}] {effect}", message) { Advice = advice, Remedies = "acknowledge", IsLoss = true }, code);
 
-    private static ProblemType Condition(string type, string effect, string remedy = "") => Add(
+    private static ProblemType Condition(
+        string type, string effect, string remedy = "", Resources breaks = default, Resources needs = default) => Add(
         new(Warning, $"node {{name}} {effect}", "{error}")
         {
-            Remedies = $"{remedy} node",
+            Remedies = $"{remedy} node", Breaks = breaks, Needs = needs,
             ImpairsNode = type is ConditionTypes.TunnelDown or ConditionTypes.NetworkBroken or ConditionTypes.EncryptionFailing
                 or ConditionTypes.PortConflict or ConditionTypes.ProxyFailing or ConditionTypes.RecoveryIncomplete,
         },
         type);
 
-    private static ProblemType Disk(string type, string effect) => Add(
+    private static ProblemType Disk(string type, string effect, Resources breaks, Resources needs) => Add(
         new(Warning, $"node {{name}} {effect}", "{error}")
         {
             Advice = "[users?{users}]",
             Command = "orch system df --cluster", Remedies = "images node",
+            Breaks = breaks, Needs = needs,
         },
         type);
+
+    /// <summary>Completes a row that a factory has added.</summary>
+    private static ProblemType Depends(this ProblemType row, Resources needs, Resources breaks = default) =>
+        rows![row.Code] = row with { Needs = needs, Breaks = row.Breaks | breaks };
 
     private static ProblemType Add(ProblemType row, [CallerMemberName] string code = "")
     {

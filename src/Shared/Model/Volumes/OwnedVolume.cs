@@ -132,6 +132,12 @@ public sealed record VolumeOrigin
 
     /// <summary>No task had written the volume when its former primary last reported.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool WasUnwritten { get; init; }
+
+    /// <summary>For a failover to a standby copy: the former primary.</summary>
+    public NodeId? From { get; init; }
+
+    /// <summary>That node has found its data equal to the copy that has taken over.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool LostNothing { get; init; }
 }
 
 /// <summary>The change of a volume's primary while both nodes are up.</summary>
@@ -198,7 +204,7 @@ public enum FormerCopyKind
     /// <summary>The source of a move. The next epoch has all its writes, so it is deleted after a time.</summary>
     [JsonStringEnumMemberName("source")] Source,
 
-    /// <summary>It may have writes that no other copy has. Only an operator deletes it.</summary>
+    /// <summary>It may have writes that no other copy has. Only an operator deletes it, unless its node finds none.</summary>
     [JsonStringEnumMemberName("diverged")] Diverged,
 
     /// <summary>A standby copy or the target of a cancelled move. It is deleted if another copy has all its writes.</summary>

@@ -20,6 +20,9 @@ public sealed record VolumeStatus
     /// <summary>After a failover: the first part of the standby copy that was found damaged, such as a path.</summary>
     public string? Damage { get; init; }
 
+    /// <summary>After a failover to an intact copy: the digest of that copy, with which the former primary compares its data.</summary>
+    public string? Fingerprint { get; init; }
+
     /// <summary>Whether the volume has had a file that no deploy has sent. Null counts as true: the primary has not looked yet.</summary>
     public bool? IsWritten { get; init; }
 

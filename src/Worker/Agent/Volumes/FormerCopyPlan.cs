@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -35,6 +36,39 @@ internal static class FormerCopyPlan
             ? VolumeStepKind.DeleteReplica
             : VolumeStepKind.KeepReplica;
     }
+
+    /// <summary>The node was the primary before a failover, whose data is known and is not about to be replaced.</summary>
+    internal static bool MayHaveEqualCopy(VolumeRole role) =>
+        role.Record is { Reset: null, IsActive: true, Status.Fingerprint: not null } record && record.Origin.From == role.Node;
+
+    /// <summary>The data that the node had when the volume failed over.</summary>
+    internal static VolumeView? FindFailedOver(VolumeRole role, IReadOnlyList<VolumeView> kept)
+    {
+        var ofEpoch = kept.Where(view => view.Volume.Kept is { } copy && copy.Id == role.Record.Id && copy.Epoch == role.Record.Epoch - 1);
+        return MayHaveEqualCopy(role) && ofEpoch.ToList() is [{ Volume.Kept.Kind: FormerCopyKind.Diverged } only] ? only : null;
+    }
+
+    /// <summary>
+    /// An equal copy is deleted when the record says so, and not before the other copies of its instant: "volume promote" needs all
+    /// volumes of a group to go back to the one that differs.
+    /// </summary>
+    /// <param name="roles">All roles of the node.</param>
+    internal static CopyComparison? FindComparison(VolumeRole role, IReadOnlyList<VolumeView> kept, IReadOnlyList<VolumeRole> roles)
+    {
+        var status = role.Record.Status;
+        if (FindFailedOver(role, kept) is not { Users.Count: 0, Volume: { Kept.IsEqual: not false } local } || status.DataFrom is null)
+            return null;
+        var comparison = new CopyComparison(local.Name, status.Fingerprint!, status.DataFrom.Value, Deletes: local.Kept.IsEqual == true);
+        if (!comparison.Deletes)
+            return comparison;
+        var listed = role.FormerCopies.FirstOrDefault(copy => copy.KeptAs == local.Name);
+        var isNeeded = listed is null || roles.Any(other => KeepsOtherData(other, listed.LastTaskStart));
+        return role.Record.Origin.LostNothing && !isNeeded ? comparison : null;
+    }
+
+    private static bool KeepsOtherData(VolumeRole role, DateTimeOffset? lastTaskStart) => role.FormerCopies.Any(copy =>
+        copy.Kind == FormerCopyKind.Diverged && copy.LastTaskStart == lastTaskStart
+        && !(role.Record.Origin.LostNothing && role.Record.Origin.From == role.Node && copy.Epoch == role.Record.Epoch - 1));
 
     /// <summary>The step for the sources of moves that the node keeps. Null: it has none, and no role either.</summary>
     internal static VolumeStep? ExpireSources(VolumeFacts facts)

@@ -18,6 +18,10 @@ internal interface ICopyEngine
 
     Task<string?> FindDamageAsync(Replica replica, CancellationToken stop);
 
+    string? FindFingerprint(Replica replica);
+
+    Task<bool> IsEqualAsync(VolumeContext volume, CopyComparison comparison, CancellationToken stop);
+
     Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop);
 }
 
@@ -40,6 +44,12 @@ internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
         replica.ScrubAsync(bytesPerSecond, isAwaited, time, stop);
 
     public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => replica.FindDamageAsync(stop);
+
+    public string? FindFingerprint(Replica replica) => TreeFingerprint.Find(replica);
+
+    public Task<bool> IsEqualAsync(VolumeContext volume, CopyComparison comparison, CancellationToken stop) => TreeFingerprint.MatchesAsync(
+        volume.Services.Store.MountpointOf(comparison.Name), Path.Combine(volume.Folder.CreateWork(), "comparison"), comparison.Fingerprint,
+        comparison.SnapshotTime, stop);
 
     public Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop) => volume.Services.Store.SizeAsync(volume.Name, stop);
 }

@@ -15,6 +15,9 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(42, LogLevel.Information, "Deleted volume {KeptAs}, the source of a move of volume {Name}")]
     public static partial void SourceDeleted(this ILogger log, string name, string keptAs);
 
+    [LoggerMessage(59, LogLevel.Information, "Deleted volume {KeptAs}: the failover of volume {Name} has lost none of its writes")]
+    public static partial void EqualCopyDeleted(this ILogger log, string name, string keptAs);
+
     [LoggerMessage(43, LogLevel.Warning, "Killing container {Container}: its volume {Name} is being moved or replaced")]
     public static partial void KillingContainer(this ILogger log, string name, string container);
 

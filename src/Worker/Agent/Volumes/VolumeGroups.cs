@@ -17,12 +17,16 @@ internal sealed class VolumeGroups(TimeProvider time)
     /// <summary>Signalled when the groups or their records have changed, among other times.</summary>
     internal AsyncSignal Changed => changed;
 
+    /// <summary>All of the node's roles, not only those of a primary.</summary>
+    internal IReadOnlyList<VolumeRole> Roles { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = [];
+
     /// <summary>Takes all of the node's roles. Call it before their loops get them.</summary>
     internal void Assign(IEnumerable<VolumeRole> roles)
     {
+        Roles = [.. roles];
         lock (guard)
         {
-            groups = GroupPlan.Partition([.. roles.Where(role => role.IsPrimary).Select(role => role.Record)]);
+            groups = GroupPlan.Partition([.. Roles.Where(role => role.IsPrimary).Select(role => role.Record)]);
             foreach (var copy in copies.Where(copy => copy.IsOpen))
             {
                 if (!copy.Volumes.SequenceEqual(CopiedWith(copy.Volumes[0], copy.Node, copy.Kind), StringComparer.Ordinal))
@@ -82,7 +86,7 @@ internal sealed class VolumeGroups(TimeProvider time)
         {
             var isNew = promotions.GetValueOrDefault(record.Name)?.Copy != own;
             promotions[record.Name] = new(volume, own);
-            var members = GroupOf(record.Name).Where(other => other.Origin == record.Origin)
+            var members = GroupOf(record.Name).Where(other => other.Origin with { From = record.Origin.From } == record.Origin)
                 .Select(other => promotions.GetValueOrDefault(other.Name) is { } known && known.Copy.Epoch == other.Epoch ? known : null)
                 .ToList();
             if (isNew)

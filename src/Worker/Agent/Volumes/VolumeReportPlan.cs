@@ -20,11 +20,14 @@ internal static class VolumeReportPlan
             Status = role.IsPrimary && !facts.IsRemoved ? Status(facts, record, step.Error, observed ?? new()) : null,
             FormerCopies = step.Action == VolumeStepKind.None ? ChangedCopies(facts, role) : null,
             StoppedNodes = ChangedStops(facts, role),
+            HasEqualCopy = !record.Origin.LostNothing && FormerCopyPlan.FindFailedOver(role, facts.Kept)?.Volume.Kept!.IsEqual == true,
             Restore = record.Restore is { IsDownloading: true } restore && (facts.IsDownloaded || facts.DownloadError is not null)
                 ? restore with { IsDownloaded = facts.IsDownloaded, Error = facts.DownloadError }
                 : null,
         };
-        return report is { Status: null, FormerCopies: null, Restore: null, StoppedNodes: null, IsRemoved: false } ? null : report;
+        return report is { Status: null, FormerCopies: null, Restore: null, StoppedNodes: null, IsRemoved: false, HasEqualCopy: false }
+            ? null
+            : report;
     }
 
     /// <summary>The part of a report that the leader or an operator waits for.</summary>
@@ -54,7 +57,7 @@ internal static class VolumeReportPlan
         return known with
         {
             ActiveEpoch = record.Epoch, BeganEmpty = owner.BeganEmpty, DataFrom = owner.UnchangedUntil ?? owner.DataFrom,
-            TakenOverAt = owner.TakenOverAt, Damage = owner.Damage, Error = error,
+            TakenOverAt = owner.TakenOverAt, Damage = owner.Damage, Fingerprint = owner.Fingerprint, Error = error,
             SizeBytes = observed.SizeBytes ?? (facts.Local.IsEmpty ? 0 : known.SizeBytes),
             Move = observed.Move?.Number == record.Move?.Number ? observed.Move : null,
             Standbys =

@@ -112,7 +112,9 @@ internal sealed class VolumeRunner : IVolumeGuard
     {
         var failures = 0;
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var beside = Task.WhenAll(new ReplicaScrubber(volume, Receiver).RunAsync(ends.Token), downloader.RunAsync(ends.Token));
+        var beside = Task.WhenAll(
+            new ReplicaScrubber(volume, Receiver).RunAsync(ends.Token), downloader.RunAsync(ends.Token),
+            new FormerCopyComparer(volume).RunAsync(ends.Token));
         try
         {
             while (true)

@@ -145,7 +145,8 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         var next = NewVolume(
             facts, isFailover ? mark.SnapshotTime : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
         var until = isFailover ? receiver.FindUnchangedUntil(mark) : null;
-        folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage, UnchangedUntil = until } });
+        var fingerprint = isFailover && damage is null ? services.Engine.FindFingerprint(folder.Replica) : null;
+        folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage, UnchangedUntil = until, Fingerprint = fingerprint } });
     }
 
     private static VolumeState WithRole(VolumeState state, VolumeRole role)

@@ -35,9 +35,13 @@ internal static class KeptVolumePlan
             volume.Labels.Where(label => label.Key == PathMounts.PlacementLabel), StringComparer.Ordinal)
         {
             [VolumeCopyNames.KeptLabel] = copy.Volume,
-            [ReasonLabel] = copy.Kind == FormerCopyKind.Source
-                ? $"the data has moved to another node; orch deletes this copy within {SourceRetention.TotalHours:0} hours"
-                : "it may have writes that no other copy has; orch never deletes it",
+            [ReasonLabel] = copy switch
+            {
+                { Kind: FormerCopyKind.Source } =>
+                    $"the data has moved to another node; orch deletes this copy within {SourceRetention.TotalHours:0} hours",
+                { IsEqual: true } => "the failover has lost none of its writes; orch deletes it with the other former copies of its group",
+                _ => "it may have writes that no other copy has; orch never deletes it",
+            },
         },
     };
 }

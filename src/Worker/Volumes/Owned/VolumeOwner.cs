@@ -27,6 +27,9 @@ internal sealed record VolumeOwner(string Id, ulong Epoch)
     /// <summary>See <see cref="VolumeStatus.Damage"/>.</summary>
     public string? Damage { get; init; }
 
+    /// <summary>See <see cref="VolumeStatus.Fingerprint"/>.</summary>
+    public string? Fingerprint { get; init; }
+
     internal bool IsOf(OwnedVolume record) => Id == record.Id && Epoch == record.Epoch;
 }
 
@@ -44,6 +47,9 @@ internal sealed record KeptCopy(string Volume, string Id, ulong Epoch, FormerCop
 {
     /// <summary>For the source of a move: the time at which this node learnt that the next epoch is active.</summary>
     public DateTimeOffset? ReplacedAt { get; init; }
+
+    /// <summary>After a failover: whether it equals the copy that has taken over. Null: it has not been compared.</summary>
+    public bool? IsEqual { get; init; }
 }
 
 /// <summary>The local volume with an owned volume's name.</summary>

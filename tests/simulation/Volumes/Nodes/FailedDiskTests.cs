@@ -29,7 +29,8 @@ public sealed class FailedDiskTests : IDisposable
         db.Lab.RunFor(TimeSpan.FromSeconds(20));
         db.Rest();
         db.CheckDisks();
-        Assert.Equal((null, "data.diverged-1"), (Status.DataRootFailedAt, db.Volume.FormerCopies.Single().KeptAs));
+        Assert.Null(Status.DataRootFailedAt);
+        Assert.True(db.Volume is { Origin.LostNothing: true, FormerCopies: [] }, "the disk has failed right after a copy");
     }
 
     [Theory]

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
@@ -58,7 +60,14 @@ internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) :
 
     public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => Task.FromResult<string?>(null);
 
+    public string? FindFingerprint(Replica replica) => Fingerprint(replica.Folder.Data);
+
+    public Task<bool> IsEqualAsync(VolumeContext volume, CopyComparison comparison, CancellationToken stop) =>
+        Task.FromResult(Fingerprint(volume.Services.Store.MountpointOf(comparison.Name)) == comparison.Fingerprint);
+
     public Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop) => Task.FromResult(0L);
+
+    private static string Fingerprint(string folder) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Rows.Read(folder))));
 
     private sealed record Copy(CopyMark Mark, string Rows);
 }

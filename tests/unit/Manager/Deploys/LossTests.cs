@@ -84,6 +84,16 @@ public sealed class LossTests
     }
 
     [Fact]
+    public async Task The_event_of_a_volume_that_was_left_ends_when_it_is_mounted_again()
+    {
+        await scene.RunAsync(FileScene.Read(Base));
+        await scene.RunAsync(FileScene.Read(Base, "services: {db: !reset null}") with { Prune = true });
+        Assert.Equal(["VolumeUnmounted"], scene.Events);
+        await scene.RunAsync(FileScene.Read(Base));
+        Assert.Empty(scene.Events);
+    }
+
+    [Fact]
     public async Task A_person_is_asked_first_and_the_consent_leaves_no_event()
     {
         await scene.RunAsync(FileScene.Read(Base, Copies));

@@ -1,6 +1,9 @@
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Problems;
 
@@ -130,6 +133,91 @@ public sealed class CauseTests
         scene.Register(3, skew);
         scene.RunFor(100);
         Assert.Equal(("LeaderClockSkew", "host-1"), scene.Problems.Select(problem => (problem.Code, problem.Subject)).Single());
+    }
+
+    [Theory]
+    [InlineData("1>2 1>3 2>1 2>3 3>1 3>2", "host-1")]
+    [InlineData("1>3 2>3 3>1 3>2", "host-3")]
+    public void One_closed_port_is_one_problem_of_the_node_that_reaches_the_fewest(string paths, string subject)
+    {
+        var scene = CloseTunnels(paths);
+        Assert.Equal(("TunnelDown", subject), scene.Problems.Select(problem => (problem.Code, problem.Subject)).Single());
+        Assert.Equal(paths.Split(' ').Length, scene.Node.Problems.Report().Problems.Count);
+        Assert.Single(scene.Lines);
+    }
+
+    [Fact]
+    public void A_hosts_firewall_is_the_cause_of_the_tunnels_that_it_drops()
+    {
+        var scene = CloseTunnels("1>3 2>3");
+        scene.Register(3, new NodeCondition { Type = ConditionTypes.FirewallBlocks, Subject = "4789/udp", Message = "open it" });
+        Assert.Equal(["FirewallBlocks"], scene.Codes);
+    }
+
+    [Fact]
+    public void A_fault_of_one_hosts_own_tunnels_stands_alone()
+    {
+        var scene = CloseTunnels("1>2 2>1");
+        scene.Register(3, new NodeCondition { Type = ConditionTypes.TunnelDown, Subject = "ipv6", Message = "no IPv6" });
+        Assert.Equal(["host-1", "host-3"], scene.Problems.Select(problem => problem.Subject));
+    }
+
+    [Theory]
+    [InlineData("wrong password", 1)]
+    [InlineData("the dump has failed", 2)]
+    public void Backups_that_fail_with_one_error_in_one_repository_are_one_problem(string second, int count)
+    {
+        var scene = new ProblemScene();
+        Faults.Deploy(scene, "orch.backup.to=/backups,orch.backup.password=password");
+        var (state, first) = (scene.Scene.State, scene.Scene.State.Volumes["data"]);
+        OwnedVolume Failing(string name, string error) =>
+            first with { Name = name, Status = first.Status with { Backup = new() { Error = $"back up {name}: {error}" } } };
+        scene.Node.Current = state with
+        {
+            Volumes = state.Volumes.SetItem("data", Failing("data", "wrong password")).SetItem("files", Failing("files", second)),
+        };
+        Assert.Equal(count, scene.Codes.Count(code => code == "BackupFailed"));
+    }
+
+    [Fact]
+    public void Vanished_data_is_the_cause_of_the_tasks_that_cannot_mount_it()
+    {
+        var scene = new ProblemScene();
+        Faults.Deploy(scene, "orch.copies=0");
+        Faults.Report(scene, status => status with { ActiveEpoch = 0, Error = "its data has vanished" });
+        scene.RunFor(100, () => scene.Scene.Tasks.Where(task => task.IsServing).ToList().ForEach(
+            task => scene.Scene.Report(task, new() { State = TaskState.Failed, Err = "mount: it is missing" }, ApplyRules.Newest)));
+        Assert.Equal(["VolumeNotInPlace"], scene.Codes);
+    }
+
+    [Fact]
+    public void A_blocked_failover_keeps_its_warning_below_its_node()
+    {
+        var scene = new ProblemScene(nodes: 3);
+        Faults.Deploy(scene, "orch.copies=1");
+        var standby = scene.Scene.State.Volumes["data"].Standbys.Single();
+        Faults.Report(scene, status => status with { Standbys = [new() { Node = standby, Epoch = 1, SnapshotTime = scene.Scene.Now }] });
+        scene.Lose(new("node-1"));
+        var (state, node) = (scene.Scene.State, scene.Scene.State.Nodes[new("node-1")]);
+        var suspended = node with { Status = node.Status with { Stop = new() { FailoverSuspendedAt = scene.Scene.Now } } };
+        scene.Node.Current = state with { Nodes = state.Nodes.SetItem(node.Id, suspended) };
+
+        var line = Assert.Single(Assert.Single(scene.Problems).Effects!, effect => effect.Contains("promote", StringComparison.Ordinal));
+        Assert.Matches("switch that host off before a promotion.*bring the node back, or .*orch volume promote data", line);
+    }
+
+    /// <param name="paths">As <c>1>2</c>: node 1 gets no reply from node 2.</param>
+    private static ProblemScene CloseTunnels(string paths)
+    {
+        var scene = new ProblemScene(nodes: 3);
+        foreach (var from in paths.Split(' ').GroupBy(path => path[0] - '0'))
+        {
+            scene.Register(
+                from.Key, [.. from.Select(path => new NodeCondition { Type = ConditionTypes.TunnelDown, Subject = $"10.0.0.{path[2]}" })]);
+        }
+
+        scene.RunFor(100);
+        return scene;
     }
 
     private static ProblemScene CrashWithDatabase(string variable)

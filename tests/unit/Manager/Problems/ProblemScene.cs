@@ -71,7 +71,7 @@ internal sealed class ProblemScene
         Node.Current = instead ?? Scene.State;
         var report = Node.Problems.Report();
         (var alerts, timers) = AlertLoop.IsOn(report.State) ? AlertPlan.Plan(report, timers, Scene.Now - Scene.Start) : (null, timers);
-        foreach (var command in new Command?[] { ProblemRecordPlan.Plan(report), alerts }.OfType<Command>())
+        foreach (var command in new Command?[] { alerts, ProblemRecordPlan.Plan(report, alerts, timers) }.OfType<Command>())
             Do(command);
     }
 

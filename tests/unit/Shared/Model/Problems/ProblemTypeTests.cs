@@ -22,6 +22,15 @@ public sealed partial class ProblemTypeTests
     }
 
     [Fact]
+    public void A_remedy_that_gives_data_up_is_marked_and_follows_the_safe_ones() => Assert.All(ProblemTypes.All, type =>
+    {
+        (string, object?)[] all = [.. Name().Matches(type.Remedies).Select(name => (name.Groups[1].Value, (object?)"x"))];
+        var shown = type.On(new("volume", "id", "name"), all).Rendered();
+        Assert.Equal(shown.Remedies.SkipWhile(remedy => !ProblemType.IsDestructive(remedy)), shown.DestructiveRemedies ?? []);
+        Assert.False(shown.Remedies is [var first, ..] && ProblemType.IsDestructive(first));
+    });
+
+    [Fact]
     public void An_argument_stays_text_in_a_sentence_and_in_a_command()
     {
         var type =

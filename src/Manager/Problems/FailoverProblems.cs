@@ -1,0 +1,104 @@
+using System.Globalization;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+
+namespace Orchestrator.Manager.Problems;
+
+/// <summary>Makes one problem of the writes that the volumes of one node have lost. It ends with the last of those losses.</summary>
+internal static class FailoverProblems
+{
+    /// <summary>An announcement waits so long for a failover that is under way, so that one message has its outcome.</summary>
+    internal static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(45);
+
+    /// <summary>Limits the tasks that are read of the former node.</summary>
+    private const int MaxRead = 500;
+
+    /// <param name="open">The problems that are not acknowledged.</param>
+    /// <returns>Those problems and the failovers. The problem of a node that is still away says whether its services run.</returns>
+    internal static List<ClusterProblem> AddTo(ClusterState state, List<ClusterProblem> open)
+    {
+        var losses = open.Where(problem => problem.Type == VolumeWritesLost && problem.SilencedUntil is null)
+            .GroupBy(loss => loss.Argument("former") ?? "", StringComparer.Ordinal).Where(same => same.Key.Length > 0);
+        var failovers = losses.Select(same => Describe(state, new(same.Key), [.. same], open)).ToList();
+        return [.. open.Select(problem => WithOutcome(problem, failovers)), .. failovers];
+    }
+
+    /// <summary>Whether the problem is about a node whose volumes are failing over, or whose services have not started again yet.</summary>
+    internal static bool IsUnderWay(ClusterState state, ClusterProblem problem)
+    {
+        if (!problem.Type.Breaks.HasFlag(Resources.Host) && problem.Type != NodeFailedOver)
+            return false;
+        var node = new NodeId(problem.SubjectId);
+        return state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Any(volume => IsLeaving(state, volume, node));
+    }
+
+    private static bool IsLeaving(ClusterState state, OwnedVolume volume, NodeId node)
+    {
+        if (volume.Primary == node)
+            return VolumeReasons.FindLoss(state, volume) is { Code: nameof(VolumeFailoverWaits) } waits && waits.Argument("idle") is null;
+        var hasFailedOver = volume.Origin.From == node || volume.HasFailedOverFrom(node);
+        return hasFailedOver && (!volume.IsActive || volume.Tasks(state).Any(task => task is { IsLive: true, IsServing: false }));
+    }
+
+    private static ClusterProblem WithOutcome(ClusterProblem problem, List<ClusterProblem> failovers)
+    {
+        var isRecovered = problem.Type == NodeDown && failovers.Exists(
+            one => one.SubjectId == problem.SubjectId && one.Argument("recovered") is not null && !(one.Since < problem.Since));
+        if (!isRecovered)
+            return problem;
+        var arguments = new Dictionary<string, string>(problem.Arguments, StringComparer.Ordinal) { ["recovered"] = "true" };
+        return problem with { Arguments = arguments };
+    }
+
+    private static ClusterProblem Describe(ClusterState state, NodeId node, List<ClusterProblem> losses, List<ClusterProblem> open)
+    {
+        var (from, until) = (losses.Min(loss => TimeOf(loss, "from")), losses.Max(loss => TimeOf(loss, "until")));
+        var services = ListServices(state, node, losses, from, until);
+        var serving = services.FindAll(service => service.ServiceStatus!.RunningTasks > 0);
+        var unserved = services.FindAll(OutageProblems.HasNoServingTask);
+        var kept = open.Where(copy => copy.Type == VolumeDiverged && copy.Argument("node") == losses[0].Argument("node"))
+            .Where(copy => losses.Exists(loss => loss.SubjectId == copy.SubjectId && loss.Argument("epoch") == copy.Argument("epoch")));
+        var volumes = losses.Select(loss => loss.Subject).Distinct(StringComparer.Ordinal).ToList();
+        var problem = NodeFailedOver.On(
+            new(ProblemSubject.Node, node.Value, losses[0].Argument("node") ?? node.Value),
+            ("serving", Join(serving.Select(service => service.Spec.Name))),
+            ("unserved", Join(unserved.Select(service => service.Spec.Name))),
+            ("recovered", serving.Count > 0 && unserved.Count == 0), ("from", from), ("until", until), ("volumes", Join(volumes)),
+            ("many", volumes.Count > 1), ("kept", Join(kept.Select(copy => copy.Argument("kept")).OfType<string>())),
+            ("snapshot", losses.Exists(loss => loss.Argument("snapshot") is not null)));
+
+        // Its record says that it was announced. Only a later loss changes its start, and is announced again.
+        var announced = state.ProblemRecords.GetValueOrDefault(problem.Key)?.Problem?.Since;
+        return problem with
+        {
+            Since = losses.Select(loss => loss.Since).Append(announced).Max(),
+            Severity = unserved.Count > 0 ? ProblemSeverity.Critical : problem.Severity,
+        };
+    }
+
+    /// <summary>The services that use the volumes, or had a replica on the node when it was lost. They come with their counts.</summary>
+    private static List<Service> ListServices(
+        ClusterState state, NodeId node, List<ClusterProblem> losses, DateTimeOffset from, DateTimeOffset until)
+    {
+        var users = losses.SelectMany(loss => state.Volumes.GetValueOrDefault(loss.SubjectId)?.Users ?? []).Select(user => user.ServiceId);
+        var displaced = state.Tasks.OnNode(node).Take(MaxRead)
+            .Where(task => task.RunningSince < until && (!task.Status.State.IsTerminal() || task.UpdatedAt >= from));
+        var statuses = new ServiceStatuses(state);
+        return
+        [
+            .. users.Concat(displaced.Select(task => task.ServiceId)).Distinct().Select(state.Services.GetValueOrDefault).OfType<Service>()
+                .Where(service => service is { PendingDelete: false, Spec.Mode: { IsJob: false, IsGlobal: false } })
+                .Select(service => service with { ServiceStatus = statuses.For(service) }),
+        ];
+    }
+
+    private static DateTimeOffset TimeOf(ClusterProblem loss, string argument) =>
+        DateTimeOffset.Parse(loss.Arguments[argument], CultureInfo.InvariantCulture);
+
+    private static string Join(IEnumerable<string> names) => OnlyCopyText.Join([.. names.Order(StringComparer.Ordinal)]);
+}

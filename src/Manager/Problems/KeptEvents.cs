@@ -1,0 +1,34 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Problems;
+
+/// <summary>An event outlasts its evidence, until it is acknowledged, its volume is removed, or it is seen to be undone.</summary>
+internal static class KeptEvents
+{
+    internal static IEnumerable<ClusterProblem> List(ClusterState state) => state.ProblemRecords.Values
+        .Where(record => !record.IsAcknowledged).Select(record => record.Problem).OfType<ClusterProblem>()
+        .Where(kept => kept.Type.IsEvent && (kept.Type.IsLoss || state.Volumes.ContainsKey(kept.SubjectId)) && !IsUndone(state, kept));
+
+    private static bool IsUndone(ClusterState state, ClusterProblem kept) => kept.Code switch
+    {
+        nameof(ProblemTypes.VolumeWritesLost) =>
+            state.Volumes[kept.SubjectId].Origin is { LostNothing: true } origin && origin.FencedAt == kept.Since,
+        nameof(ProblemTypes.VolumeUnmounted) => !IsChanging(state, kept.Stack) && ListUsers(state, kept).Any(user => Mounts(user, kept)),
+        _ => false,
+    };
+
+    /// <summary>A deploy records its losses at its start, and may change its services only after a migration.</summary>
+    private static bool IsChanging(ClusterState state, string? stack) =>
+        state.Deploys.GetValueOrDefault(stack ?? "") is { Status.HasEnded: false };
+
+    /// <summary>The index has no name that is a template, so the services of the stack are read too.</summary>
+    private static IEnumerable<Service> ListUsers(ClusterState state, ClusterProblem loss) =>
+        state.ServiceIndex.References.Mounting(loss.Subject).Select(use => state.Services.GetValueOrDefault(use.Service)).OfType<Service>()
+            .Concat(state.ServiceIndex.InStack(loss.Stack ?? ""));
+
+    private static bool Mounts(Service service, ClusterProblem loss) => service is { IsPruned: false, PendingDelete: false }
+        && VolumeMounts.All(service.Spec.TaskTemplate).Any(mount => mount.Source == loss.Subject);
+}

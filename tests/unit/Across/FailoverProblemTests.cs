@@ -1,0 +1,134 @@
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Unit.Manager.Problems;
+
+namespace Orchestrator.Tests.Unit.Across;
+
+/// <summary>A failover is one problem, from the loss of its node to its acknowledgement.</summary>
+public sealed class FailoverProblemTests
+{
+    private static readonly NodeId Lost = new("node-1");
+
+    private readonly ProblemScene scene = new(nodes: 3);
+
+    private IEnumerable<string> All => scene.Node.Problems.Report().Problems.Select(one => $"{one.SeverityWord} {one.Code}").Order();
+
+    [Fact]
+    public async Task Its_command_ends_it_with_its_lost_writes_and_leaves_the_former_copy_as_a_notice()
+    {
+        FailOver();
+        ComeBack();
+        Assert.Equal(["effect VolumeDiverged", "effect VolumeWritesLost", "warning NodeFailedOver"], All);
+        await using var engine = await scene.ServeAsync();
+        var listed = (await engine.RunAsync("problems")).Out;
+        Assert.Contains("the failover has brought back web; the writes between ", listed, StringComparison.Ordinal);
+
+        Assert.Equal(0, (await engine.RunAsync(listed.Split("$ orch ")[1].Trim().Split(' '))).Code);
+        scene.Scene.Advance(30 * 86_400);
+        scene.ChangeLeader();
+        scene.Obey();
+        Assert.Equal(0, (await engine.RunAsync("problems")).Code);
+        Assert.Equal(["notice VolumeDiverged"], All);
+        Assert.Equal(2, scene.Sent.Count);
+
+        Report(new() { Name = "", Id = "", Epoch = 0, FormerCopies = [] });
+        scene.Obey(10);
+        Assert.Empty(scene.Scene.State.ProblemRecords.Keys);
+    }
+
+    [Fact]
+    public async Task An_acknowledgement_during_the_absence_holds_after_the_return()
+    {
+        FailOver();
+        Assert.Equal(204, (await scene.SendAsync("POST", "/orch/problems/ack", "{'Code':'NodeFailedOver','Subject':'host-1'}")).Status);
+        scene.Obey();
+        Assert.Equal(["NodeDown"], scene.Codes);
+        ComeBack();
+        Assert.Empty(scene.Codes);
+    }
+
+    [Fact]
+    public void A_failover_after_the_alert_of_its_node_is_announced_once_by_any_leader()
+    {
+        FailOver(labels: ",orch.failover.after=5m", seconds: 400);
+        scene.ChangeLeader();
+        scene.Obey(120);
+        Assert.Equal(["critical: node host-1 is down", "event: node host-1 has failed over, and its services run again"], scene.Lines);
+    }
+
+    [Fact]
+    public void It_is_critical_only_while_one_of_its_services_is_down()
+    {
+        FailOver();
+        ComeBack();
+        scene.RunFor(100, scene.Failing(_ => true));
+        var failover = scene.Problems.Single(problem => problem.Code == "NodeFailedOver").Rendered();
+        Assert.Equal(ProblemSeverity.Critical, failover.Severity);
+        Assert.StartsWith("no replica of web serves; ", failover.Message, StringComparison.Ordinal);
+        scene.Obey(400);
+        Assert.Equal(ProblemSeverity.Warning, Assert.Single(scene.Problems).Severity);
+    }
+
+    [Fact]
+    public void A_later_absence_of_the_node_is_another_problem_with_its_own_alert()
+    {
+        FailOver();
+        ComeBack();
+        scene.Lose(Lost);
+        scene.Obey(120);
+        Assert.Equal(["NodeDown", "NodeFailedOver"], scene.Codes.Order());
+        Assert.Equal("warning: node host-1 is down", scene.Lines.Last());
+    }
+
+    [Fact]
+    public async Task A_silence_of_the_node_hides_no_lost_writes()
+    {
+        await scene.SendAsync("POST", "/orch/problems/silence", "{'Code':'NodeDown','Subject':'host-1','For':3600000000000}");
+        FailOver();
+        Assert.Equal(["NodeFailedOver"], scene.Codes);
+        Assert.StartsWith("event: node host-1 has failed over", Assert.Single(scene.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_the_former_primary_can_say_that_nothing_was_lost()
+    {
+        FailOver();
+        ComeBack();
+        Report(new() { Name = "", Id = "", Epoch = 0, HasEqualCopy = true }, scene.Scene.State.Volumes["data"].Standbys[0]);
+        Assert.Equal(["NodeFailedOver"], scene.Codes);
+        Report(new() { Name = "", Id = "", Epoch = 0, HasEqualCopy = true });
+        Assert.Empty(All);
+    }
+
+    private void FailOver(string labels = "", int seconds = 120)
+    {
+        Faults.Deploy(scene, $"orch.copies=1{labels}");
+        var (copiedAt, standby) = (scene.Scene.Now, scene.Scene.State.Volumes["data"].Standbys.Single());
+        Faults.Report(scene, status => status with { Standbys = [new() { Node = standby, Epoch = 1, SnapshotTime = copiedAt }] });
+        scene.Lose(Lost);
+        scene.RunFor(seconds, () =>
+        {
+            scene.Scene.Obey();
+            if (scene.Scene.State.Volumes["data"] is { Epoch: 2, IsActive: true, Status.DataFrom: null })
+                Faults.Report(scene, status => status with { DataFrom = copiedAt });
+        });
+        Assert.Equal(standby, scene.Scene.State.Volumes["data"].Primary);
+    }
+
+    private void ComeBack()
+    {
+        scene.Register(1);
+        var copy = scene.Scene.State.Volumes["data"].FormerCopies.Single();
+        Report(new() { Name = "", Id = "", Epoch = 0, FormerCopies = [copy with { KeptAs = "data.diverged-1" }] });
+        scene.Obey(120);
+    }
+
+    private void Report(VolumeReport report, NodeId? node = null)
+    {
+        var volume = scene.Scene.State.Volumes["data"];
+        var addressed = report with { Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch };
+        scene.Do(new ReportVolumes([new(node ?? Lost, addressed)]) { At = scene.Scene.Now });
+    }
+}
