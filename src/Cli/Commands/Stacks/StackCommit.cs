@@ -18,7 +18,9 @@ internal static class StackCommit
         if ((FromVariable(call.Shell) ?? FromCheckout(call.Shell, folder)) is not { } commit)
             return null;
         var daemon = await call.Client.GetAsync<VersionReply>("/version", stop);
-        return Version.TryParse(daemon.Version, out var release) && release >= ClusterCapabilities.GitCommits.Release ? commit : null;
+        if (!Version.TryParse(daemon.Version, out var release) || release < ClusterCapabilities.GitCommits.Release)
+            return null;
+        return release >= ClusterCapabilities.CommitSubjects.Release ? commit.WithSubject(ReadSubject(call.Shell, folder, commit)) : commit;
     }
 
     /// <summary>Reads the output of <c>git status --porcelain=v2 --branch</c>. Null: the checkout has no commit.</summary>
@@ -35,6 +37,10 @@ internal static class StackCommit
         var id when GitCommit.IsValidId(id) => new(id),
         var other => throw new CommandException($"{GitCommit.Variable} is '{other}': expected {GitCommit.Syntax}"),
     };
+
+    private static string? ReadSubject(Shell shell, string folder, GitCommit commit) => shell.FindProgram("git") is { } git
+        ? LocalProgram.Ask(git, ["log", "-1", "--no-show-signature", "--format=%s", commit.Id, "--"], folder)?.Trim()
+        : null;
 
     private static GitCommit? FromCheckout(Shell shell, string folder)
     {

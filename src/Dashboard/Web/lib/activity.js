@@ -30,6 +30,15 @@ export function followActivity({ signal }, limit) {
     }, { every: 10_000, signal, isWanted: () => live.isKnown && mayReadCluster() });
 }
 
+/** Polls the newest builds of the audit trail: [{ at, by, name }]. */
+export const followBuilds = ({ signal }, limit) => poll(async () => {
+    const builds = [];
+    for await (const { Type, Action, Actor, timeNano } of lines(await open('GET', '/api/orch/audit', { signal })))
+        if (Type === 'image' && Action === 'build')
+            builds.push({ at: Math.floor(timeNano / 1e6), by: Actor.Attributes.by, name: Actor.Attributes.name });
+    return builds.reverse().slice(0, limit);
+}, { every: 10_000, signal, isWanted: () => live.isKnown && mayReadCluster() });
+
 /** The manager is too old for histories, the service has just been removed, or the role may not read it. */
 const withoutHistory = failure => [403, 404].includes(failure.status) ? [] : Promise.reject(failure);
 

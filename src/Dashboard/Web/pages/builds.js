@@ -1,5 +1,6 @@
-// The watched branches, each with its last build. src/Shared/Model/BuildWatch.cs describes the configs that hold them.
+// The recent builds, and the watched branches. src/Shared/Model/BuildWatch.cs describes the configs that hold them.
 import { encodeData } from '../actions/payload.js';
+import { followBuilds } from '../lib/activity.js';
 import { get, post, remove } from '../lib/api.js';
 import { poll } from '../lib/poll.js';
 import { isRedacted, mayAdminister } from '../lib/session.js';
@@ -10,28 +11,38 @@ import { capitalized } from '../lib/words.js';
 import { act, ask, field } from '../parts/dialog.js';
 import { facts } from '../parts/facts.js';
 import { button, card, errorNote, head, stackLink, tag } from '../parts/layout.js';
+import { table } from '../parts/table.js';
 import { time } from '../parts/time.js';
 
 const [namePrefix, labelPrefix] = ['watch-', 'orch.watch.'];
+const maxBuilds = 30;
 
 export const title = 'Builds';
 
 export function open(view) {
     const query = { filters: { label: [`${labelPrefix}tag`] } };
     const configs = poll(() => get('/configs', { query, signal: view.signal }), { every: 2_000, signal: view.signal });
+    const builds = followBuilds(view, maxBuilds);
     view.show(() => {
         const watches = configs.value?.filter(config => config.Spec.Name.startsWith(namePrefix)).map(watchOf);
         return [
             head({
-                title, about: 'The leading manager builds a watched branch whenever it moves, and can deploy its stack file.',
+                title, about: 'A deploy builds the images of its file. The leading manager builds a watched branch whenever it moves.',
                 actions: [mayAdminister() && button('Watch a branch', create)],
             }),
-            errorNote(configs.error),
+            errorNote(configs.error ?? builds.error),
+            builds.value && card('Recent builds', null, buildTable(builds.value)),
             watches?.length === 0 && h('p.empty', 'No branch is watched.'),
             watches?.sort((a, b) => a.name.localeCompare(b.name)).map(watchCard),
         ];
     });
 }
+
+const buildTable = builds => table('builds', builds, [
+    { name: 'Image', show: ({ name }) => name ? h('code', name) : 'Without a name' },
+    { name: 'By', show: ({ by }) => by.replace(/^user:/, '') },
+    { name: 'Started', class: 'end', show: ({ at }) => time(new Date(at).toISOString()) },
+], { key: ({ at, name }) => `${at} ${name}`, label: 'Recent builds', empty: 'No build is on record.' });
 
 const decode = data => new TextDecoder().decode(Uint8Array.from(atob(data ?? ''), letter => letter.charCodeAt(0)));
 

@@ -2,7 +2,9 @@
 import { maskVariable } from '../lib/masking.js';
 import { describeSetting } from '../lib/versions.js';
 import { h } from '../lib/view.js';
+import { count } from '../lib/words.js';
 
+const maxSettings = 5;
 const actionWords = { created: 'added', updated: 'changed', removed: 'removed' };
 
 /** Two images without what says nothing: their digests if the names differ, and with `isBrief` a repository that they share. */
@@ -23,8 +25,19 @@ export function values({ field, action, ...setting }, isBrief = false) {
             after !== undefined && h('ins', after)];
 }
 
-export const settingList = settings => settings.length > 0
-    && h('dl.changes', settings.map(setting => h('div', h('dt', setting.field), h('dd', values(setting)))));
+const rows = settings => h('dl.changes', settings.map(setting => h('div', h('dt', setting.field), h('dd', values(setting)))));
+
+/** A long list shows its first settings that have values, and folds the others. */
+export function settingList(settings) {
+    if (settings.length <= maxSettings)
+        return settings.length > 0 && rows(settings);
+    const shown = settings.filter(setting => (setting.before ?? setting.after) !== undefined).slice(0, maxSettings - 1);
+    const folded = settings.filter(setting => !shown.includes(setting));
+    return [
+        shown.length > 0 && rows(shown),
+        h('details.folded', h('summary', count(folded.length, shown.length > 0 ? 'other setting' : 'setting')), rows(folded)),
+    ];
+}
 
 /** The `Changes` of a plan or of a version, each with its settings. */
 export const changeList = changes =>

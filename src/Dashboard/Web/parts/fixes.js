@@ -24,11 +24,11 @@ const onService = (label, run, find = () => true) => (problem, service) => {
     const found = service && mayChange(service) && find(service, problem);
     return found && { label, run: () => run(service, found) };
 };
-const onNode = (label, run, isRisky) => ({ SubjectID: id }) =>
-    live.nodes.has(id) && mayAdminister() && { label, isRisky, run: () => run(live.nodes.get(id)) };
-const onVolume = (label, run, isRisky) => ({ Subject: name }) => {
+const onNode = (label, run) => ({ SubjectID: id }) =>
+    live.nodes.has(id) && mayAdminister() && { label, run: () => run(live.nodes.get(id)) };
+const onVolume = (label, run) => ({ Subject: name }) => {
     const row = status.volumes.value?.find(one => one.Volume.Name === name);
-    return row && mayAdminister() && { label, isRisky, run: () => run(row) };
+    return row && mayAdminister() && { label, run: () => run(row) };
 };
 
 /** The problem's own route; for a problem of tasks, the route to a port on which they do not listen. */
@@ -61,16 +61,17 @@ const remedies = {
     certificate: onService('Replace certificate', (_, { Route: route }) => replaceCertificate(route),
         (service, { Subject: host }) => routesOf(service).find(({ Route: route }) => route.Host === host && route.Certificate)),
     drain: onNode('Drain', drain),
-    removeNode: onNode('Remove node', removeNode, true),
+    removeNode: onNode('Remove node', removeNode),
     backUpCluster: onNode('Back up now', backUpCluster),
+    acknowledge: problem => problem.Kind === 'node' && mayAdminister() && { label: 'Acknowledge', run: () => acknowledge(problem) },
     activate: () => {
         const node = [...live.nodes.values()].find(one => one.Status.State === 'ready' && one.Spec.Availability !== 'active');
         return node && mayAdminister() ? { label: `Activate ${nodeName(node.ID)}`, run: () => activate(node) } : remedies.nodes();
     },
     backUp: onVolume('Back up now', backUp),
-    restore: onVolume('Restore', restore, true),
+    restore: onVolume('Restore', restore),
     move: onVolume('Move', move),
-    abandon: onVolume('Abandon', abandon, true),
+    abandon: onVolume('Abandon', abandon),
     log: ({ Arguments: values }, service) => service
         && { label: 'Show logs', href: live.tasks.has(values?.task) ? taskPath(values.task) : servicePath(service.Spec.Name, 'logs') },
     versions: ({ Subject: name }) => ({ label: 'Show versions', href: servicePath(name, 'versions') }),
@@ -87,22 +88,32 @@ const remedies = {
     images: () => mayAdminister() && { label: 'Free disk space', href: '/images' },
 };
 
-/**
- * The first button is the main one if the problem needs a person, unless it gives something up. Links to the open page are left out, and
- * so are the remedies of later releases.
- */
-export function fixButtons(problem) {
+/** A manager before 0.14.0 does not say which remedies give data up. */
+const destructiveOf = problem => problem.DestructiveRemedies
+    ?? (problem.Remedies ?? []).filter(name => ['abandon', 'restore', 'removeNode'].includes(name));
+
+/** Links to the open page are left out, and so are the remedies of later releases. */
+function fixesOf(problem, names) {
     const service = serviceOf(problem);
-    const fixes = (problem.Remedies ?? []).map(name => remedies[name]?.(problem, service))
+    const fixes = names.map(name => remedies[name]?.(problem, service))
         .filter(fix => fix && fix.href !== location.pathname + location.search);
-    return [...new Map(fixes.map(fix => [fix.label, fix])).values()].slice(0, maxButtons).map(({ label, run, href, isRisky }, i) =>
-        h(href ? 'a.button' : 'button',
-            { key: label, class: isRisky ? 'risky' : i === 0 && needsPerson(problem) ? 'main' : null, href, onclick: run }, label));
+    return [...new Map(fixes.map(fix => [fix.label, fix])).values()];
 }
+
+/** The safe remedies. The first button is the main one if the problem needs a person. */
+export const fixButtons = problem => fixesOf(problem, (problem.Remedies ?? []).filter(name => !destructiveOf(problem).includes(name)))
+    .slice(0, maxButtons).map(({ label, run, href }, i) =>
+        h(href ? 'a.button' : 'button', { key: label, class: i === 0 && needsPerson(problem) ? 'main' : null, href, onclick: run }, label));
+
+/** The remedies that give data up. They stand below the problem's text, and never among its buttons. */
+export const lastResorts = problem => fixesOf(problem, destructiveOf(problem)).map(({ label, run }) => button(label, run, 'quiet last'));
 
 /** The button that makes a problem count as none, or count again. It is there however many remedies the problem has. */
 export function dismissButton(problem) {
-    const [label, run] = problem.IsPast || problem.Remedies?.includes('acknowledge') ? ['Acknowledge', acknowledge]
+    if (problem.Remedies?.[0] === 'acknowledge' && problem.Kind === 'node')
+        return null; // it is the main button
+    const isAcceptable = problem.Remedies?.includes('acknowledge') && problem.Severity !== 'notice';
+    const [label, run] = problem.IsPast || isAcceptable ? ['Acknowledge', acknowledge]
         : problem.SilencedUntil ? ['End silence', endSilence]
         : needsPerson(problem) ? ['Silence', silence] : [];
     return run && mayAdminister() && button(label, () => run(problem), 'quiet');

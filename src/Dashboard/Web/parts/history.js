@@ -22,9 +22,16 @@ const maxListedMarks = 30;
 const number = value => value.toLocaleString('en', { maximumFractionDigits: 1 });
 const latency = microseconds => microseconds >= 1e6 ? `${number(microseconds / 1e6)} s` : `${number(microseconds / 1e3)} ms`;
 
+/** The chosen length. Without a choice, a cluster that is younger than the default gets the shortest period that shows all its time. */
+function lengthOf(query) {
+    const age = (Date.now() - Math.min(...[...live.nodes.values()].map(node => Date.parse(node.CreatedAt)))) / 1000;
+    const [fitting] = periods.find(([seconds]) => age >= 0 && age <= seconds) ?? [defaultPeriod];
+    return Number(query.get('last') ?? Math.min(fitting, defaultPeriod));
+}
+
 /** { since, until } in seconds; `until` is undefined for a period that ends now. */
 const periodOf = query => query.has('until') ? { since: query.get('since'), until: query.get('until') }
-    : { since: Math.floor(Date.now() / 1000) - Number(query.get('last') ?? defaultPeriod) };
+    : { since: Math.floor(Date.now() / 1000) - lengthOf(query) };
 
 /**
  * Polls while the tab "history" is open, and returns a function that draws it. `subjects()` returns { service }, { route } or { node }.
@@ -61,7 +68,7 @@ export function followHistory(view, subjects, { logTab = 'logs' } = {}) {
 
 function tools(view, open, logTab) {
     const { since, until } = periodOf(view.query);
-    const chosen = until ? 'zoomed' : view.query.get('last') ?? String(defaultPeriod);
+    const chosen = until ? 'zoomed' : String(lengthOf(view.query));
     const period = `since=${since}&until=${until ?? Math.ceil(Date.now() / 1000)}`;
     const services = [findService(view.params.id), ...(status.routes.value ?? []).filter(row => row.Route.Host === view.params.id)
         .map(row => live.services.get(row.ServiceID))];

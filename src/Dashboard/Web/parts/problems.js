@@ -5,7 +5,7 @@ import { withTaskNames } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { capitalized } from '../lib/words.js';
 import { command } from './command.js';
-import { dismissButton, fixButtons } from './fixes.js';
+import { dismissButton, fixButtons, lastResorts } from './fixes.js';
 import { icon } from './icon.js';
 import { lastLines } from './lastlines.js';
 import { dotted } from './layout.js';
@@ -28,7 +28,7 @@ function row(problem, index) {
         times > 1 && `Failed ${times} times`,
         givenUp ? `It is not tried again: ${givenUp}` : nextAttempt && ['Next attempt ', due(nextAttempt)],
         silencedUntil && ['The silence ends ', due(silencedUntil)],
-        dismissButton(problem));
+        dismissButton(problem), ...lastResorts(problem));
     return h('li', { key: problem.Key, class: silencedUntil ? 'ended' : severity },
         icon(severity),
         h('div',
@@ -43,11 +43,11 @@ function row(problem, index) {
         h('div.actions', buttons));
 }
 
-/** A volume keeps its buttons: when its node does not return, a person has to decide about its data. */
+/** A line with advice leads to its volume, whose page has the steps that give its data up. */
 function effectList(cause) {
     const volumes = allProblems().filter(one => one.CausedBy === cause.Key && one.Kind === 'volume');
     return h('ul.effects', { key: 'effects' }, cause.Effects.map(line => {
-        const volume = volumes.find(one => line.startsWith(one.Summary));
-        return h('li', { key: line }, worded(line, cause), volume && h('div.actions', fixButtons(volume)));
+        const volume = volumes.find(one => line.startsWith(one.Summary) && line !== one.Summary);
+        return h('li', { key: line }, worded(line, cause), volume && [' ', h('a', { href: pathOf(volume) }, 'Show volume')]);
     }));
 }

@@ -28,6 +28,7 @@ export function followVersions(view, kind, name, deploys) {
                     'aria-label': `Roll back to version ${version.Number}`,
                     onclick: () => rollBackTo({ kind, name, path, history: history.value, number: version.Number }),
                 }, 'Roll back')),
+            version.Commit?.Subject && h('p', version.Commit.Subject),
             kind === 'stack' ? changeList(version.Changes ?? []) : settingList((version.Changes?.[0]?.Settings ?? []).map(describeSetting)),
             deploy && deploys.steps(deploy));
     };

@@ -90,8 +90,9 @@ function backups() {
     if (problem)
         return [toneOf(problem), 'Failing', covered];
     const made = saved.filter(backup => backup.Instant).length;
+    const unplanned = saved.length < volumes.length ? `, ${volumes.length - saved.length} without a plan` : '';
     if (made < saved.length)
-        return ['starts', `${made} of ${count(saved.length, 'volume')}`, `${count(saved.length - made, 'volume')} without a backup yet`];
+        return ['starts', `${made} of ${count(volumes.length, 'volume')}`, `${saved.length - made} before the first backup${unplanned}`];
     // Everything that has backups is at least as recent as the oldest of them.
     const [oldest] = [...saved.map(backup => backup.Instant), cluster.newest].filter(Boolean).sort();
     return [saved.length < volumes.length || !live.problems ? 'ended' : 'runs', oldest ? time(oldest) : 'Scheduled', covered];

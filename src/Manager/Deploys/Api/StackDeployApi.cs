@@ -143,10 +143,11 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
 
         // Only a client that knows the setting removes it.
         var isProtected = spec.IsProtected ?? (!request.Flag("plan") && LossPlan.IsProtected(state, name));
+        var commit = spec.Commit?.WithSubject(ClusterCapabilities.CommitSubjects.IsAvailable(nodes) ? spec.Commit.Subject : null);
         spec = spec with
         {
             Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))],
-            Commit = ClusterCapabilities.GitCommits.IsAvailable(nodes) ? spec.Commit : null, IsProtected = isProtected ? true : null,
+            Commit = ClusterCapabilities.GitCommits.IsAvailable(nodes) ? commit : null, IsProtected = isProtected ? true : null,
         };
         return ImageReusePlan.Plan(state, name, spec, warnings);
     }

@@ -196,10 +196,22 @@ step('a port on one address is shown there, and the image of a service is not un
 
 step('the overview counts the volumes that have their first backup', () => show({ isHealthy: true }, {}, async (page) => {
     await page.route('**/api/orch/volumes', (call) => call.fulfill({
-        json: [{ Instant: new Date() }, {}].map((Backup) => ({ Volume: { Users: [{}], Policy: { Backup: {} }, Status: { Backup } } })),
+        json: [{ Instant: new Date() }, {}, null]
+            .map((Backup) => ({ Volume: { Users: [{}], Policy: { Backup: Backup && {} }, Status: { Backup } } })),
     }));
     await page.reload();
-    await page.getByRole('link', { name: /Backups 1 of 2 volumes/ }).waitFor();
+    await page.getByRole('link', { name: /Backups 1 of 3 volumes 1 before the first backup, 1 without a plan/ }).waitFor();
+}));
+
+step('a step that gives data up is no button of its problem', () => show({}, {}, async (page) => {
+    const lost = problemOn(page, 'node-5 is down');
+    await lost.getByRole('button', { name: 'Remove node' }).waitFor();
+    assert.deepEqual(await lost.locator('.actions > *').allTextContents(), ['Show node']);
+}));
+
+step('the builds of deploys are listed', () => show({}, {}, async (page) => {
+    await visit(page, pages.builds);
+    await page.getByRole('row', { name: /^shop_web:latest ci / }).waitFor();
 }));
 
 step('a stopped update names its task, and its rollback shows the difference without passwords', () => show({}, {}, async (page) => {

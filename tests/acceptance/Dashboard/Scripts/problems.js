@@ -13,9 +13,9 @@ exports.list = ({ nodes, services, tasks }) => {
     const service = (i) => ({ Kind: 'service', Subject: services[i].Spec.Name, SubjectID: services[i].ID });
     const route = (Subject) => ({ Kind: 'route', Subject, SubjectID: services[1].ID });
     return [
-        problem(node, 'NodeDown', 'warning', 'removeNode node', ['node node-5 is down',
+        problem(node, 'NodeDown', 'warning', 'node removeNode', ['node node-5 is down',
             'the node is down: the managers no longer hear from it',
-            'start the host or its daemon, or remove the node if it is gone for good']),
+            'start the host or its daemon, or remove the node if it is gone for good'], { DestructiveRemedies: ['removeNode'] }),
         problem(volume, 'VolumeWritesLost', 'critical', 'volume acknowledge', ['volume data has lost its last writes',
             `volume data went on from a standby copy: the writes between ${ago(260)} and ${ago(200)} are missing`], { IsPast: true }),
         problem(volume, 'BackupFailed', 'warning', 'backUp volume', ['volume data is not backed up',

@@ -196,9 +196,12 @@ step('the volume of a lost node is abandoned', async () => {
     const [name] = (await orch(...nodeOf('db_app'))).split(' ');
     await lab('stop', name);
     await visit('/');
-    const abandon = button('Abandon', problem('db_data is not available'));
-    await abandon.waitFor();
+    const lost = page.getByRole('list', { name: 'Problems' }).getByRole('listitem').filter({ hasText: `${name} is down` });
+    await lost.getByRole('link', { name: 'Show volume', exact: true }).waitFor();
+    assert.deepEqual(await lost.locator('.actions > *').allTextContents(), ['Show node']);
     await shoot('lost');
+    await lost.getByRole('link', { name: 'Show volume', exact: true }).click();
+    const abandon = button('Abandon', problem('db_data is not available'));
     await abandon.click();
     assert.ok(await button('Abandon', dialog).isDisabled());
     await dialog.getByRole('textbox').fill('db_data');

@@ -87,6 +87,7 @@ exports.rollbackPlan = {
 
 exports.audit = ({ services }) => [
     ['node', 'create', 'n'.padEnd(24, '0') + 2, 'node-3', 3e5, 'root'], ['secret', 'create', 'k', 'mail_password', 1e5, 'root'],
+    ['image', 'build', 'shop_web:latest', 'shop_web:latest', 9e4, 'user:ci'],
     ...updates.map(([name, age, by]) => ['service', 'update', services.find((one) => one.Spec.Name === name).ID, name, age, by]),
 ].map(([type, action, id, name, age, by], i) => ({
     Type: type, Action: action, timeNano: (started - age * 1000) * 1e6, Actor: { ID: id, Attributes: { by, name, version: String(i + 1) } },

@@ -82,7 +82,7 @@ public sealed class HistoryApiTests : AppliedApiScene
     [Fact]
     public async Task A_version_has_the_commit_of_its_deploy_and_a_rollback_that_of_the_restored_version()
     {
-        var (first, second) = (new GitCommit(new('a', 40)), new GitCommit(new('b', 40), IsDirty: true));
+        var (first, second) = (new GitCommit(new('a', 40)) { Subject = "Add a cart" }, new GitCommit(new('b', 40), IsDirty: true));
         await DeployAsync(new() { Services = [Member("web")], Commit = first });
         var version = State.Services.Values.Single().SpecVersion;
         await DeployAsync(new() { Services = [Member("web")], Commit = second });
