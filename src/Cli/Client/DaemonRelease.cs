@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Client;
@@ -6,9 +5,10 @@ namespace Orchestrator.Cli.Client;
 /// <summary>Asks for the daemon's release before a request that an older daemon would misread.</summary>
 internal static class DaemonRelease
 {
-    internal static async Task<bool> HasReleaseOfAsync(this EngineClient client, ClusterCapability capability, CancellationToken stop)
+    /// <summary>A version that is no release's counts as older than all.</summary>
+    internal static async Task<Version> ReadReleaseAsync(this EngineClient client, CancellationToken stop)
     {
         var daemon = await client.GetAsync<VersionReply>("/version", stop);
-        return Version.TryParse(daemon.Version, out var release) && release >= capability.Release;
+        return Version.TryParse(daemon.Version, out var release) ? release : new(0, 0);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class ServiceLogFlags
             throw new CommandException($"--grep-context: expected a number from 0 to {LogSearch.MaxContext}");
         if (call.Get(grep) is not { Length: > 0 })
             throw new CommandException("--grep-context needs --grep");
-        if (!await call.Client.HasReleaseOfAsync(ClusterCapabilities.SearchContext, stop))
+        if (await call.Client.ReadReleaseAsync(stop) < ClusterCapabilities.SearchContext.Release)
             throw new CommandException("--grep-context needs orch 0.14.0 on the manager: upgrade it, or use grep -C");
     }
 
