@@ -44,11 +44,12 @@ internal static class OutageProblems
     {
         if (service.FailingRequests is not { } failure)
             return null;
-        var hasErrors = failure.Percent > 0;
+        var (hasErrors, idle) = (failure.Percent > 0, ServiceDependencies.FindIdle(state, service));
+        var isAtZero = idle?.Spec.Mode.Replicated?.Replicas == 0;
         var problem = ProblemTypes.RequestsFailing.On(
             ProblemSubject.For(service), ("percent", hasErrors ? failure.Percent : null), ("error", failure.Reason),
             ("both", hasErrors && failure.Reason is not null), ("program", failure.Reason is null),
-            ("idle", ServiceDependencies.FindIdle(state, service)?.Spec.Name));
+            ("idle", idle?.Spec.Name), ("zero", isAtZero), ("ended", idle is not null && !isAtZero));
         return problem with { Since = failure.Since, Severity = failure.AffectsMost ? ProblemSeverity.Critical : ProblemSeverity.Warning };
     }
 

@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Unit.Manual;
 internal static partial class ProblemPage
 {
     /// <summary>The optional parts of the texts that the page shows.</summary>
-    private static readonly string[] Options = ["down", "kept", "last", "acme", "ports", "task", "backup", "slow", "replaced"];
+    private static readonly string[] Options = ["down", "kept", "last", "acme", "ports", "task", "backup", "slow", "replaced", "zero"];
 
     private static readonly string[] VolumePrefixes = ["Volume", "Standby", "Backup"];
 

@@ -37,6 +37,8 @@ internal static class ServiceRestartCommand
             throw new CommandException($"{spec.Name} runs by its schedule. To run it now: orch service run {name}");
         if (service.IsStopped)
             throw new CommandException($"{spec.Name} is stopped. Start it with: orch stack start {ShellQuoting.Quote(spec.Labels[StackSpec.NamespaceLabel])}");
+        if (spec.Mode.Replicated?.Replicas == 0 && AutoscaleOptions.Effective(spec) is null)
+            throw new CommandException($"{spec.Name} has no replicas. Start one: orch service scale {name}=1");
         return spec with { TaskTemplate = spec.TaskTemplate.WithPinnedImage() with { ForceUpdate = spec.TaskTemplate.ForceUpdate + 1 } };
     }
 }

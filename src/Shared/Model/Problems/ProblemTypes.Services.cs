@@ -49,7 +49,8 @@ public static partial class ProblemTypes
         "[percent?{percent}% of its requests have failed][both?; ]{error}[program?, with a status of 500 or more]"
         + "[idle?; it names service {idle}, which runs no task]")
     {
-        Advice = "[idle?if it needs that service, run \"orch service restart {idle}\", and give that one restart: always. Otherwise ]"
+        Advice = "[ended?if it needs that service, run \"orch service restart {idle}\", and give that one restart: always. Otherwise ]"
+            + "[zero?if it needs that service, run \"orch service scale {idle}=1\". Otherwise ]"
             + "[error?its container runs, but the program has ended or hangs. A health check would replace such a task]"
             + "[program?its log may say why, and \"orch route logs {name}\" shows the requests]",
         Command = "orch service logs {name}", Remedies = "log [error?restart healthCheck] versions",
