@@ -17,6 +17,10 @@ public static class Confidential
 {
     public const string Hidden = "(hidden)";
 
+    /// <summary>Stands for the node's own message, which names the programs of all stacks.</summary>
+    private const string MemoryShortage = "the node is nearly out of memory, or has run out of it: limit a program of yours that grows, "
+        + "or ask an admin, who sees the largest users";
+
     /// <summary>Parts of the names of labels that hold password hashes, headers for a backend, or a repository's login.</summary>
     private static readonly string[] Labels = ["auth", "header", "key", "password", "secret", "token", VolumeLabels.BackupTo];
 
@@ -101,9 +105,12 @@ public static class Confidential
         || spec.ContainerSpec?.Mounts.Any(mount => mount.VolumeOptions?.DriverConfig?.Options.Count > 0) == true;
 
     /// <summary>A port stays, so that a deployer sees which of its own is held.</summary>
-    public static NodeCondition Redact(NodeCondition condition) => !IsTextOf(condition) ? condition : condition with
+    public static NodeCondition Redact(NodeCondition condition) => condition.Type switch
     {
-        Subject = condition.Type == ConditionTypes.PortConflict ? condition.Subject : "", Message = $"{condition.Type}: {Hidden}",
+        _ when !IsTextOf(condition) => condition,
+        ConditionTypes.MemoryPressure => condition with { Message = MemoryShortage },
+        ConditionTypes.PortConflict => condition with { Message = $"{condition.Type}: {Hidden}" },
+        _ => condition with { Subject = "", Message = $"{condition.Type}: {Hidden}" },
     };
 
     /// <summary>A header's value may be the key by which a route knows its CDN.</summary>
@@ -127,10 +134,12 @@ public static class Confidential
             return problem;
         var hidesPart = problem.Argument("part") is not null && problem.Code != ConditionTypes.PortConflict;
         var digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(problem.Key)), 0, 6);
+        var arguments = HideValues(problem.Arguments, name => name is "error" or "users" || (name == "part" && hidesPart));
+        if (problem.Code == ConditionTypes.MemoryPressure)
+            arguments["error"] = MemoryShortage;
         return problem with
         {
-            Key = hidesPart ? $"{problem.Kind}/{problem.SubjectId}/{problem.Code}/{digest}" : problem.Key,
-            Arguments = HideValues(problem.Arguments, name => name is "error" or "users" || (name == "part" && hidesPart)),
+            Key = hidesPart ? $"{problem.Kind}/{problem.SubjectId}/{problem.Code}/{digest}" : problem.Key, Arguments = arguments,
         };
     }
 
