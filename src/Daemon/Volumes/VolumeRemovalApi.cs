@@ -44,8 +44,7 @@ internal sealed class VolumeRemovalApi(
         }
         else if (state.Volumes.TryGetValue(name, out var record) && !state.Nodes.ContainsKey(record.Primary))
         {
-            await cluster.ForgetAsync(name, request);
-            await request.ReplyAsync(StatusCodes.Status204NoContent);
+            await ForgetAsync(name, request);
         }
         else
         {
@@ -54,10 +53,17 @@ internal sealed class VolumeRemovalApi(
             {
                 { Node: { } holder } => RemoveOnAsync(cluster.FindNode(holder.Value), request),
                 { IsConflict: true, Reason: var reason } => throw new ApiException(409, $"remove {name}: {reason}"),
+                { Reason: null } when cluster.HasLostData(name) => ForgetAsync(name, request),
                 { Reason: { } hint } when !request.Flag("force") => throw new ApiException(404, $"get {name}: no such volume here; {hint}"),
                 _ => local(request),
             });
         }
+    }
+
+    private async Task ForgetAsync(string name, ApiRequest request)
+    {
+        await cluster.ForgetAsync(name, request);
+        await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
     private async Task RemoveOnAsync(Node holder, ApiRequest request)

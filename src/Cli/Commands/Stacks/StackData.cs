@@ -88,9 +88,9 @@ internal sealed class StackData(Invocation call, string stack)
             blocker = await TryDeleteAsync(path, volume.Original, $"{volume.Name} on {volume.Hostname}", stop) ?? blocker;
         }
 
-        // The record of a volume whose node was removed has no data left, and ends by its name.
+        // A record whose data is on no node ends by its name. Until then its standby copies are in use.
         var recorded = (await call.Client.OwnedVolumesAsync(stop)).Select(overview => overview.Volume.Name).Where(names.Contains).ToList();
-        foreach (var name in clusterVolumes.Concat(left.Count == 0 ? recorded : []).ToList())
+        foreach (var name in clusterVolumes.Concat(recorded.Except(left.Select(volume => volume.Name))).ToList())
         {
             var refusal = await TryDeleteAsync($"/volumes/{EngineClient.Name(name)}", name, name, stop);
             clusterVolumes.RemoveAll(other => other == name && refusal is null);

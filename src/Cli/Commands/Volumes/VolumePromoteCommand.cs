@@ -52,11 +52,13 @@ internal static class VolumePromoteCommand
     {
         null => new(),
         [{ Length: > 0 } node, { Length: > 0 } copy] => new() { Node = node, Copy = copy },
-        [var copy] when copy.Contains(".diverged-", StringComparison.Ordinal) || copy.Contains(".moved-", StringComparison.Ordinal) =>
-            new() { Copy = copy },
+        [var copy] when IsCopy(copy) => new() { Copy = copy },
         [{ Length: > 0 } node] => new() { Node = node },
         _ => throw new CommandException($"--from: expected NODE, COPY or NODE:COPY, not '{from}'"),
     };
+
+    private static bool IsCopy(string name) => VolumeCopyNames.ParseInternal(name) is not null
+        || name.Contains(".diverged-", StringComparison.Ordinal) || name.Contains(".moved-", StringComparison.Ordinal);
 
     private static string Describe(VolumeOverview overview)
     {

@@ -121,9 +121,27 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     private async Task PromoteAsync(ApiRequest request)
     {
         var (wanted, name) = (await request.StrictBodyAsync<VolumePromoteRequest>(), request.Argument("name"));
-        var copy = wanted.Copy is { Length: > 0 } given ? given : null;
+        var isStandby = wanted.Copy == VolumeCopyNames.Internal(name, VolumeCopyNames.Replica);
+        var copy = wanted.Copy is { Length: > 0 } given && !isStandby ? given : null;
         Require([.. CheckName("name", name), .. copy is null ? [] : CheckName("Copy", copy)]);
-        await ChangeAsync(request, new PromoteVolume(name, ClusterAccess.NewId(), FindNode(wanted.Node), copy) { At = access.Now });
+        var node = FindNode(wanted.Node);
+        if (isStandby && node is { } named)
+            RequireStandby(name, named);
+        await ChangeAsync(request, new PromoteVolume(name, ClusterAccess.NewId(), node, copy) { At = access.Now });
+    }
+
+    /// <summary>In the log, a node without a copy's name stands for its standby copy only in this state, and else for other data.</summary>
+    private void RequireStandby(string name, NodeId node)
+    {
+        var state = access.State;
+        var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
+        if (!VolumePromotionSteps.MeansStandby(state, volume, node))
+        {
+            var host = VolumeReasons.Hostname(state, node);
+            throw new ApiException(409, $"volume {name} cannot be promoted: " + (volume.TakesWrites(state)
+                ? $"its node is up, and has newer data. \"orch volume move {name} {host}\" loses no write"
+                : $"node {host} is not its standby"));
+        }
     }
 
     private NodeId? FindNode(string? reference) => reference is { Length: > 0 } ? ClusterLookup.Node(access.State, reference).Id : null;

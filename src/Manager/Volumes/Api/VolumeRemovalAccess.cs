@@ -23,7 +23,10 @@ public sealed class VolumeRemovalAccess(ISwarmNode node, TimeProvider time)
             .FirstOrDefault(stack => LossPlan.IsProtected(state, stack));
     }
 
-    /// <summary>Ends the record of a volume whose node was removed.</summary>
+    /// <summary>Whether the volume's node has reported that it does not have the data.</summary>
+    public bool HasLostData(string volume) => access.State.Volumes.GetValueOrDefault(volume) is { HasLostData: true };
+
+    /// <summary>Ends the record of a volume whose node was removed, or has lost the data.</summary>
     public Task ForgetAsync(string volume, ApiRequest request) =>
         access.ProposeAsync(new ForgetVolume(volume) { At = access.Now }, request);
 }

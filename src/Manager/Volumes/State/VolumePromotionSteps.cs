@@ -48,6 +48,9 @@ internal static class VolumePromotionSteps
         draft.RecordChange(new VolumeAction("promote", command.Name));
     }
 
+    internal static bool MeansStandby(ClusterState state, OwnedVolume volume, NodeId node) =>
+        HasReplica(volume, node) && !volume.TakesWrites(state);
+
     /// <summary>A node stands for its standby copy if the primary is lost, else for its kept copies, else for its plain volume.</summary>
     private static List<Source> FindSources(ClusterState state, OwnedVolume volume, PromoteVolume command)
     {
@@ -59,11 +62,13 @@ internal static class VolumePromotionSteps
                 : [.. FailoverRules.Candidates(state, volume).Take(1).Select(standby => new Source(standby.Id, null))];
         }
 
-        var hasReplica = volume.Standbys.Contains(node) || (node == volume.Primary && IsStuck(volume));
-        return command.Copy is not null || (hasReplica && !volume.TakesWrites(state)) ? [new(node, command.Copy)]
+        return command.Copy is not null || MeansStandby(state, volume, node) ? [new(node, command.Copy)]
             : kept.FindAll(source => source.Node == node) is [_, ..] own ? own
-            : [new(node, hasReplica ? null : volume.Name)];
+            : [new(node, HasReplica(volume, node) ? null : volume.Name)];
     }
+
+    private static bool HasReplica(OwnedVolume volume, NodeId node) =>
+        volume.Standbys.Contains(node) || (node == volume.Primary && IsStuck(volume));
 
     /// <summary>The standby has refused to take over by itself, and still has its replica.</summary>
     private static bool IsStuck(OwnedVolume volume) => volume is { IsActive: false, HasLostData: false, Status.Error: not null }

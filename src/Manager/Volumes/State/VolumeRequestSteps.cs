@@ -73,7 +73,8 @@ internal static class VolumeRequestSteps
     {
         if (Find(draft, command) is not { } volume)
             return;
-        if (volume.Users.Count > 0 || draft.Nodes.ContainsKey(volume.Primary))
+        var isLost = !draft.Nodes.ContainsKey(volume.Primary) || (volume.HasLostData && draft.Has(ClusterCapabilities.LostDataRemoval));
+        if (volume.Users.Count > 0 || !isLost)
             draft.Refuse(RefusalKind.Conflict, $"remove {volume.Name}: volume is in use");
         else
             draft.Remove(StoredKinds.Volumes, volume.Name);

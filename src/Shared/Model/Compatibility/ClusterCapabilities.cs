@@ -73,6 +73,9 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Description.Boot", "Status.WentBack"],
     });
 
+    /// <summary>An older manager refuses to end the record while the volume's node is in the cluster.</summary>
+    public static ClusterCapability LostDataRemoval { get; } = Add(new("removing a volume whose data has vanished", Release14, Managers));
+
     /// <summary>An older manager would write such data as absent, which means the stored data.</summary>
     public static ClusterCapability EmptyPayloads { get; } = Add(new("an empty secret or config", Release14, Managers));
 

@@ -65,7 +65,7 @@ public static partial class ProblemTypes
     public static ProblemType VolumeFilesDiffer { get; } = Add(new(
         Warning, "volume {name} has other files than its version", "{name} keeps {files}, which the application has written")
     {
-        Advice = "copy the project's files over them with \"orch volume cp\", or copy them into the project and deploy",
+        Advice = "copy the project's files over them with \"orch volume cp FILE {name}:PATH\", or copy them into the project and deploy",
         Command = "orch volume inspect {name}",
     });
 
@@ -76,7 +76,7 @@ public static partial class ProblemTypes
 
     public static ProblemType VolumeCopyDamaged { get; } = Event(
         Critical, "may have damaged data", "volume {name} went on from a standby copy that is damaged, at least in {damage}",
-        "check the data and the disk of node {node}, or use \"orch volume promote\" or \"orch volume restore\"");
+        "check the data and the disk of node {node}, or go on from a backup with \"orch volume restore {name}\"");
 
     public static ProblemType VolumeCopyRepaired { get; } = Event(
         Warning, "had a damaged copy", "the copy of volume {name} on node {node} was damaged, and was repaired at {at}",

@@ -158,7 +158,7 @@ public static partial class ProblemTypes
 
     public static ProblemType FilesNotRolledBack { get; } = Loss(
         "has left files of a later version in volume {name}", "volume {name} keeps {files}, which the application may have written",
-        "copy the version's files over them with \"orch volume cp\"");
+        "copy the version's files over them with \"orch volume cp FILE {name}:PATH\"");
 
     public static ProblemType RouteUnprotected { get; } = Loss(
         "has opened route {name}{path}", "route {name}{path} is served without {protections}");

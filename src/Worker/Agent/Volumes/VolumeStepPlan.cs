@@ -131,7 +131,7 @@ internal static class VolumeStepPlan
             Error = "the node's disk is not the one that its tasks have used. Put the files back if they are missing; "
                 + $"'orch volume abandon {facts.Name}' then goes on with the files that the path has",
         },
-        _ => new(VolumeStepKind.Wait) { Error = facts.HasEarlierEpoch ? Reverted(facts.Name) : Vanished(facts) },
+        _ => new(VolumeStepKind.Wait) { Error = facts.HasEarlierEpoch ? Reverted(facts) : Vanished(facts) },
     };
 
     /// <summary>Only the data of the last active epoch is taken. A primary of an older release has marked nothing.</summary>
@@ -143,14 +143,14 @@ internal static class VolumeStepPlan
         : new(VolumeStepKind.Wait)
         {
             Error = $"this node does not have the data of the node that has left: 'orch volume move {facts.Name} NODE' names another one. "
-                + Remedy(facts.Name),
+                + Remedy(facts),
         };
 
     /// <summary>A mistaken request must neither start the tasks on an empty volume, nor take the data of another one.</summary>
     private static VolumeStep Promote(VolumeFacts facts, string copy) =>
         copy == facts.Name && facts.Local is { IsEmpty: false, Volume.IsDirectory: true } ? new(VolumeStepKind.Claim)
         : facts.Kept.Any(view => view.Volume.Name == copy) ? new(VolumeStepKind.StageKept) { Name = copy }
-        : new(VolumeStepKind.Wait) { Error = $"this node has no copy {copy} with data. {Remedy(facts.Name)}" };
+        : new(VolumeStepKind.Wait) { Error = $"this node has no copy {copy} with data. {Remedy(facts)}" };
 
     private static VolumeStep Stage(VolumeFacts facts, OwnedVolume record)
     {
@@ -159,15 +159,12 @@ internal static class VolumeStepPlan
         {
             VolumeOriginKind.Move when mark is { Kind: CopyKind.Final } && mark.Epoch == record.Epoch - 1 =>
                 new(VolumeStepKind.StageReplica),
-            VolumeOriginKind.Move => new(VolumeStepKind.Wait)
-            {
-                Error = $"the final copy of the move is missing on this node. The former node keeps the data as a volume named {facts.Name}"
-                    + $".moved-{record.Epoch - 1}. {Remedy(facts.Name)}",
-            },
+            VolumeOriginKind.Move =>
+                new(VolumeStepKind.Wait) { Error = $"the final copy of the move is missing on this node. {Remedy(facts)}" },
             VolumeOriginKind.Failover when mark is { Kind: not CopyKind.PreCopy } && mark.Epoch < record.Epoch =>
                 GroupPlan.HoldPromotion(record, facts.FailoverCopies) ?? new(VolumeStepKind.StageReplica),
             VolumeOriginKind.Failover =>
-                new(VolumeStepKind.Wait) { Error = $"the standby copy is missing on this node. {Remedy(facts.Name)}" },
+                new(VolumeStepKind.Wait) { Error = $"the standby copy is missing on this node. {Remedy(facts)}" },
             VolumeOriginKind.Restore when facts.IsDownloaded => new(VolumeStepKind.StageBackup),
             VolumeOriginKind.Restore => new(VolumeStepKind.Wait) { Error = facts.DownloadError },
             _ => throw new UnreachableException(),
@@ -208,15 +205,15 @@ internal static class VolumeStepPlan
         && facts.Role!.FormerCopies.Any(copy => copy.Epoch == epoch && copy.Kind == FormerCopyKind.Source);
 
     private static string Vanished(VolumeFacts facts) =>
-        "its data has vanished from this node. If a disk is not mounted, mount it and restart the daemon. "
-        + string.Concat(facts.Kept.Take(1).Select(view => $"The node keeps a former copy as volume {view.Volume.Name}. "))
-        + Remedy(facts.Name);
+        $"its data has vanished from this node. If a disk is not mounted, mount it and restart the daemon. {Remedy(facts)}";
 
-    private static string Reverted(string name) =>
+    private static string Reverted(VolumeFacts facts) =>
         "the node has gone back in time, and has only data from before the volume's last move, restore or failover. "
-        + $"'orch volume ls --all' lists its copies, of which the highest number is the newest. {Remedy(name)}";
+        + $"Of its copies, the one with the highest number is the newest. {Remedy(facts)}";
 
-    private static string Remedy(string name) =>
-        $"'orch volume promote {name} --from COPY' goes on from a kept copy, 'orch volume restore {name}' from a backup, "
-        + $"and 'orch volume abandon {name}' from an empty volume";
+    /// <summary>It names no copy, because a copy may go while the error lasts. The list reads the nodes' disks.</summary>
+    private static string Remedy(VolumeFacts facts) =>
+        $"'orch volume promote {facts.Name} --from COPY' goes on from a copy that 'orch volume ls --all' lists, "
+        + (facts.Role?.Record.Policy.Backup is { Dump: null } ? $"'orch volume restore {facts.Name}' from a backup, " : "")
+        + $"and 'orch volume abandon {facts.Name}' from an empty volume";
 }
