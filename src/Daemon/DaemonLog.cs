@@ -40,6 +40,9 @@ internal static partial class DaemonLog
     [LoggerMessage(45, LogLevel.Error, "This node's manager rests, and starts again by itself: {Reason}")]
     public static partial void ManagerSuspended(this ILogger log, string reason);
 
+    [LoggerMessage(145, LogLevel.Error, "This node's manager does not start, and the daemon goes on as a worker: {Reason}")]
+    public static partial void JournalDamaged(this ILogger log, string reason);
+
     [LoggerMessage(11, LogLevel.Warning,
         "The managers could not be informed that this node leaves: {Reason}. Remove the node on a manager with \"orch node rm --force\"")]
     public static partial void LeaveNotReported(this ILogger log, string reason);

@@ -81,7 +81,7 @@ internal sealed class NodeFiles
     /// <exception cref="DaemonException">This node knows no other manager that has the cluster's state.</exception>
     internal NodeIdentity WithNewNumber(NodeIdentity identity)
     {
-        if (!identity.Managers.Any(m => m.NodeId != identity.NodeId && m.Address != identity.ClusterAddr))
+        if (!identity.KnowsOtherManagers())
         {
             throw new DaemonException(
                 $"this manager's journal {ManagerHost.JournalDirectory(dataRoot)} is missing, and this node knows no other manager that has the swarm's state; remove {Identity.Directory}, start the daemon again, and run \"orch swarm restore\" with the newest backup, or \"orch swarm init\" for a new swarm");

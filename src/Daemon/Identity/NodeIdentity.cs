@@ -69,6 +69,8 @@ public sealed record NodeIdentity
 
     /// <summary>The last known managers.</summary>
     public IReadOnlyList<ManagerPeer> Managers { get; init => field = value ?? []; } = [];
+
+    internal bool KnowsOtherManagers() => Managers.Any(manager => manager.NodeId != NodeId && manager.Address != ClusterAddr);
 }
 
 /// <summary>

@@ -38,6 +38,7 @@ internal sealed class LocalManager(
         (image, stop) => new ImageLocator(this, managers).FindAsync(new(image, identity.Current.NodeId), stop));
     private volatile bool locked;
     private volatile string? outage;
+    private volatile string? damage;
 
     /// <summary>The unlock key of a suspended manager: the operator need not enter it again.</summary>
     private byte[]? keptKey;
@@ -54,13 +55,24 @@ internal sealed class LocalManager(
     /// <summary>Whether this node is a manager whose journal needs the unlock key.</summary>
     internal bool Locked => locked;
 
+    /// <summary>
+    /// The manager is not started again before the daemon is. Only that start gives a manager whose journal was removed a new member
+    /// number, without which it could vote twice in a term.
+    /// </summary>
+    internal bool IsDamaged => damage is not null;
+
     /// <summary>The reason why the manager is suspended until its journal's server or disk is back; null if it is not.</summary>
     internal string? Outage => host?.LostServer ?? outage;
 
     /// <summary>The reason why this node's manager does not run, with the remedy; null if it runs, or if the node is a worker.</summary>
-    internal string? UnavailableReason => locked
-        ? "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"orch swarm unlock\" (or \"docker swarm unlock\") to unlock it."
-        : Outage is { } reason ? $"This manager rests, and starts again by itself: {reason}. Containers keep running." : null;
+    internal string? UnavailableReason => this switch
+    {
+        { locked: true } => "Swarm is encrypted and needs to be unlocked before it can be used. "
+            + "Please use \"orch swarm unlock\" (or \"docker swarm unlock\") to unlock it.",
+        { damage: { } found } => $"This manager has stopped until its daemon is restarted: {found}. Containers keep running.",
+        { Outage: { } reason } => $"This manager rests, and starts again by itself: {reason}. Containers keep running.",
+        _ => null,
+    };
 
     /// <summary>Reports to gRPC's standard tools whether a manager runs here.</summary>
     internal GrpcHealth Health { get; } = new();
@@ -89,6 +101,12 @@ internal sealed class LocalManager(
         {
             (locked, outage) = (true, null);
             log.ManagerLocked(e.Message);
+        }
+        // The daemon goes on as a worker, so that the other managers hear of the damage.
+        catch (JournalException e) when (e.IsDamage && outage is null && identity.Current.KnowsOtherManagers())
+        {
+            damage = e.Message;
+            log.JournalDamaged(e.Message);
         }
         // A server that comes back may still hold the former session's lock, or have other rows: the operator has to read that, too.
         catch (JournalException e) when (outage is not null || JournalUnavailableException.In(e) is not null)
@@ -144,7 +162,7 @@ internal sealed class LocalManager(
             FindLostImages = manager.FindLostImagesAsync,
         };
         Use(manager);
-        (locked, outage, keptKey) = (false, null, null);
+        (locked, outage, damage, keptKey) = (false, null, null, null);
         Started(manager);
         if (own.ForceNewCluster)
             await FinishForceNewClusterAsync(manager, stop);

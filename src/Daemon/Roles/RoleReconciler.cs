@@ -60,6 +60,7 @@ internal sealed class RoleReconciler(
         Certificate = renewal.Role,
         ManagerRuns = manager.Host is not null,
         Locked = manager.Locked,
+        Damaged = manager.IsDamaged,
         Suspended = manager.Outage is not null,
         HasJournal = files.HasJournal,
     };

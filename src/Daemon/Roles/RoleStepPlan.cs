@@ -26,6 +26,9 @@ internal readonly record struct RoleChangeState
     /// <summary>Whether the manager's journal waits for the unlock key.</summary>
     public required bool Locked { get; init; }
 
+    /// <summary>Whether the manager's journal is damaged.</summary>
+    public bool Damaged { get; init; }
+
     /// <summary>Whether the manager waits for its journal's server.</summary>
     public bool Suspended { get; init; }
 
@@ -39,7 +42,7 @@ internal static class RoleStepPlan
     internal static RoleStep Next(NodeRole? wanted, RoleChangeState now) => wanted switch
     {
         NodeRole.Manager when now.Identity == NodeRole.Worker => RoleStep.Promote,
-        NodeRole.Manager when now is { ManagerRuns: false, Locked: false } => RoleStep.StartManager,
+        NodeRole.Manager when now is { ManagerRuns: false, Locked: false, Damaged: false } => RoleStep.StartManager,
         // the only manager of a cluster receives no role while it is suspended
         not NodeRole.Worker when now.Suspended => RoleStep.StartManager,
         NodeRole.Worker when now.Identity == NodeRole.Manager || now.ManagerRuns || now.HasJournal => RoleStep.Demote,

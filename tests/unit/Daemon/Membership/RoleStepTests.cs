@@ -47,6 +47,10 @@ public sealed class RoleStepTests
         Assert.Equal(RoleStep.None, ToManager(Manager with { ManagerRuns = false, Locked = true }));
 
     [Fact]
+    public void A_manager_with_a_damaged_journal_is_not_started_again_even_when_that_is_removed() =>
+        Assert.Equal(RoleStep.None, ToManager(Manager with { ManagerRuns = false, Damaged = true, HasJournal = false }));
+
+    [Fact]
     public void A_manager_that_has_lost_its_database_is_started_again_unless_it_is_demoted()
     {
         Assert.Equal(RoleStep.StartManager, ToManager(Manager with { Suspended = true }));
