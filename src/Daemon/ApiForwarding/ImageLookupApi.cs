@@ -39,9 +39,9 @@ internal sealed class ImageLookupApi(ISwarmNode node, Func<RemoteEngineClient?> 
     {
         var (own, known) = (request.RegistryCredentials(), request.Query("known"));
         var first = await images.LookUpAsync(name, own, known, request.Stop);
-        if (first.Outcome is LookupOutcome.Found or LookupOutcome.Unavailable)
+        if (first.Outcome is ImageLookupOutcome.Found or ImageLookupOutcome.Unavailable)
             return first;
-        var isLoginRefused = first.Outcome == LookupOutcome.Refused && !own.IsEmpty;
+        var isLoginRefused = first.Outcome == ImageLookupOutcome.Refused && !own.IsEmpty;
         var stored = node.Manager is { Cluster.Current: var state }
             ? LookupLogins.List(state, request.Queries("service"), name, request.Deployer?.Spec)
             : [];
@@ -71,7 +71,7 @@ internal sealed class ImageLookupApi(ISwarmNode node, Func<RemoteEngineClient?> 
             var theirs = response.Read<ImageLookup>();
 
             // The node asks without a login, so a refusal shows that it reaches the registry.
-            return theirs.IsLocal || (failed.IsSilent && theirs.Outcome is LookupOutcome.Found or LookupOutcome.Refused);
+            return theirs.IsLocal || (failed.IsSilent && theirs.Outcome is ImageLookupOutcome.Found or ImageLookupOutcome.Refused);
         }
     }
 }

@@ -208,7 +208,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
 
     /// <summary>A lookup that asks no registry.</summary>
     public ImageLookup LookUpLocally(string reference) =>
-        Registries.Lookups.FindLocal(reference) ?? new() { Outcome = LookupOutcome.NotFound };
+        Registries.Lookups.FindLocal(reference) ?? new() { Outcome = ImageLookupOutcome.NotFound };
 
     /// <summary>
     /// The IDs of the image with this name or ID and of all images that were built on it; empty: this host has no such image.

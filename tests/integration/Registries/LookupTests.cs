@@ -9,12 +9,12 @@ namespace Orchestrator.Tests.Integration.Registries;
 public sealed class LookupTests
 {
     [Theory]
-    [InlineData(401, LookupOutcome.Refused)]
-    [InlineData(403, LookupOutcome.Refused)]
-    [InlineData(404, LookupOutcome.NotFound)]
-    [InlineData(429, LookupOutcome.Limited)]
-    [InlineData(503, LookupOutcome.Unavailable)]
-    public async Task A_failure_is_a_value_that_names_its_cause(int status, LookupOutcome outcome)
+    [InlineData(401, ImageLookupOutcome.Refused)]
+    [InlineData(403, ImageLookupOutcome.Refused)]
+    [InlineData(404, ImageLookupOutcome.NotFound)]
+    [InlineData(429, ImageLookupOutcome.Limited)]
+    [InlineData(503, ImageLookupOutcome.Unavailable)]
+    public async Task A_failure_is_a_value_that_names_its_cause(int status, ImageLookupOutcome outcome)
     {
         await using var registry = new FaultyRegistry();
         using var host = await StoreFixture.StartAsync();

@@ -41,7 +41,7 @@ internal sealed class SimulatedRegistry
     }
 
     private ImageLookup LookUp(string image) => IsUnreachable(image)
-        ? new() { Outcome = LookupOutcome.Unavailable, Error = "the registry is away", IsSilent = true }
+        ? new() { Outcome = ImageLookupOutcome.Unavailable, Error = "the registry is away", IsSilent = true }
         : new() { Digest = Digest, IsLocal = !IsDatabase(image), Manifests = [new() { Digest = Digest }], Volumes = ListVolumes(image) };
 
     private static bool IsDatabase(string image) => !image.StartsWith(ComposeFile.Image, StringComparison.Ordinal);

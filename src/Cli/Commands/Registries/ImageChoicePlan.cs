@@ -81,10 +81,10 @@ internal static class ImageChoicePlan
         var login = domain == RegistryNames.Hub ? "\"orch login\"" : $"\"orch login {domain}\"";
         var advice = failed.Outcome switch
         {
-            LookupOutcome.NotFound => "Correct the image's name or tag, or push the image",
-            LookupOutcome.Refused => $"Run {login}, or correct the image's name",
-            LookupOutcome.Limited => $"Try again later, or run {login} if the registry gives its users a higher limit",
-            LookupOutcome.Unavailable => "Try again when the registry works",
+            ImageLookupOutcome.NotFound => "Correct the image's name or tag, or push the image",
+            ImageLookupOutcome.Refused => $"Run {login}, or correct the image's name",
+            ImageLookupOutcome.Limited => $"Try again later, or run {login} if the registry gives its users a higher limit",
+            ImageLookupOutcome.Unavailable => "Try again when the registry works",
             _ => throw new UnreachableException(),
         };
         return $"cannot look up the image {image}: {failed.Error?.TrimEnd('.')}. {advice}";

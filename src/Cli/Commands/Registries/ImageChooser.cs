@@ -67,7 +67,7 @@ internal sealed class ImageChooser(Invocation call)
         catch (EngineException forbidden) when (forbidden.Status == 403)
         {
             // The manager judges the user's rights when it gets the spec, and names the missing grant.
-            return new() { Outcome = LookupOutcome.Refused, Error = forbidden.Message, IsOnNodes = true };
+            return new() { Outcome = ImageLookupOutcome.Refused, Error = forbidden.Message, IsOnNodes = true };
         }
     }
 
@@ -97,11 +97,12 @@ internal sealed class ImageChooser(Invocation call)
         {
             var outcome = failure.Status switch
             {
-                401 or 403 => LookupOutcome.Refused,
-                404 => LookupOutcome.NotFound,
-                _ => LookupOutcome.Unavailable,
+                401 or 403 => ImageLookupOutcome.Refused,
+                404 => ImageLookupOutcome.NotFound,
+                _ => ImageLookupOutcome.Unavailable,
             };
-            return new() { Outcome = outcome, Error = failure.Message, IsSilent = outcome == LookupOutcome.Unavailable, IsOnNodes = true };
+            var isSilent = outcome == ImageLookupOutcome.Unavailable;
+            return new() { Outcome = outcome, Error = failure.Message, IsSilent = isSilent, IsOnNodes = true };
         }
     }
 

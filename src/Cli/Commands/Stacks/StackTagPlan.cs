@@ -28,12 +28,12 @@ internal static class StackTagPlan
     {
         if (lookup.IsFound)
             return false;
-        if (lookup.Outcome == LookupOutcome.NotFound || wanted.Deployed is { } deployed && WasBuilt(deployed))
+        if (lookup.Outcome == ImageLookupOutcome.NotFound || wanted.Deployed is { } deployed && WasBuilt(deployed))
             return true;
         var repository = RegistryCalls.Name(wanted.Name).Repository;
         var usesRegistry = wanted.Deployed?.TaskTemplate.WithPinnedImage().ContainerSpec?.Image is { } image
             && RegistryCalls.Name(image) is { Digest: not null } present && present.Repository == repository;
-        return !usesRegistry && (lookup.IsSilent || lookup.Outcome == LookupOutcome.Refused);
+        return !usesRegistry && (lookup.IsSilent || lookup.Outcome == ImageLookupOutcome.Refused);
     }
 
     /// <summary>Whether the service runs an image of this name that no deploy has built. A build never replaces that one.</summary>

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model.Engine;
 
 [JsonNames]
-public enum LookupOutcome
+public enum ImageLookupOutcome
 {
     [JsonStringEnumMemberName("found")] Found,
     [JsonStringEnumMemberName("not-found")] NotFound,
@@ -25,7 +25,7 @@ public sealed record ImageLookup
     /// <summary>The route at which a manager asks one node.</summary>
     public const string NodeRoute = "/orch/node/image";
 
-    public LookupOutcome Outcome { get; init; }
+    public ImageLookupOutcome Outcome { get; init; }
 
     /// <summary>The reason of a failure. With an image that was found without a login, it is the refusal of that login.</summary>
     public string? Error { get; init; }
@@ -50,5 +50,5 @@ public sealed record ImageLookup
     /// <summary>The paths that the image declares as volumes.</summary>
     public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
 
-    [JsonIgnore] public bool IsFound => Outcome == LookupOutcome.Found;
+    [JsonIgnore] public bool IsFound => Outcome == ImageLookupOutcome.Found;
 }

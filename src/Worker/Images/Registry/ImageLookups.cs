@@ -57,7 +57,7 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             var error = $"registry {ImageReference.Parse(reference).Domain} did not respond within {timeout.TotalSeconds} s";
-            return new() { Outcome = LookupOutcome.Unavailable, Error = error, IsSilent = true };
+            return new() { Outcome = ImageLookupOutcome.Unavailable, Error = error, IsSilent = true };
         }
     }
 
@@ -176,12 +176,12 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
         };
     }
 
-    private static LookupOutcome OutcomeOf(ImageException failure) => failure switch
+    private static ImageLookupOutcome OutcomeOf(ImageException failure) => failure switch
     {
-        { Fault: ImageFault.NotFound or ImageFault.Invalid } => LookupOutcome.NotFound,
-        { Fault: ImageFault.Denied } => LookupOutcome.Refused,
-        { IsRateLimit: true } => LookupOutcome.Limited,
-        _ => LookupOutcome.Unavailable,
+        { Fault: ImageFault.NotFound or ImageFault.Invalid } => ImageLookupOutcome.NotFound,
+        { Fault: ImageFault.Denied } => ImageLookupOutcome.Refused,
+        { IsRateLimit: true } => ImageLookupOutcome.Limited,
+        _ => ImageLookupOutcome.Unavailable,
     };
 
     private RegistryCall Call(ImageReference name, RegistryAuth credentials) =>

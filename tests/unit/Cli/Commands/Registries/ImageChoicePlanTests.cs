@@ -9,11 +9,12 @@ public sealed class ImageChoicePlanTests
     private static readonly string Old = "sha256:" + new string('1', 64), New = "sha256:" + new string('2', 64);
 
     [Theory]
-    [InlineData(LookupOutcome.NotFound, "Correct the image's name or tag")]
-    [InlineData(LookupOutcome.Refused, "Run \"orch login r.lab\"")]
-    [InlineData(LookupOutcome.Limited, "Try again later")]
-    [InlineData(LookupOutcome.Unavailable, "Try again when the registry works")]
-    public void A_failure_keeps_a_running_digest_and_refuses_a_new_image_with_the_advice_for_its_cause(LookupOutcome outcome, string advice)
+    [InlineData(ImageLookupOutcome.NotFound, "Correct the image's name or tag")]
+    [InlineData(ImageLookupOutcome.Refused, "Run \"orch login r.lab\"")]
+    [InlineData(ImageLookupOutcome.Limited, "Try again later")]
+    [InlineData(ImageLookupOutcome.Unavailable, "Try again when the registry works")]
+    public void A_failure_keeps_a_running_digest_and_refuses_a_new_image_with_the_advice_for_its_cause(
+        ImageLookupOutcome outcome, string advice)
     {
         var failed = new ImageLookup { Outcome = outcome, Error = "why" };
         var running = Wanted($"r.lab/db:1@{Old}");
@@ -32,7 +33,7 @@ public sealed class ImageChoicePlanTests
     [InlineData("r.lab/db:1", false)]
     public void A_name_is_left_to_the_nodes_that_have_the_image_or_run_it_already(string? deployed, bool isOnNodes)
     {
-        var choice = ImageChoicePlan.Plan(Wanted(deployed), new() { Outcome = LookupOutcome.Refused, IsOnNodes = isOnNodes });
+        var choice = ImageChoicePlan.Plan(Wanted(deployed), new() { Outcome = ImageLookupOutcome.Refused, IsOnNodes = isOnNodes });
         Assert.Equal(("r.lab/db:1", null), (choice.Image.Name, choice.Error));
         Assert.NotNull(choice.Warning);
     }
@@ -42,13 +43,13 @@ public sealed class ImageChoicePlanTests
     {
         var deployed = Wanted("r.lab/db:1").Deployed!;
         var wanted = Wanted(null) with { Deployed = deployed with { TaskTemplate = deployed.TaskTemplate with { ImageDigest = Old } } };
-        Assert.Equal($"r.lab/db:1@{Old}", ImageChoicePlan.Plan(wanted, new() { Outcome = LookupOutcome.Limited }).Image.Name);
+        Assert.Equal($"r.lab/db:1@{Old}", ImageChoicePlan.Plan(wanted, new() { Outcome = ImageLookupOutcome.Limited }).Image.Name);
     }
 
     [Fact]
     public void A_stated_digest_needs_no_registry()
     {
-        var choice = ImageChoicePlan.Plan(new("db", $"r.lab/db@{Old}", null), new() { Outcome = LookupOutcome.Unavailable });
+        var choice = ImageChoicePlan.Plan(new("db", $"r.lab/db@{Old}", null), new() { Outcome = ImageLookupOutcome.Unavailable });
         Assert.Equal(($"r.lab/db@{Old}", null, null), (choice.Image.Name, choice.Error, choice.Warning));
     }
 

@@ -100,23 +100,23 @@ public sealed class StackTagTests : IAsyncLifetime
     [InlineData("pull_policy: always", 1, null)]
     public async Task A_failed_lookup_is_reported_also_by_a_quiet_deploy(string keys, int code, string? sent)
     {
-        tag = new() { Outcome = LookupOutcome.Unavailable, Error = "503" };
+        tag = new() { Outcome = ImageLookupOutcome.Unavailable, Error = "503" };
         var ran = await Run.OrchAsync(Deploy(keys: keys, flag: "-q"));
         Assert.Equal((code, sent, false), (ran.Code, Sent(), HasBuilt()));
         Assert.Contains("cannot look up the image db:1: 503", ran.Error, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(false, LookupOutcome.NotFound, false, true)]
-    [InlineData(false, LookupOutcome.Refused, false, true)]
-    [InlineData(false, LookupOutcome.Unavailable, true, true)]
-    [InlineData(false, LookupOutcome.Unavailable, false, false)]
-    [InlineData(false, LookupOutcome.Limited, false, false)]
-    [InlineData(true, LookupOutcome.NotFound, false, true)]
-    [InlineData(true, LookupOutcome.Refused, false, false)]
-    [InlineData(true, LookupOutcome.Unavailable, true, false)]
+    [InlineData(false, ImageLookupOutcome.NotFound, false, true)]
+    [InlineData(false, ImageLookupOutcome.Refused, false, true)]
+    [InlineData(false, ImageLookupOutcome.Unavailable, true, true)]
+    [InlineData(false, ImageLookupOutcome.Unavailable, false, false)]
+    [InlineData(false, ImageLookupOutcome.Limited, false, false)]
+    [InlineData(true, ImageLookupOutcome.NotFound, false, true)]
+    [InlineData(true, ImageLookupOutcome.Refused, false, false)]
+    [InlineData(true, ImageLookupOutcome.Unavailable, true, false)]
     public async Task A_new_tag_is_built_only_if_no_registry_is_known_to_serve_it(
-        bool ranOne, LookupOutcome outcome, bool isSilent, bool builds)
+        bool ranOne, ImageLookupOutcome outcome, bool isSilent, bool builds)
     {
         (deployed, tag) = (ranOne ? $"db:0@{Old}" : null, new() { Outcome = outcome, IsSilent = isSilent });
         var ran = await Run.OrchAsync(Deploy(keys: "build: {dockerfile_inline: FROM scratch}"));
