@@ -47,7 +47,7 @@ internal sealed class SimulatedRegistry
     }
 
     private ImageLookup LookUp(string image) => IsUnreachable(image)
-        ? new() { Outcome = LookupOutcome.Unavailable, Error = "the registry is away", IsSilent = true }
+        ? new() { Outcome = ImageLookupOutcome.Unavailable, Error = "the registry is away", IsSilent = true }
         : new()
         {
             Digest = DigestOf(image), IsLocal = !IsDatabase(image), Manifests = [new() { Digest = DigestOf(image) }],
