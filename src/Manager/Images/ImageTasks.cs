@@ -14,7 +14,7 @@ internal sealed class ImageTasks(ClusterState state, string image, IEnumerable<S
 
     /// <summary>The tasks whose nodes have had the image.</summary>
     internal IEnumerable<ServiceTask> Prepared =>
-        List(task => task.RunningSince is not null || task.Status.State is TaskState.Ready or TaskState.Complete);
+        List(task => task.RunningSince is not null || task.Status.State is >= TaskState.Ready and <= TaskState.Complete);
 
     /// <summary>The tasks whose nodes are getting the image, or wait for their next attempt.</summary>
     internal IEnumerable<ServiceTask> Pulling =>

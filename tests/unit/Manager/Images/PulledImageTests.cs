@@ -147,7 +147,7 @@ public sealed class PulledImageTests : ImageScene
         workers.Remove(first);
         var second = workers.Single(node => PositionOf(node) == 0);
 
-        Cluster.Fault = task => task.NodeId == second ? null : TaskState.Preparing;
+        Cluster.Fault = task => task.NodeId == second ? TaskState.Starting : TaskState.Preparing;
         Cluster.Pass(1);
         workers.Remove(second);
         Assert.Equal([0, 0, 0, 0, 1, 2], workers.Select(PositionOf).Order());
