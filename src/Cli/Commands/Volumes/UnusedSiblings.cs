@@ -11,7 +11,7 @@ internal static class UnusedSiblings
 {
     internal static async Task WarnAsync(Invocation call, OwnedVolume changed, CancellationToken stop)
     {
-        if (changed.Users.Count > 0)
+        if (changed.Users.Count > 0 || StackOf(changed) is null)
             return;
         var all = await call.Client.GetAsync<IReadOnlyList<VolumeOverview>>("/orch/volumes", stop);
         await call.WarnAsync(Describe(changed, all.Select(overview => overview.Volume)));
