@@ -93,8 +93,8 @@ public sealed class BackupTests
         }
 
         var reader = new BackupReader(restic, Volume);
-        foreach (
-            var plan in RetentionPlan.Make((await reader.ListAsync(stop))!, "present", new Dictionary<string, string> { ["daily"] = "1" }))
+        var keep = new Dictionary<string, string> { ["daily"] = "1" };
+        foreach (var plan in RetentionPlan.Make((await reader.ListAsync(stop))!, "present", keep, DateTimeOffset.MaxValue))
             await Retention.ForgetAsync(restic, Volume, plan, stop);
 
         Assert.Equal([(1, 3), (3, 3), (3, 9), (3, 10)], (await reader.ListAsync(stop))!.Select(one => (one.Time.Day, one.Time.Hour)));
