@@ -10,7 +10,7 @@ public sealed class SnapshotOrderTests
     [InlineData(1, 2, 3)]
     [InlineData(60, 2, 3)]
     [InlineData(10, 11, 1)]
-    public void The_latest_snapshot_is_the_one_that_was_made_last_whatever_the_clock_has_said(int first, int second, int third)
+    public void The_latest_snapshot_is_the_one_that_was_made_last_even_with_a_wrong_clock(int first, int second, int third)
     {
         var (repository, known) = (new JsonArray(), new List<BackupSnapshot>());
         foreach (var day in new[] { first, second, third })
