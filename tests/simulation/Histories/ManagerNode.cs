@@ -8,7 +8,13 @@ namespace Orchestrator.Tests.Simulation.Histories;
 /// <summary>The leader as the API sees it. A history reads no log, and changes neither the members nor a host's networks.</summary>
 internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManagers, IHostNetworks
 {
-    public RunningManager Manager => new(SimulatedLeader.Id, leader.Cluster, null!, null!) { Managers = this, Problems = leader.Finder };
+    public RunningManager Manager => new(SimulatedLeader.Id, Cluster, Logs!, ArchivedLogs!) { Managers = this, Problems = leader.Finder };
+
+    internal ICluster Cluster { get; init; } = leader.Cluster;
+
+    internal ITaskLogs? Logs { get; init; }
+
+    internal IArchivedLogs? ArchivedLogs { get; init; }
 
     public string NoManagerReason => ClusterAccess.NoManager;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Images.Paths;
 
 namespace Orchestrator.Tests.Simulation.Histories;
@@ -30,6 +31,12 @@ internal sealed class SimulatedCluster
     internal VolumeCopies Copies => field ??= new($"{Root}/backups");
 
     internal List<SimulatedHost> Hosts { get; }
+
+    /// <summary>Gives the status that a node reports for a task instead of running it; null: the task runs.</summary>
+    internal Func<ServiceTask, ServiceTaskStatus?> TaskFault { get; set; } = _ => null;
+
+    /// <summary>Alters the nodes' reports on volumes.</summary>
+    internal Func<VolumeReport, VolumeReport> VolumeFault { get; set; } = report => report;
 
     /// <summary>The last turn has changed nothing.</summary>
     internal bool IsIdle { get; private set; }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -33,11 +34,11 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
     private readonly ApiRouter router;
     private readonly KestrelServer server;
 
-    internal SimulatedDaemon(SimulatedCluster cluster)
+    internal SimulatedDaemon(SimulatedCluster cluster, ManagerNode? manager = null)
     {
         (socket, time) = ($"{cluster.Root}/api.sock", cluster.Leader);
         router = new(Release.Version, time, NullLogger<ApiRouter>.Instance);
-        var (node, logs) = (new ManagerNode(cluster.Leader), NullLoggerFactory.Instance);
+        var (node, logs) = (manager ?? new ManagerNode(cluster.Leader), NullLoggerFactory.Instance);
         var host = new ClusterApiHost(node, (image, _, _) => Task.FromResult(cluster.Registry.Resolve(image)));
         ClusterApi.Map(router, node, host with { AskNodes = cluster.AskNodesAsync }, time, logs);
         new StackPathApi(node, () => null, cluster.Images, time).Map(router);
@@ -52,20 +53,26 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
         server = new(Options.Create(options), new SocketTransportFactory(Options.Create(new SocketTransportOptions()), logs), logs);
     }
 
+    internal ApiRouter Router => router;
+
+    /// <summary>The standard input of each command.</summary>
+    internal byte[] Input { get; init; } = [];
+
     internal Task StartAsync() => server.StartAsync(this, CancellationToken.None);
 
     internal async Task<ShellResult> RunAsync(string[] words)
     {
         await using StringWriter output = new(), error = new();
+        using var raw = new MemoryStream();
         var shell = new Cli.Commands.Shell
         {
-            Out = new(output), Error = new(error), OpenInput = () => Stream.Null, RawOut = Stream.Null, RawError = Stream.Null,
+            Out = new(output), Error = new(error), OpenInput = () => new MemoryStream(Input), RawOut = raw, RawError = raw,
             Environment = Variables, Folder = Path.GetDirectoryName(socket)!, Time = time,
         };
         var code = await CommandLine.RunAsync(["-H", $"unix://{socket}", .. words], shell, CancellationToken.None);
         if (code == 130)
             throw new OperationCanceledException("the command line has caught a signal that was meant for the test");
-        return new(string.Join(' ', words), code, output.ToString(), error.ToString());
+        return new(string.Join(' ', words), code, output + Encoding.UTF8.GetString(raw.ToArray()), error.ToString());
     }
 
     internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(PathQuery query)

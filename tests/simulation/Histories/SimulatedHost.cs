@@ -82,7 +82,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
         {
             var volume = (SimulatedVolume)Store.Guards.GetOrAdd(record.Name, new SimulatedVolume(cluster, this, record));
             if (await volume.StepAsync(record) is { } report)
-                volumes.Add(new(id, report));
+                volumes.Add(new(id, cluster.VolumeFault(report)));
         }
 
         List<NodeReport> tasks = [];
@@ -93,7 +93,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
         {
             if (await AdvanceAsync(task) is not { } status)
                 continue;
-            tasks.Add(new(id, [new() { TaskId = task.Id, Status = status }]));
+            tasks.Add(new(id, [new() { TaskId = task.Id, Status = WithContainer(task, status) }]));
             if (status.State.IsTerminal())
                 Remove(task.Id);
         }
@@ -103,6 +103,12 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
         if (tasks.Count > 0)
             cluster.Leader.Apply(new ReportTasks(tasks) { At = Now });
     }
+
+    /// <summary>The managers read the log only of a task that has had a container.</summary>
+    private static ServiceTaskStatus WithContainer(ServiceTask task, ServiceTaskStatus status) =>
+        status.State is >= TaskState.Starting and not TaskState.Rejected
+            ? status with { ContainerStatus = (status.ContainerStatus ?? new()) with { ContainerId = task.Id.Value } }
+            : status;
 
     private void Remove(TaskId task)
     {
@@ -114,6 +120,8 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
     {
         if (task.DesiredState > TaskState.Running)
             return Status(TaskState.Shutdown);
+        if (task.DesiredState == TaskState.Running && cluster.TaskFault(task) is { } fault)
+            return (fault.State, fault.Err) == (task.Status.State, task.Status.Err) ? null : fault with { Timestamp = Now };
         if (!Containers.TryGetValue(task.Id, out var container))
             return await PrepareAsync(task);
         if (task.Status.State == TaskState.Ready)

@@ -1,0 +1,50 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+using static Orchestrator.Tests.Simulation.Advice.AdviceCase;
+
+namespace Orchestrator.Tests.Simulation.Advice;
+
+/// <summary>The problems of nodes, and of the cluster's settings.</summary>
+internal static class NodeCases
+{
+    internal static IEnumerable<AdviceCase> All =>
+    [
+        Shows(NodeDown, "app_db.1 .*host2", async lab =>
+        {
+            await VolumeCases.DeployAsync(lab, "data: follow");
+            lab.Primary.PowerOff();
+        }),
+        Ends(NodeLeft, lab =>
+        {
+            lab.Apply(new LeaveNode(new("host4")) { At = lab.Now });
+            return Task.CompletedTask;
+        }),
+        Shows(LeaderClockSkew, "host4 .*ClockSkew", lab =>
+        {
+            foreach (var host in lab.Cluster.Hosts.Skip(1))
+                lab.Raise(host.Id.Value, ConditionTypes.ClockSkew);
+            return Task.CompletedTask;
+        }),
+        Shows(Find(ConditionTypes.DiskFailed), "app_db.1 .*host2", FailDiskAsync),
+        new(new(Find(ConditionTypes.DiskFailed), "promote") { Shows = "app_data is promoted" }, FailDiskAsync),
+        Ends(RegistryNotStrict, lab =>
+        {
+            lab.Apply(new SetRegistry(new()) { At = lab.Now }); // as a release before 0.12.0 enabled it
+            return Task.CompletedTask;
+        }),
+        new(new(BackupPasswordShared, "--backup-to") { Fills = ["REPOSITORY=/own", "SECRET=own"] }, async lab =>
+        {
+            await VolumeCases.DeployAsync(lab, VolumeCases.Backup);
+            await lab.CreateSecretAsync("same", "test");
+            await lab.CreateSecretAsync("own", "another");
+            await lab.RunAsync("swarm update --backup-to /swarm --backup-password same");
+        }),
+    ];
+
+    private static async Task FailDiskAsync(AdviceLab lab)
+    {
+        await VolumeCases.DeployAsync(lab, "copies: 1, failover: manual");
+        lab.Raise("host2", ConditionTypes.DiskFailed, DiskUses.Volumes);
+    }
+}

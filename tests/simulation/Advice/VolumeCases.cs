@@ -1,0 +1,113 @@
+using Orchestrator.Manager.Volumes.State;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+using static Orchestrator.Tests.Simulation.Advice.AdviceCase;
+using static Orchestrator.Tests.Simulation.Advice.AdviceLab;
+
+namespace Orchestrator.Tests.Simulation.Advice;
+
+/// <summary>Volumes whose node is lost, whose move fails, or whose node reports trouble.</summary>
+internal static class VolumeCases
+{
+    internal const string Database = $"db: {{{Sleeper}, volumes: ['data:/app/data']}}";
+    internal const string Backup = "backup: {to: /backups, password: key}";
+
+    private const string Error = "the node's own words";
+
+    internal static IEnumerable<AdviceCase> OfLostNodes =>
+    [
+        new(new(VolumeNodeLost, "abandon"), lab => LoseAsync(lab, "data: follow")),
+        Shows(TaskVolumeUnavailable, "app_data is on node host2, which is down", lab => LoseAsync(lab, "data: follow")),
+        new(new(VolumeFailoverBlocked, "promote"), lab => LoseAsync(lab, "copies: 1, failover: manual")),
+        Ends(VolumeCopyDamaged, async lab =>
+        {
+            await DeployAsync(lab, "copies: 1");
+            var (lost, instant) = (lab.Primary, lab.Now);
+            lab.Report(status => status.ActiveEpoch > 1 ? status with { DataFrom = instant, Damage = "/table" } : status);
+            lost.PowerOff();
+        }),
+        new(new(VolumeLeftBehind, "abandon"), async lab =>
+        {
+            await lab.RunAsync("swarm update --volumes local");
+            await DeployAsync(lab, Backup);
+            await lab.RunAsync("node update --availability drain host2");
+        }),
+    ];
+
+    internal static IEnumerable<AdviceCase> OfMoves =>
+    [
+        Shows(TaskAwaitsCopy, "app_data .*copying", async lab =>
+        {
+            await StallAsync(lab, error: null);
+            await lab.RunAsync("node update --availability drain host2");
+        }),
+        Shows(VolumeStalled, "\"IsStalled\": true", lab => StallAsync(lab, error: null)),
+        new(new(VolumeStalled, "move"), lab => StallAsync(lab, error: null)),
+        new(new(VolumeMoveFailing, "move") { Fills = ["NODE=host4"] }, lab => StallAsync(lab, Error)),
+        Shows(TaskVolumeFailing, Error, async lab =>
+        {
+            await StallAsync(lab, Error);
+            await lab.RunAsync("node update --availability drain host2");
+        }),
+    ];
+
+    internal static IEnumerable<AdviceCase> OfReports =>
+    [
+        Ends(VolumeCopyRepaired, async lab =>
+        {
+            await DeployAsync(lab, "copies: 1");
+            var instant = lab.Now;
+            lab.Report(status => status with { Repair = new() { Node = new("host3"), At = instant } });
+        }),
+        Ends(VolumeRestoreFailed, async lab =>
+        {
+            await DeployAsync(lab, Backup);
+            lab.Cluster.VolumeFault = report =>
+                report with { Restore = report.Restore is { } restore ? restore with { IsDownloaded = false, Error = Error } : null };
+            lab.Apply(new RestoreVolume(Volume, "restore", "latest", Node: null, From: null) { At = lab.Now });
+        }),
+        Shows(VolumeFilesFailed, Error, async lab =>
+        {
+            lab.Cluster.VolumeFault = report => report.Status is { Files: { } files } status
+                ? report with { Status = status with { Files = files with { Error = Error } } }
+                : report;
+            await lab.WriteAsync("project/site/index.html", "1");
+            await lab.DeployWebAsync("volumes: ['./site:/app/site']");
+        }),
+        Shows(StandbyMissing, "has 0 of 1 standby copies", async lab =>
+        {
+            await lab.RunAsync("node update --availability drain host4");
+            await DeployAsync(lab, "copies: 1");
+            lab.Cluster.VolumeFault = report => report with { FormerCopies = null }; // host3 never retires its copy
+            await lab.DeployAsync(Database, Declare("data: follow"), "--force");
+            await lab.DeployAsync(Database, Declare("copies: 1"));
+        }),
+    ];
+
+    internal static string Declare(string settings) =>
+        $"volumes: {{data: {{x-orch: {{{settings}}}}}}}\nsecrets: {{key: {{external: true}}}}";
+
+    /// <summary>Runs a database on host2.</summary>
+    internal static async Task DeployAsync(AdviceLab lab, string settings)
+    {
+        await lab.CreateSecretAsync("key", "test");
+        await lab.DeployAsync(Database, Declare(settings));
+        await lab.WriteRowAsync();
+        Assert.Equal("host2", lab.Primary.Id.Value);
+    }
+
+    private static async Task LoseAsync(AdviceLab lab, string settings)
+    {
+        await DeployAsync(lab, settings);
+        lab.Primary.PowerOff();
+    }
+
+    /// <summary>A move to host3 copies nothing.</summary>
+    private static async Task StallAsync(AdviceLab lab, string? error)
+    {
+        await DeployAsync(lab, "data: follow");
+        lab.Report(status => status.Move is { } move && lab.State.Volumes[Volume].Move is { Target.Value: "host3", IsCancelled: false }
+            ? status with { Move = move with { IsCaughtUp = false, IsComplete = false, Error = error } }
+            : status);
+        await lab.RunAsync($"volume move --detach {Volume} host3");
+    }
+}
