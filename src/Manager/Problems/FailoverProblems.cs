@@ -15,17 +15,25 @@ internal static class FailoverProblems
     /// <summary>An announcement waits so long for a failover that is under way, so that one message has its outcome.</summary>
     internal static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(45);
 
+    /// <summary>The requests that failed during a failover still count for so long: the services' start, and the proxies' window.</summary>
+    private static readonly TimeSpan RequestDelay = TimeSpan.FromSeconds(90);
+
     /// <summary>Limits the tasks that are read of the former node.</summary>
     private const int MaxRead = 500;
 
     /// <param name="open">The problems that are not acknowledged.</param>
     /// <returns>Those problems and the failovers. The problem of a node that is still away says whether its services run.</returns>
-    internal static List<ClusterProblem> AddTo(ClusterState state, List<ClusterProblem> open)
+    internal static List<ClusterProblem> AddTo(ClusterState state, List<ClusterProblem> open, DateTimeOffset now)
     {
         var losses = open.Where(problem => problem.Type == VolumeWritesLost && problem.SilencedUntil is null)
             .GroupBy(loss => loss.Argument("former") ?? "", StringComparer.Ordinal).Where(same => same.Key.Length > 0);
         var failovers = losses.Select(same => Describe(state, new(same.Key), [.. same], open)).ToList();
-        return [.. open.Select(problem => WithOutcome(problem, failovers)), .. failovers];
+        var recent = failovers.Where(one => one.Argument("recovered") is not null && now - TimeOf(one, "until") < RequestDelay);
+        var stacks = recent.SelectMany(one => losses.Where(same => same.Key == one.SubjectId)).SelectMany(same => same)
+            .Select(loss => loss.Stack).ToList();
+        var present = open.Where(problem => problem.Type != RequestsFailing || !stacks.Contains(problem.Stack, StringComparer.Ordinal)
+            || state.Alerts.ContainsKey(problem.Key));
+        return [.. present.Select(problem => WithOutcome(problem, failovers)), .. failovers];
     }
 
     /// <summary>Whether the problem is about a node whose volumes are failing over, or whose services have not started again yet.</summary>

@@ -145,7 +145,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 open.Add(problem with { Severity = ProblemSeverity.Notice });
         }
 
-        return FailoverProblems.AddTo(state, open)
+        return FailoverProblems.AddTo(state, open, now)
             .ConvertAll(problem => problem.Type == ProblemTypes.NodeFailedOver ? Silenced(state, problem, now) : problem);
     }
 

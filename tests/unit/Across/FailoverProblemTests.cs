@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
@@ -69,6 +70,17 @@ public sealed class FailoverProblemTests
         Assert.StartsWith("no replica of web serves; ", failover.Message, StringComparison.Ordinal);
         scene.Obey(400);
         Assert.Equal(ProblemSeverity.Warning, Assert.Single(scene.Problems).Severity);
+    }
+
+    [Fact]
+    public void The_requests_that_failed_during_it_make_it_critical_only_if_they_go_on_failing()
+    {
+        var began = scene.Scene.Now;
+        FailOver(seconds: 50);
+        scene.Do(new SetFailingRequests(new("web"), new(began, 100, null)) { At = scene.Scene.Now });
+        Assert.Equal(ProblemSeverity.Warning, Assert.Single(scene.Problems).Severity);
+        scene.Obey(90);
+        Assert.Contains(scene.Problems, problem => problem.Severity == ProblemSeverity.Critical);
     }
 
     [Fact]
