@@ -197,10 +197,11 @@ step('the volume of a lost node is abandoned', async () => {
     await lab('stop', name);
     await visit('/');
     const lost = page.getByRole('list', { name: 'Problems' }).getByRole('listitem').filter({ hasText: `${name} is down` });
-    await lost.getByRole('link', { name: 'Show volume', exact: true }).waitFor();
+    const volume = lost.getByRole('listitem').filter({ hasText: 'db_data is not available' }).getByRole('link', { name: 'Show volume' });
+    await volume.waitFor();
     assert.deepEqual(await lost.locator('.actions > *').allTextContents(), ['Show node']);
     await shoot('lost');
-    await lost.getByRole('link', { name: 'Show volume', exact: true }).click();
+    await volume.click();
     const abandon = button('Abandon', problem('db_data is not available'));
     await abandon.click();
     assert.ok(await button('Abandon', dialog).isDisabled());
