@@ -325,7 +325,10 @@ public sealed class DaemonHost
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
         ImageLookupApi.MapNode(router, worker.Images);
-        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log, worker.Images.ListNames);
+        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log)
+        {
+            ListImageNames = worker.Images.ListNames,
+        };
         var node = new SwarmNode(
             new()
             {

@@ -15,12 +15,13 @@ namespace Orchestrator.Daemon.Users;
 /// state each time, so a manager that is cut off serves no user whom the others have removed.
 /// </summary>
 /// <param name="requireCluster">Throws a <see cref="ClusterUnavailableException"/> if no manager runs here.</param>
-/// <param name="listImageNames">See <see cref="UserAccess.Describe"/>.</param>
 internal sealed class UserAuthenticator(
-    Func<ICluster> requireCluster, RequestDelegate next, CallAudit audit, TimeProvider time, ILogger log,
-    Func<string, IEnumerable<string>>? listImageNames = null)
+    Func<ICluster> requireCluster, RequestDelegate next, CallAudit audit, TimeProvider time, ILogger log)
 {
     internal static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns the names under which this host has the content of a reference.</summary>
+    internal Func<string, IEnumerable<string>>? ListImageNames { get; init; }
 
     private const string Scheme = "Bearer ";
 
@@ -87,7 +88,7 @@ internal sealed class UserAuthenticator(
             return;
         }
 
-        http.Features.Set(UserAccess.Describe(user, () => cluster.Current, listImageNames));
+        http.Features.Set(UserAccess.Describe(user, () => cluster.Current, ListImageNames));
         using var over = new CancellationTokenSource();
         var watching = WatchAsync(http, credential, user, over.Token);
         try

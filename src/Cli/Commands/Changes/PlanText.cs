@@ -63,7 +63,7 @@ internal static partial class PlanText
     private static IEnumerable<string> Summarize(StackReply reply)
     {
         var joined = reply.Plan?.Changes.Select(change => change with { Settings = [.. EditSummary.Join(change.Settings)] });
-        var plan = reply.Plan is { } whole ? whole with { Changes = [.. joined!] } : null;
+        var plan = reply.Plan is { } sent ? sent with { Changes = [.. joined!] } : null;
         var withDetails = (plan?.Changes ?? []).Select(change => $"{change.Kind} {change.Name}").ToHashSet(StringComparer.Ordinal);
         var unchanged = reply.Changes.Where(one => one.Action == StackAction.Unchanged && !withDetails.Contains($"{one.Kind} {one.Name}"))
             .ToList();

@@ -123,9 +123,9 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         catch (CommandException e)
         {
             status?.Fail();
-            var whole = status is null ? "" : "\nFor the whole output of the build, repeat the command with | cat";
+            var hint = status is null ? "" : "\nFor the whole output of the build, repeat the command with | cat";
             var instead = here is null ? "" : "\nTo deploy the image that this host has, set pull_policy: missing";
-            throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {e.Message}{whole}{instead}");
+            throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {e.Message}{hint}{instead}");
         }
     }
 }

@@ -35,9 +35,9 @@ internal sealed class FakeRoute53(FakeZone zone) : FakeApi(zone)
     private static XElement HostedZone(string id, string name) =>
         Tag("HostedZone", Tag("Id", $"/hostedzone/{id}"), Tag("Name", $"{name}."), Tag("Config", Tag("PrivateZone", id == "PRIVATE")));
 
-    private static string Spell(string name) => name.Replace("*", @"\052", StringComparison.Ordinal).TrimEnd('.') + ".";
+    private static string Escape(string name) => name.Replace("*", @"\052", StringComparison.Ordinal).TrimEnd('.') + ".";
 
-    private static string SortKey(string name, string? type) => $"{string.Join('.', Spell(name).Split('.').Reverse())}. {type}";
+    private static string SortKey(string name, string? type) => $"{string.Join('.', Escape(name).Split('.').Reverse())}. {type}";
 
     private HttpResponseMessage List(FakeCall call)
     {
@@ -45,10 +45,10 @@ internal sealed class FakeRoute53(FakeZone zone) : FakeApi(zone)
         var sets = Zone.Records.GroupBy(record => SortKey(record.Name, record.Type)).OrderBy(set => set.Key, StringComparer.Ordinal)
             .Where(set => string.CompareOrdinal(set.Key, start) >= 0).Select(set => set.ToList()).ToList();
         var page = sets.Take(PageSize).Select(set => Tag(
-            "ResourceRecordSet", Tag("Name", Spell(set[0].Name)), Tag("Type", set[0].Type), Tag("TTL", set[0].Ttl),
+            "ResourceRecordSet", Tag("Name", Escape(set[0].Name)), Tag("Type", set[0].Type), Tag("TTL", set[0].Ttl),
             Tag("ResourceRecords", set.Select(record => Tag("ResourceRecord", Tag("Value", record.Value))))));
         XElement[] next = sets.ElementAtOrDefault(PageSize) is [var first, ..]
-            ? [Tag("NextRecordName", Spell(first.Name)), Tag("NextRecordType", first.Type)]
+            ? [Tag("NextRecordName", Escape(first.Name)), Tag("NextRecordType", first.Type)]
             : [];
         return Ok(Tag("ResourceRecordSets", page), Tag("IsTruncated", next.Length > 0), next);
     }
