@@ -30,7 +30,7 @@ internal sealed class Route53Api(ApiTransport transport, AwsKey key, ProviderLog
 
     public async Task<List<ApiRecord>> ListAsync(ApiName name, CancellationToken stop)
     {
-        var (records, own, next) = (new List<ApiRecord>(), Escape(name), "");
+        var (records, own, next) = (new List<ApiRecord>(), Encode(name), "");
         for (var pages = 0; pages < ApiTransport.MaxPages; pages++)
         {
             var query = $"maxitems=20&name={Uri.EscapeDataString(own)}{next}";
@@ -60,7 +60,7 @@ internal sealed class Route53Api(ApiTransport transport, AwsKey key, ProviderLog
     private static string ShortId(string id) => Uri.EscapeDataString(id.Split('/')[^1]);
 
     /// <summary>Route 53 lists the asterisk by its octal code.</summary>
-    private static string Escape(ApiName name) => name.Name.Replace("*", @"\052", StringComparison.Ordinal) + ".";
+    private static string Encode(ApiName name) => name.Name.Replace("*", @"\052", StringComparison.Ordinal) + ".";
 
     private static string Write(string action, ApiName name, List<ApiRecord> set) => string.Create(
         CultureInfo.InvariantCulture,
