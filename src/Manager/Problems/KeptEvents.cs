@@ -22,7 +22,7 @@ internal static class KeptEvents
 
     /// <summary>A deploy records its losses at its start, and may change its services only after a migration.</summary>
     private static bool IsChanging(ClusterState state, string? stack) =>
-        state.Deploys.GetValueOrDefault(stack ?? "") is { Status.HasEnded: false };
+        state.Deploys.GetValueOrDefault(stack ?? "") is { Pending: not null, Status.HasEnded: false };
 
     /// <summary>The index has no name that is a template, so the services of the stack are read too.</summary>
     private static IEnumerable<Service> ListUsers(ClusterState state, ClusterProblem loss) =>
