@@ -8,8 +8,8 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Manager.WhatIf;
 
 /// <summary>
-/// The reports of nodes on which everything works at once: each image is there, each task starts, and each copy of a volume completes. A
-/// job's task runs on, and keeps its resources.
+/// The reports of nodes on which everything works at once: each image is there, each task starts, and each volume gets its data and
+/// its files. A job's task runs on, and keeps its resources.
 /// </summary>
 internal static class IdealNodePlan
 {
@@ -63,9 +63,12 @@ internal static class IdealNodePlan
         var progress = volume.Move is { } move && IsUp(state, move.Target)
             ? new MoveProgress { Number = move.Number, IsCaughtUp = true, IsComplete = move.IsFinal }
             : volume.Progress;
-        if (volume.IsActive && progress == volume.Progress)
+        var files = volume.Files is { } order && (order.Number != volume.Status.Files?.Number || volume.Status.Files.Image is null)
+            ? new VolumeFilesStatus { Number = order.Number, Image = order.Image, HasTrialCopy = order.Trial is not null }
+            : volume.Status.Files;
+        if (volume.IsActive && progress == volume.Progress && ReferenceEquals(files, volume.Status.Files))
             return null;
-        var status = volume.Status with { ActiveEpoch = volume.Epoch, Move = progress };
+        var status = volume.Status with { ActiveEpoch = volume.Epoch, Move = progress, Files = files };
         return new(volume.Primary, new() { Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = status });
     }
 }
