@@ -19,8 +19,8 @@ public sealed class HealthApi
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", Permission.Basic, request =>
     {
         var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(access.State));
-        var volumes = ProblemApi.VolumeLines(access.Manager, request)
-            .Select(own => new VolumeHealth { Name = own.Key, Problems = [.. own] })
+        var volumes = ProblemApi.OfVolumes(access.Manager, request)
+            .Select(own => new VolumeHealth { Name = own.Key, Problems = [.. own.Select(problem => problem.Line)] })
             .OrderBy(volume => volume.Name, StringComparer.Ordinal);
         var health = Build(access.Manager) with { Backups = node.Backups, Nodes = nodes, Volumes = [.. volumes] };
         return request.ReplyAsync(health, health.Problem.Length == 0 ? 200 : 503);

@@ -32,11 +32,11 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
            select request.IsRedacted || (request.Deployer is not null && isShared) ? Confidential.Redact(shown) : shown,
     ]);
 
-    /// <summary>The lines that the volumes' own responses have, by the volume's name.</summary>
-    internal static ILookup<string, string> VolumeLines(RunningManager manager, ApiRequest request) =>
+    /// <summary>The problems that the volumes' own responses have, by the volume's name.</summary>
+    internal static ILookup<string, ClusterProblem> OfVolumes(RunningManager manager, ApiRequest request) =>
         Visible(manager.Problems.Report().Problems.Where(problem => problem.Kind == ProblemSubject.Volume), request)
             .Where(problem => problem.Severity != ProblemSeverity.Notice)
-            .ToLookup(problem => problem.Subject, problem => problem.Line, StringComparer.Ordinal);
+            .ToLookup(problem => problem.Subject, StringComparer.Ordinal);
 
     /// <summary>The verdict as the caller may see it, with its problem's texts.</summary>
     internal static ServiceVerdict? Shown(ServiceVerdict? verdict, ApiRequest request) => verdict is { Problem: { } problem }

@@ -78,6 +78,15 @@ internal static class VolumeText
             : [.. lines[..MaxWarnings], $"WARNING: the volumes have {lines.Count - MaxWarnings} more problems. See: orch problems"];
     }
 
+    /// <summary>For a command whose subject is no volume: a failover is one line.</summary>
+    internal static IReadOnlyList<string> BriefWarnings(IEnumerable<VolumeOverview> volumes)
+    {
+        var failedOver = volumes.ToLookup(volume => volume.HasOnlyFailover);
+        var names = string.Join(", ", failedOver[true].Select(one => one.Volume.Name).Order(StringComparer.Ordinal));
+        var others = Warnings(failedOver[false]);
+        return names.Length == 0 ? others : [$"WARNING: a failover has lost the last writes of {names}. See: orch problems", .. others];
+    }
+
     internal static string Ago(DateTimeOffset then, DateTimeOffset now) => Humanized.Ago(then, now).ToLowerInvariant();
 
     private static MoveProgress? MoveProgressOf(OwnedVolume volume) =>

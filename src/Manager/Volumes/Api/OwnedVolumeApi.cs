@@ -5,6 +5,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Api;
@@ -47,7 +48,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
 
     private Task ListAsync(ApiRequest request)
     {
-        var problems = ProblemApi.VolumeLines(access.Manager, request);
+        var problems = ProblemApi.OfVolumes(access.Manager, request);
         return request.ReplyAsync<IReadOnlyList<VolumeOverview>>(
             [.. access.StateFor(request).Volumes.Values.Select(v => Shown(v, problems))]);
     }
@@ -56,24 +57,28 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     {
         var (state, name) = (access.StateFor(request), request.Argument("name"));
         var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
-        return request.ReplyAsync(Shown(volume, ProblemApi.VolumeLines(access.Manager, request)));
+        return request.ReplyAsync(Shown(volume, ProblemApi.OfVolumes(access.Manager, request)));
     }
 
     private Task ListSourcesAsync(ApiRequest request)
     {
         var (stack, state, visible) = (StackApi.Name(request), access.State, access.StateFor(request).Volumes);
-        var problems = ProblemApi.VolumeLines(access.Manager, request);
+        var problems = ProblemApi.OfVolumes(access.Manager, request);
         var sources = new MountListPlan(state, stack, volume => visible.ContainsKey(volume.Name) ? Shown(volume, problems) : null).List();
         return sources.Count > 0 || state.ServiceIndex.InStack(stack).Any()
             ? request.ReplyAsync<IReadOnlyList<MountOverview>>(sources)
             : throw new ApiException(404, $"stack {stack} not found");
     }
 
-    private VolumeOverview Shown(OwnedVolume volume, ILookup<string, string> problems) =>
+    private VolumeOverview Shown(OwnedVolume volume, ILookup<string, ClusterProblem> problems) =>
         Describe(access.State, volume, access.Now) with
         {
-            Problems = [.. problems[volume.Name]], IsStalled = access.Manager.Problems.IsStalled(volume),
+            Problems = [.. problems[volume.Name].Select(problem => problem.Line)], IsStalled = access.Manager.Problems.IsStalled(volume),
+            HasOnlyFailover = problems.Contains(volume.Name) && problems[volume.Name].All(IsOfFailover),
         };
+
+    private static bool IsOfFailover(ClusterProblem problem) =>
+        problem is { Code: nameof(ProblemTypes.VolumeWritesLost) or nameof(ProblemTypes.VolumeDiverged), CausedBy: not null };
 
     private async Task MoveAsync(ApiRequest request)
     {

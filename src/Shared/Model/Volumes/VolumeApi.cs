@@ -11,6 +11,9 @@ public sealed record VolumeOverview
     /// <summary>Sentences for the operator, each with what to do.</summary>
     public IReadOnlyList<string> Problems { get; init => field = value ?? []; } = [];
 
+    /// <summary>All of its <see cref="Problems"/> are parts of a failover that nobody has acknowledged.</summary>
+    public bool HasOnlyFailover { get; init; }
+
     /// <summary>The other volumes that a chain of tasks connects it with; null if it has none.</summary>
     public IReadOnlyList<string>? Group { get; init; }
 

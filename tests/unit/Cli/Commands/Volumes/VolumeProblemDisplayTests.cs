@@ -30,6 +30,20 @@ public sealed class VolumeProblemDisplayTests
     }
 
     [Fact]
+    public void A_deploy_names_a_failover_in_one_line()
+    {
+        VolumeOverview[] volumes =
+        [
+            new() { Volume = Data, Problems = ["lost", "kept"], HasOnlyFailover = true },
+            new() { Volume = Data with { Name = "files" }, Problems = ["lost"], HasOnlyFailover = true },
+            new() { Volume = Data with { Name = "logs" }, Problems = ["full"] },
+        ];
+        Assert.Equal(
+            ["WARNING: a failover has lost the last writes of data, files. See: orch problems", "WARNING: full"],
+            VolumeText.BriefWarnings(volumes));
+    }
+
+    [Fact]
     public void A_deploy_fails_when_the_copy_has_failed_for_a_minute()
     {
         var failing = Moving(error: "no space on one").Shown();
