@@ -35,7 +35,7 @@ public sealed class FolderFailoverTests : IAsyncLifetime
     private async Task AssertSurvivesAsync()
     {
         var predicted = await lab.TryAsync(["what-if", "--lose", lab.Primary.Id.Value]);
-        Assert.DoesNotContain("would be down", predicted.Output, StringComparison.Ordinal);
-        Assert.Contains("app_web", predicted.Output + predicted.Error, StringComparison.Ordinal);
+        Assert.Matches(@"app_web\.1 +moves ", predicted.Output);
+        Assert.Contains("The cluster survives.", predicted.Output, StringComparison.Ordinal);
     }
 }

@@ -18,7 +18,8 @@ internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManager
 
     public string NoManagerReason => ClusterAccess.NoManager;
 
-    public ManagersView View => new(SimulatedLeader.Id, SimulatedLeader.Id, []);
+    public ManagersView View =>
+        new(SimulatedLeader.Id, SimulatedLeader.Id, [new(new(1), SimulatedLeader.Id, Votes: true, Reachable: true)]);
 
     public Task<IReadOnlyList<Network>> ListAsync(CancellationToken stop) => Task.FromResult<IReadOnlyList<Network>>([]);
 
