@@ -33,6 +33,8 @@ internal sealed class VolumeFolder(string root, string name)
 
     internal bool Exists => Path.Exists(Folder);
 
+    internal bool HasData => Path.Exists(Data);
+
     internal bool IsEmpty => !Directory.EnumerateFileSystemEntries(Data).Any();
 
     internal void Create(StoredVolume volume)
@@ -57,6 +59,13 @@ internal sealed class VolumeFolder(string root, string name)
                 FileTree.Delete(next);
             throw;
         }
+    }
+
+    /// <summary>Frees the name of a volume whose data has vanished. A folder with anything besides the record stays.</summary>
+    internal void DeleteIfOnlyRecord()
+    {
+        if (Directory.Exists(Folder) && Directory.EnumerateFileSystemEntries(Folder).All(path => Path.GetFileName(path) == RecordName))
+            Delete();
     }
 
     /// <summary>Whether the folder was copied here from another host, or from Docker: it has data, and no record.</summary>

@@ -42,10 +42,11 @@ public sealed partial class VolumeStore
     internal TimeSpan FrozenTime(IEnumerable<string> names) =>
         Guards.IsEmpty ? TimeSpan.Zero : TimeSpan.FromTicks(names.Sum(name => Guards.GetValueOrDefault(name)?.FrozenTime.Ticks ?? 0));
 
-    /// <summary>The volume after all earlier operations on it; null: there is none, or its folder has vanished.</summary>
+    /// <summary>The volume after all earlier operations on it; null: there is none, or its folder or data has vanished.</summary>
     internal Task<LocalVolume?> InspectAsync(string name, CancellationToken stop) => DoAsync(name, entry =>
     {
-        if (entry.Volume is not null && !entry.Folder.Exists)
+        var isPresent = entry.Volume is { IsDirectory: true } ? entry.Folder.HasData : entry.Folder.Exists;
+        if (!isPresent)
             Set(entry, null);
         return Task.FromResult(
             entry.Volume is { } volume ? new LocalVolume(volume, volume.IsDirectory && entry.Folder.IsEmpty, [.. entry.Mounted]) : null);
@@ -56,6 +57,7 @@ public sealed partial class VolumeStore
     {
         if (entry.Volume is null && !await AdoptAsync(entry, request.Name))
         {
+            entry.Folder.DeleteIfOnlyRecord();
             await KeepAsync(entry, new StoredVolume
             {
                 Name = request.Name, Created = options.Time.GetUtcNow(), Labels = request.Labels, Owner = owner with { BeganEmpty = true },
@@ -128,6 +130,8 @@ public sealed partial class VolumeStore
     /// <summary>Renames a volume's folder into place. If a crash comes between record and rename, the next start completes it.</summary>
     internal Task InstallAsync(VolumeFolder folder, StoredVolume volume) => DoAsync(volume.Name, entry =>
     {
+        if (entry.Volume is null)
+            entry.Folder.DeleteIfOnlyRecord();
         if (entry.Folder.Exists)
             throw new VolumeException(VolumeFault.Conflict, $"the folder of volume {volume.Name} exists already: move it elsewhere");
         if (volume.Kept is not null)

@@ -167,9 +167,7 @@ public sealed class AdviceTests
         File.Move($"{lab.Root}/pack", pack.FullName);
         await reader.FollowAsync(new(BackupVerifyFailed, "verify"));
 
-        // Without standby copies, a running daemon does not notice that the directory is gone.
-        await lab.RestartDaemonsAsync(await VanishAsync(lab, "saved"));
-        await orch.EventuallyAsync("node ls");
+        await VanishAsync(lab, "saved");
         await reader.FollowAsync(new(VolumeNotInPlace, "restore") { Subject = "saved_data" });
         await orch.EventuallyAsync("exec saved_db cat /data/row", "precious");
     }
@@ -184,11 +182,9 @@ public sealed class AdviceTests
         await lab.Orch().RunAsync($"exec {stack}_db sh -c 'echo precious >/data/row'");
     }
 
-    /// <summary>Returns the host that had the data.</summary>
-    private static async Task<string> VanishAsync(LabCluster lab, string stack)
+    private static async Task VanishAsync(LabCluster lab, string stack)
     {
         var host = await lab.Orch().RunAsync($"service ps {stack}_db --filter desired-state=running --format {{{{.Node}}}}");
         Directory.Delete($"{lab.DataRoot(host)}/volumes/{stack}_data", recursive: true);
-        return host;
     }
 }

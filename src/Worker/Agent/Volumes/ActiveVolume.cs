@@ -16,6 +16,8 @@ internal sealed class ActiveVolume(
     /// <summary>It passes while the node opens its session and prepares the task, so a standby that is down delays nothing.</summary>
     private static readonly TimeSpan CompareTimeout = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan DataCheckInterval = TimeSpan.FromSeconds(30);
+
     private readonly Lock guard = new();
     private readonly VolumeRole first = volume.Stored!;
     private readonly CopyTracking tracking = new(volume);
@@ -84,6 +86,7 @@ internal sealed class ActiveVolume(
             new StandbySender(this).RunAsync, stop),
         FollowAsync("backing up a volume", BackupSender.KeyOf, token => BackupSender.RunAsync(this, local.Owner!.BeganEmpty, token), stop),
         FollowAsync("updating files", role => local.IsDirectory ? FilesJob.KeyOf(role) : null, new FilesJob(this).RunAsync, stop),
+        FollowAsync("checking a volume's directory", _ => local.IsDirectory ? "" : null, WatchDataAsync, stop),
         FollowAsync("measuring a volume", _ => local.IsDirectory ? "" : null, new SizeMonitor(this).RunAsync, stop));
 
     internal void Report(Func<VolumeStatus, VolumeStatus> change)
@@ -162,6 +165,18 @@ internal sealed class ActiveVolume(
         await volume.Changed.UntilAsync(() => History.IsAcceptedBy(Role.Record.Standbys), CompareTimeout, volume.Services.Time, stop);
         isComparing = false;
         volume.Services.Admissions.NotifyAll();
+    }
+
+    /// <summary>The volume's loop looks at the disk only when it is woken, and a task goes on running in a deleted directory.</summary>
+    private async Task WatchDataAsync(CancellationToken stop)
+    {
+        var folder = volume.Services.Store.FolderOf(volume.Name);
+        while (true)
+        {
+            await Task.Delay(DataCheckInterval, volume.Services.Time, stop);
+            if (!folder.HasData)
+                volume.Wake();
+        }
     }
 
     private VolumePeerRequest Notification()
