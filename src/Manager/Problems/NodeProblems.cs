@@ -78,10 +78,14 @@ internal static class NodeProblems
         { Status: { State: NodeState.Down, SilentSince: null } } => NodeLeft.On(ProblemSubject.For(node)),
         { Status.State: NodeState.Ready } when node.ManagerStatus is null || view.ReachabilityOf(node.Id) != Reachability.Unreachable =>
             null,
+        { Status.State: NodeState.Ready } when node.Status.Conditions.Any(IsManagerStopped) => null,
         _ => FindRestart(node, now)
             ?? NodeDown.On(ProblemSubject.For(node), (node.Status.State.ToWireName(), true), ("stopped", StoppedAt(node)))
                 with { Since = node.Status.SilentSince },
     };
+
+    /// <summary>The node goes on as a worker, and says why. With a subject, the condition is about a part of a running manager.</summary>
+    private static bool IsManagerStopped(NodeCondition condition) => condition is { Type: ConditionTypes.ManagerDegraded, Subject: "" };
 
     private static DateTimeOffset? StoppedAt(Node node) =>
         node.Status.ShutdownAt ?? (node.Status.Stop is { Stage: not StopStage.None } ? node.Status.SilentSince ?? node.UpdatedAt : null);

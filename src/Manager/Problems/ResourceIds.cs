@@ -26,6 +26,7 @@ internal sealed class ResourceIds(ClusterState state)
     internal string? FindBroken(ClusterProblem problem, Resources resource) => resource switch
     {
         Resources.Writes => $"{problem.SubjectId}/{problem.Argument("epoch")}",
+        Resources.Manager when IsAboutPartOfManager(problem) => null,
         Resources.Manager => state.NodeIndex.Managers.ContainsKey(new(problem.SubjectId)) ? Only : null,
         Resources.SpareNode => Only,
         Resources.Tunnels => IsAboutPeer(problem) ? Only : null,
@@ -63,6 +64,10 @@ internal sealed class ResourceIds(ClusterState state)
 
     /// <summary>Its part is the address of another node, and not a fault of this host.</summary>
     private static bool IsAboutPeer(ClusterProblem problem) => System.Net.IPAddress.TryParse(problem.Argument("part"), out _);
+
+    /// <summary>The manager still runs and votes.</summary>
+    private static bool IsAboutPartOfManager(ClusterProblem problem) =>
+        !problem.Type.Breaks.HasFlag(Resources.Host) && problem.Argument("part") is not null;
 
     private IEnumerable<NodeCondition> ListConditions(string type) =>
         state.NodeIndex.WithConditions.Values.Take(MaxRead).SelectMany(node => node.Status.Conditions).Where(one => one.Type == type);

@@ -133,7 +133,9 @@ public static partial class ProblemTypes
         Condition(
             ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain", Resources.Network | Resources.Firewall,
             Resources.Firewall),
-        Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work", needs: Resources.Disk | Resources.DiskSpace),
+        Condition(
+            ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work", breaks: Resources.Manager,
+            needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
         Condition(ConditionTypes.MemoryPressure, "is short of memory", breaks: Resources.Memory),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain", Resources.Network),

@@ -1,3 +1,5 @@
+using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
@@ -177,6 +179,26 @@ public sealed class CauseTests
             Volumes = state.Volumes.SetItem("data", Failing("data", "wrong password")).SetItem("files", Failing("files", second)),
         };
         Assert.Equal(count, scene.Codes.Count(code => code == "BackupFailed"));
+    }
+
+    [Theory]
+    [InlineData("", "ManagerDegraded")]
+    [InlineData("gossip", "NodeDown")]
+    public void A_manager_that_goes_on_as_a_worker_is_one_problem_and_the_cause_of_the_quorum_at_risk(string part, string cause)
+    {
+        var scene = new ProblemScene();
+        scene.Do(new JoinNode(Scene.NodeOf(3, NodeRole.Manager) with { ManagerStatus = new() }) { At = scene.Scene.Now });
+        scene.Register(3, new NodeCondition { Type = ConditionTypes.ManagerDegraded, Subject = part, Message = "the journal is damaged" });
+        var state = scene.Scene.State;
+        var view = scene.Node.View with
+        {
+            Members = [.. new ulong[] { 1, 2, 3 }.Select(n => new ManagerMember(new(n), new($"node-{n}"), Votes: true, Reachable: n < 3))],
+        };
+
+        var found = ProblemEffects.Link(state, NodeProblems.List(state, view, scene.Scene.Now, new HashSet<string>()), scene.Scene.Now);
+
+        Assert.Equal(cause == "NodeDown", found.Exists(problem => problem.Code == "NodeDown"));
+        Assert.Equal(found.Single(problem => problem.Code == cause).Key, found.Single(problem => problem.Code == "QuorumAtRisk").CausedBy);
     }
 
     [Fact]
