@@ -161,7 +161,8 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
             var number = (attempts.Failure?.Number ?? 0) + 1;
             return attempts.Failure = new(failure.Message, now + PullDelayPlan.After(failure, number, jitter()), number)
             {
-                IsDenied = failure is ImageException { Fault: ImageFault.Denied },
+                Fault = (failure as ImageException)?.Fault, IsRateLimit = failure is ImageException { IsRateLimit: true },
+                HasLogin = request.Credentials != RegistryAuth.Anonymous,
             };
         }
     }

@@ -24,8 +24,14 @@ internal sealed record TaskPullRequest
 /// <param name="Number">The number of consecutive failures.</param>
 internal sealed record PullFailure(string Reason, DateTimeOffset NextAttempt, int Number)
 {
-    /// <summary>The registry has refused the service's login, or demands one.</summary>
-    public bool IsDenied { get; init; }
+    /// <summary>Null for a failure of this host.</summary>
+    public ImageFault? Fault { get; init; }
+
+    /// <inheritdoc cref="ImageException.IsRateLimit"/>
+    public bool IsRateLimit { get; init; }
+
+    /// <summary>The pull was made with a login.</summary>
+    public bool HasLogin { get; init; }
 }
 
 /// <summary>A pull failed, just now or a short time ago.</summary>

@@ -78,7 +78,7 @@ internal static class ImageChoicePlan
     internal static string Explain(string image, ImageLookup failed)
     {
         var domain = RegistryCalls.Name(image).Domain;
-        var login = domain == RegistryNames.Hub ? "\"orch login\"" : $"\"orch login {domain}\"";
+        var login = $"\"{RegistryNames.LoginCommand(domain)}\"";
         var advice = failed.Outcome switch
         {
             ImageLookupOutcome.NotFound => "Correct the image's name or tag, or push the image",

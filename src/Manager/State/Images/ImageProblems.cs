@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
@@ -32,6 +33,7 @@ internal static class ImageProblems
         select ProblemTypes.StandbyImageMissing.On(
             VolumeReasons.Subject(volume), ("part", $"{node}/{use.Service.Id}"), ("service", use.Service.Spec.Name), ("error", reason),
             ("node", VolumeReasons.Hostname(state, node)), ("image", ImageNames.Shorten(use.Image)), ("local", image.IsLocal),
+            ("registry", image.IsLocal || DomainOf(use.Image) == RegistryNames.Hub ? null : DomainOf(use.Image)),
             ("path", PathMounts.IsImageName(use.Image) ? ImageNames.Describe(state, use.Image) : null));
 
     /// <summary>Null unless the image is on exactly one ready node of several, and in no registry.</summary>
@@ -56,7 +58,7 @@ internal static class ImageProblems
         return PulledImages.ListHolders(state, image, architecture).ToList() switch
         {
             [] => $"no {architecture} node has the image {name}: node {node} could not pull it ({failure.Reason}). "
-                + "If its registry needs a login, run \"orch login\" and deploy again",
+                + $"If its registry needs a login, run \"{RegistryNames.LoginCommand(DomainOf(image.Name))}\" and deploy again",
             [var only] => $"the image {name} is only on node {VolumeReasons.Hostname(state, only.Id)}, so a failover needs its registry: "
                 + $"node {node} could not take a copy ({failure.Reason})",
             _ => null,
@@ -65,6 +67,8 @@ internal static class ImageProblems
         bool IsStandby(NodeId id) => state.VolumeIndex.OnNode(id).Select(volume => state.Volumes[volume])
             .Any(volume => volume.Standbys.Contains(id) && ImageNames.For(state, volume).Any(use => use.Image == image.Name));
     }
+
+    private static string DomainOf(string image) => ImageReference.TryParse(image, out var name, out _) ? name!.Domain : RegistryNames.Hub;
 
     private static string SubjectOf(ClusterState state, string image) =>
         PathMounts.IsImageName(image) ? ImageNames.Describe(state, image) : $"image {ImageNames.Shorten(image)}";

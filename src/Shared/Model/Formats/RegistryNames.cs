@@ -48,4 +48,7 @@ public static class RegistryNames
     public static string KeyOf(string registry) => registry == Hub ? HubKey : registry;
 
     private static string Canonical(string name) => Parse(name.EndsWith(":443", StringComparison.Ordinal) ? name[..^4] : name);
+
+    /// <summary>Without a registry's name, the command logs in to Docker Hub.</summary>
+    public static string LoginCommand(string domain) => domain == Hub ? "orch login" : $"orch login {domain}";
 }

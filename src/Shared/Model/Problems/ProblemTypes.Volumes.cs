@@ -156,7 +156,9 @@ public static partial class ProblemTypes
         "service {service} could not start at the standby copy of volume {name}: node {node} cannot get "
         + "[path!the image {image}]{path} ({error})",
         "[local?repair that node, or load the image there]"
-        + "[local!if the registry's login has expired, run \"orch login\" and \"orch service update --with-registry-auth {service}\"]", "");
+        + "[local!if the registry's login has expired, run \"orch login][registry? {registry}]"
+        + "[local!\" and \"orch service update --with-registry-auth {service}\"]",
+        "");
 
     public static ProblemType VolumeDiverged { get; } = Add(new(
         Warning, "volume {name} has a second history",

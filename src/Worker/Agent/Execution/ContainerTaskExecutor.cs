@@ -84,10 +84,15 @@ internal sealed class ContainerTaskExecutor(
         Claim(task);
         try
         {
-            if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null || images.Has(task.Task))
+            if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null)
                 return;
-            await payloadsKnown.Task.WaitAsync(stop);
-            await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), report, stop);
+            if (!images.Has(task.Task))
+            {
+                await payloadsKnown.Task.WaitAsync(stop);
+                await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), report, stop);
+            }
+
+            await TaskPlatform.DemandAsync(task.Task.Spec, containers.Content, stop);
         }
         catch (ImageException e)
         {

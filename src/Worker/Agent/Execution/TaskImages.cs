@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Images;
 
@@ -67,21 +66,8 @@ internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger 
 
     private static string ImageOf(ServiceTask task) => task.Spec.ContainerSpec?.Image ?? "";
 
-    /// <summary>
-    /// An image that was built in the cluster is in no registry. If every node has removed it, the service needs another one.
-    /// </summary>
-    private static string Missing(ServiceTask task, PullFailure failure)
-    {
-        var image = ImageOf(task);
-        var missing = $"No such image: {image} ({failure.Reason})";
-        // Docker Hub also denies the name of an image that was built here, so both remedies may apply.
-        if (failure.IsDenied)
-            missing += $"; for a new login, run orch login and: orch service update --with-registry-auth {task.ServiceName}";
-        return ImageReference.TryParse(image, out var name, out _) && name is { Tag: { } tag, Digest: not null }
-            && (!failure.IsDenied || name.Domain == RegistryNames.Hub)
-            ? $"{missing}; if no registry has it, build it again and run: orch service update --image {name.WithTag(tag).Familiar} {task.ServiceName}"
-            : missing;
-    }
+    private static string Missing(ServiceTask task, PullFailure failure) =>
+        $"No such image: {ImageOf(task)} ({failure.Reason}){PullAdvice.For(ImageOf(task), task.ServiceName, failure)}";
 
     private static string Waits(ServiceTask task, PullFailure failure) => string.Create(
         CultureInfo.InvariantCulture, $"{Missing(task, failure)}; next attempt at {failure.NextAttempt.UtcDateTime:HH:mm:ss} UTC");

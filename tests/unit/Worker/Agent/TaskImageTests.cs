@@ -1,0 +1,63 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
+using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Images;
+
+namespace Orchestrator.Tests.Unit.Worker.Agent;
+
+public sealed class TaskImageTests
+{
+    private const string Update = "and: orch service update --with-registry-auth web";
+    private const string Build = "; if no registry has it, build it again and run: orch service update --image app:1 web";
+
+    [Theory]
+    [InlineData("app:1", ImageFault.NotFound, false, Build)]
+    [InlineData("app:1", ImageFault.Denied, false, $"; for a login, run orch login {Update}{Build}")]
+    [InlineData("app:1", ImageFault.Denied, true, $"; for a new login, run orch login {Update}")]
+    [InlineData("r.lab/app:1", ImageFault.Denied, false, $"; for a login, run orch login r.lab {Update}")]
+    [InlineData("app:1", ImageFault.Busy, true, "; wait until the registry's limit allows more pulls")]
+    [InlineData("app:1", ImageFault.Unreachable, false, "")]
+    public async Task The_advice_after_a_failed_pull_fits_its_cause(string name, ImageFault fault, bool hasLogin, string advice)
+    {
+        var request = new TaskPullRequest
+        {
+            Image = $"{name}@sha256:{new string('1', 64)}", Service = "web", Version = 1, IsRepeated = false,
+            Credentials = hasLogin ? new() { Username = "ann", Password = "old" } : new(),
+        };
+        var failure = new ImageException(fault, "no") { IsRateLimit = fault == ImageFault.Busy };
+        var source = new ImageSource(_ => false, (_, _) => throw failure);
+
+        var failed = await Assert.ThrowsAsync<PullFailedException>(() => new PullBackoff(TimeProvider.System, () => 0)
+            .PullAsync(() => request, source, _ => ValueTask.CompletedTask, TestContext.Current.CancellationToken));
+
+        Assert.Equal(advice, PullAdvice.For(request.Image, "web", failed.Failure));
+    }
+
+    /// <summary>No host of the tests has an emulator for this CPU.</summary>
+    [Fact]
+    public async Task An_image_for_another_CPU_is_rejected_before_its_task_is_prepared()
+    {
+        var status = await PrepareAsync("vax", platforms: []);
+        Assert.Equal((TaskState.Rejected, "TaskPlatformUnsupported"), (status.State, status.Cause));
+        Assert.Contains("the image cpu:vax is for vax", status.Err, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stated_platform_and_a_32_bit_image_are_prepared()
+    {
+        Assert.Equal(TaskState.Ready, (await PrepareAsync("vax", [new() { Os = "linux" }])).State);
+        Assert.Equal(TaskState.Ready, (await PrepareAsync(HostPlatform.Architecture == "amd64" ? "386" : "arm", platforms: [])).State);
+        Assert.Equal(TaskState.Ready, (await PrepareAsync(HostPlatform.Machine, platforms: [])).State);
+    }
+
+    private static async Task<ServiceTaskStatus> PrepareAsync(string architecture, Platform[] platforms)
+    {
+        await using var node = new TestNode();
+        var plain = TestNode.Assign(1, TaskState.Ready, $"cpu:{architecture}");
+        var spec = plain.Task.Spec with { Placement = new() { Platforms = platforms } };
+        node.Manager.Send(complete: true, [plain with { Task = plain.Task with { Spec = spec } }]);
+        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) >= TaskState.Ready, "it is prepared or not");
+        return node.Manager.Last[TestNode.Id(1)];
+    }
+}
