@@ -92,7 +92,21 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
             Backup = spec.Backup is { To: "" } ? null : spec.Backup ?? before.Backup, // stock clients post the spec back without it
         };
         await access.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = access.Now, Security = change }, request);
-        await request.ReplyAsync(200);
+        if (FindLoginWarning(before.Acme, access.State) is { } warning)
+            await request.ReplyAsync(new ServiceUpdateReply { Warnings = [warning] });
+        else
+            await request.ReplyAsync(200);
+    }
+
+    /// <summary>A client knows an untested provider by its name. Only a manager can read the login of a tested one.</summary>
+    private string? FindLoginWarning(AcmeConfig? before, ClusterState state)
+    {
+        if (state.Swarm?.Spec.Acme is not { DnsProvider: { } provider } acme || !DnsProviders.HasApi(provider))
+            return null;
+        var isChanged = provider != before?.DnsProvider || acme.DnsEnv != before.DnsEnv || acme.DnsRecords != before.DnsRecords;
+        return isChanged && ProviderCheck.NeedsLexicon(provider, state.SecretData(acme.DnsEnv), access.Time)
+            ? DnsProviders.DescribeUntested(provider)
+            : null;
     }
 
     /// <exception cref="ApiException">The provider or its image changes, and cannot work.</exception>

@@ -45,7 +45,7 @@ internal static class ProviderCheck
         Task<string> AskAsync(string flag) => lexicon.RunAsync("lexicon", [flag], ProviderLogin.Read(null, null), stop);
     }
 
-    private static bool NeedsLexicon(string provider, byte[]? secret, TimeProvider time)
+    internal static bool NeedsLexicon(string provider, byte[]? secret, TimeProvider time)
     {
         try
         {

@@ -85,16 +85,12 @@ internal sealed class ProxyFlags
         if (FindDroppedDns(call, spec.Acme) is { } unknown)
             throw new CommandException($"{unknown.Name} had no effect: it needs orch 0.13.0 on every manager");
         if ((call.Has(provider) || call.Has(records)) && spec.Acme?.DnsProvider is { } chosen && !DnsProviders.IsTested(chosen))
-            await call.WarnAsync([DescribeUntested(chosen)]);
+            await call.WarnAsync([DnsProviders.DescribeUntested(chosen)]);
         if (call.Get(dashboard) is not (null or "" or Off))
             await DescribeDashboardAsync(call, spec.Proxy!, stop);
         if (call.Has(traefik) || traefikFlags.All.Any(call.Has))
             await call.WarnAsync([.. traefikFlags.Warnings, .. await call.Client.LabelWarningsAsync(spec.Proxy, stop)]);
     }
-
-    private static string DescribeUntested(string provider) =>
-        $"WARNING: the DNS provider {provider} is untested: orch calls it through lexicon, which may miss a bare domain, a wildcard or a "
-        + "failure. Check its records. Tested are cloudflare, digitalocean, hetzner, route53 and rfc2136.";
 
     private async Task DescribeDashboardAsync(Invocation call, ProxyConfig proxy, CancellationToken stop)
     {

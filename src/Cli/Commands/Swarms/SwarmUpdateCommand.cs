@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Alerts;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 
@@ -37,9 +38,11 @@ internal static class SwarmUpdateCommand
                 spec = spec with { Dispatcher = spec.Dispatcher with { NodeLostAfter = lostAfter } };
             if (FlagValues.Count(call, history) is { } limit)
                 spec = spec with { Orchestration = spec.Orchestration with { TaskHistoryRetentionLimit = (long)limit } };
-            await call.Client.SendAsync(
-                HttpMethod.Post, EngineClient.Query("/swarm/update", ("version", $"{swarm.Version.Index}")), spec, stop);
+            var warnings = await call.Client.SendRawAsync(
+                HttpMethod.Post, EngineClient.Query("/swarm/update", ("version", $"{swarm.Version.Index}")), ModelJson.Write(spec),
+                static body => body.Length == 0 ? [] : ModelJson.Read<ServiceUpdateReply>(body).Warnings, stop);
             await call.Shell.Out.WriteLineAsync("Swarm updated.");
+            await call.WarnAsync(warnings);
             if (!before && spec.EncryptionConfig.AutoLockManagers)
                 await UnlockCommands.ExplainAsync(call, stop);
             await more.VerifyAsync(call, stop);

@@ -9,4 +9,12 @@ public static class DnsProviders
 
     /// <summary>The provider <c>ddns</c> is lexicon's name for <see cref="AcmeConfig.Rfc2136"/>.</summary>
     public static bool IsTested(string provider) => HasApi(provider) || provider is AcmeConfig.Rfc2136 or "ddns";
+
+    /// <summary>The warning for a provider that is called through lexicon. With a tested one, the login is the reason.</summary>
+    public static string DescribeUntested(string provider) =>
+        $"WARNING: the DNS provider {provider} is untested{(HasApi(provider) ? " with this login" : "")}: orch calls it through lexicon, "
+        + "which may miss a bare domain, a wildcard or a failure. Check its records. "
+        + (HasApi(provider)
+            ? "orch calls the provider's API itself if the secret of --acme-dns-env has its token or key."
+            : "Tested are cloudflare, digitalocean, hetzner, route53 and rfc2136.");
 }
