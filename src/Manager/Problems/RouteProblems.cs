@@ -4,11 +4,13 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Protocol;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
@@ -53,9 +55,8 @@ internal static class RouteProblems
                 yield return problem;
         }
 
-        // The text repeats the label's value.
-        if (service.Problems is [var first, ..] && state.Services.TryGetValue(service.Id, out var stored))
-            yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("error", first)) with { IsConfidential = true };
+        foreach (var problem in state.Services.TryGetValue(service.Id, out var stored) ? ListLabelProblems(state, service, stored) : [])
+            yield return problem with { IsConfidential = true };
     }
 
     /// <summary>A node's missing address comes before the records that seem foreign without it. It passes over all nodes.</summary>
@@ -143,6 +144,18 @@ internal static class RouteProblems
 
             return null;
         }
+    }
+
+    /// <summary>Their texts repeat a label's value, or name a service of another stack.</summary>
+    private static IEnumerable<ClusterProblem> ListLabelProblems(ClusterState state, RoutedService service, Service stored)
+    {
+        if (service.Problems is [var first, ..])
+            yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("error", first));
+
+        // The search reads the histories of other services, and finds nothing without a deployer.
+        var hasDeployer = state.Users.Values.Any(user => user.User.Spec.Role == UserRole.Deployer);
+        if (hasDeployer && SharedNamePolicy.List(state, service).FirstOrDefault() is { } shared)
+            yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("part", "shared"), ("error", shared));
     }
 
     private static ClusterProblem? FindUserProblem(ClusterState state, RoutedService service, HttpRoute route) =>

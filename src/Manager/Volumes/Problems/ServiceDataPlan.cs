@@ -13,12 +13,14 @@ internal static class ServiceDataPlan
 {
     internal static ClusterProblem? FindSplitVolume(ClusterState state, Service service)
     {
-        var nodes = state.Tasks.IndexFor(service.Id).LiveByNode.Count;
-        if (nodes < 2 || service.Spec.Mode.IsJob || state.Swarm?.Spec.Orchestration.VolumeData != VolumeDataMode.Follow)
+        var nodes = state.Tasks.IndexFor(service.Id).LiveByNode;
+        if (nodes.Count < 2 || service.Spec.Mode.IsJob || state.Swarm?.Spec.Orchestration.VolumeData != VolumeDataMode.Follow)
             return null;
         return ReplicaSharing.Shareable(service.Spec)
             .FirstOrDefault(mount => !VolumeClaims.IsClaimed(state, VolumeMounts.Key(service.Id.Value, mount))) is { } split
-            ? ProblemTypes.ServiceDataSplit.On(ProblemSubject.For(service), ("count", nodes), ("volume", split.Source))
+            ? ProblemTypes.ServiceDataSplit.On(
+                ProblemSubject.For(service), ("count", nodes.Count), ("volume", split.Source),
+                ("nodes", OnlyCopyText.Join([.. nodes.Keys.Select(node => VolumeReasons.Hostname(state, node))])))
             : null;
     }
 

@@ -87,7 +87,9 @@ public static partial class ProblemTypes
         Warning, "the data of service {name} is split",
         "the replicas of service {name} run on {count} nodes, and each node has its own volume {volume}")
     {
-        Advice = "scale the service to one replica, and bring the other nodes' files to its volume with \"orch volume cp --node\". "
+        Advice = "run \"orch service scale {name}=1\". Fetch the files of each other node among {nodes} with "
+            + "\"orch volume cp --node OTHER {volume}:/. DIRECTORY\", and bring them to the replica's node with "
+            + "\"orch volume cp --node KEPT DIRECTORY/. {volume}:/\". "
             + "Then remove the service and deploy it again, because its replicas would return to their former nodes. "
             + "If each node may have its own, give the volume \"data: local\"",
     });
@@ -262,9 +264,11 @@ public static partial class ProblemTypes
     public static ProblemType RouteWithoutProxy { get; } =
         Route("no node runs a proxy: none of release 0.11.0 or later has the label {label}", "", "nodes");
 
-    public static ProblemType RouteLabelIgnored { get; } = Add(new(Warning, "service {name} has a label that is not understood", "{error}")
+    public static ProblemType RouteLabelIgnored { get; } = Add(new(
+        Warning, "service {name} has [part!a label that is not understood][part?a route that depends on another stack's deployer]",
+        "{error}")
     {
-        Command = "orch route ls --no-trunc", Remedies = "file",
+        Command = "[part!orch route ls --no-trunc]", Remedies = "file",
     });
 
     public static ProblemType CertificateMissing { get; } = Certificate(Critical, "{name} has no certificate");

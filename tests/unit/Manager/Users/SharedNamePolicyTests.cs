@@ -1,5 +1,7 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model.Problems;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
@@ -49,6 +51,28 @@ public sealed class SharedNamePolicyTests
         await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Auth("1")));
         await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
         Assert.Contains(Refusal, SwitchOn(scene).Refusal?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_route_that_has_a_deployers_middleware_already_is_a_problem_until_it_has_its_own()
+    {
+        var scene = await CreateAsync("traefik");
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Auth("1")));
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
+        var swarm = scene.State.Swarm!;
+        scene.Do(new UpdateSwarm(swarm.Version.Index, swarm.Spec with { Proxy = new() { TraefikLabels = true } }) { At = scene.Scene.Now });
+
+        var problem = Assert.Single(ListProblems()).Rendered();
+        Assert.Equal("service hr_web has a route that depends on another stack's deployer", problem.Summary);
+        Assert.Contains($"the middleware auth, which {Refusal}", problem.Message, StringComparison.Ordinal);
+
+        var renamed = $"{Router},{Auth("2")}".Replace("auth", "own", StringComparison.Ordinal);
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", renamed));
+        Assert.Empty(ListProblems());
+
+        IEnumerable<ClusterProblem> ListProblems() => scene.State.RouteIndex.ByService.Values
+            .SelectMany(service => RouteProblems.List(scene.State, service, scene.Scene.Now))
+            .Where(found => found.Type == ProblemTypes.RouteLabelIgnored);
     }
 
     [Theory]
