@@ -1,14 +1,17 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Linux;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Advice;
 using Orchestrator.Tests.Simulation.Histories;
+using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Build;
 
@@ -38,6 +41,12 @@ internal sealed class AdviceLab : IAsyncDisposable
             request.ReplyAsync(new InfoReply { Swarm = new() { NodeId = SimulatedLeader.Id.Value } }));
         daemon.Router.Map("GET", "/orch/registry/nodes", Permission.Basic, request =>
             request.ReplyAsync<IReadOnlyList<RegistryNodeStatus>>([]));
+        daemon.Router.Map("POST", "/auth", Permission.Basic, request =>
+            request.ReplyAsync(new RegistryLoginReply { Status = "Login Succeeded" }));
+        daemon.Router.Map("GET", "/orch/volumes/{name}/stat", Permission.Basic, ServeFilesAsync);
+        daemon.Router.Map("GET", "/orch/volumes/{name}/archive", Permission.Basic, ServeFilesAsync);
+        daemon.Router.Map("PUT", "/orch/volumes/{name}/archive", Permission.Basic, ServeFilesAsync);
+        daemon.Router.Map("DELETE", "/orch/nodes/{node}/volumes/{name}", Permission.Basic, RemoveVolumeAsync);
         Reader = new(TryAsync, look => PassAsync(Math.Min(look, 20)));
     }
 
@@ -64,13 +73,15 @@ internal sealed class AdviceLab : IAsyncDisposable
 
     internal Task PassAsync(int seconds) => shared.PassAsync(TimeSpan.FromSeconds(seconds));
 
+    internal void EachTurn(Action loop) => shared.EachTurn += loop;
+
     /// <summary>The command must succeed.</summary>
     internal async Task RunAsync(string line) => (await TryAsync([.. ShellWords.Split(line).Value])).Succeeded();
 
     /// <summary>Time stands still until the command has changed something, so a slow machine shows the same output.</summary>
     internal async Task<ShellResult> TryAsync(string[] words)
     {
-        var (before, command) = (shared.Proposals, Task.Run(() => daemon.RunAsync(words)));
+        var (before, command) = (shared.Proposals, Task.Run(() => daemon.RunAsync(["--config", $"{Cluster.Root}/client", .. words])));
         while (await Task.WhenAny(command, Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System)) != command)
         {
             if (shared.Proposals > before && !words.Contains("--detach"))
@@ -133,6 +144,22 @@ internal sealed class AdviceLab : IAsyncDisposable
             new(volume.Primary, new() { Name = Volume, Id = volume.Id, Epoch = volume.Epoch, Status = change(volume.Status) });
         Apply(new ReportVolumes([now]) { At = Now });
     }
+
+    /// <summary>Stands for the daemon, which forwards the request to the node that it names.</summary>
+    private Task ServeFilesAsync(ApiRequest request)
+    {
+        var router = new ApiRouter(Release.Version, Cluster.Leader, NullLogger<ApiRouter>.Instance);
+        new VolumeFileApi(HostOf(request.Query("node")).Store).Map(router);
+        return router.DispatchAsync(request.Http);
+    }
+
+    private async Task RemoveVolumeAsync(ApiRequest request)
+    {
+        await HostOf(request.Argument("node")).Store.RemoveUnusedAsync(request.Argument("name"), request.Stop);
+        await request.ReplyAsync(204);
+    }
+
+    private SimulatedHost HostOf(string? name) => Cluster.Hosts.Single(host => host.Id.Value == name);
 
     public async ValueTask DisposeAsync()
     {

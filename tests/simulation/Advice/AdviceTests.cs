@@ -11,20 +11,13 @@ public sealed class AdviceTests
     private static readonly Dictionary<string, AdviceCase> Cases = new[]
     {
         NodeCases.All, TaskCases.OnNodes, TaskCases.WithoutNodes, ServiceCases.OfUpdates, ServiceCases.OfJobs, ServiceCases.OfLosses,
-        RouteCases.All, VolumeCases.OfLostNodes, VolumeCases.OfMoves, VolumeCases.OfReports,
+        RouteCases.All, VolumeCases.OfLostNodes, VolumeCases.OfMoves, VolumeCases.OfReports, VolumeCases.OfFailovers,
+        RecordCases.All, DataCases.All,
     }.SelectMany(cases => cases).ToDictionary(one => one.Name);
 
     /// <summary>The codes with a command that neither the simulation nor a lab of <see cref="LabAdvice"/> provokes.</summary>
     private static readonly Dictionary<string, string> WithoutCase = new()
     {
-        [nameof(VolumeWritesLost)] = "the tests of a failover's problem follow its advice",
-        [nameof(VolumeDiverged)] = "the tests of a failover's problem follow its advice",
-        [nameof(VolumeUnmounted)] = "the tests of a failover's problem follow its advice",
-        [nameof(AddressRecordsFailing)] = "it needs a DNS provider",
-        [nameof(AddressRecordsNotAdopted)] = "it needs a DNS provider",
-        [nameof(StandbyImageMissing)] = "it needs a registry whose login expires",
-        [nameof(BackupOverdue)] = "only a real node reports it, long after a scheduled backup was due and has neither run nor failed",
-        [nameof(ServiceDataSplit)] = "only a service that a release before 0.13.0 has created has it",
         [nameof(TooManyProblems)] = "it is an alert, and is never listed",
         [nameof(StackUnprotected)] = "its change is refused without consent, and a loss with consent is never listed",
         [nameof(FilesNotRolledBack)] = "its change is refused without consent, and a loss with consent is never listed",
@@ -78,6 +71,21 @@ public sealed class AdviceTests
         var refusal = await lab.TryAsync(["volume", "promote", "app_data", "--from", "host2:app_data@replica"]);
         Assert.Contains("its node is up, and has newer data", refusal.Error, StringComparison.Ordinal);
         Assert.Null(lab.State.Volumes["app_data"].Reset);
+    }
+
+    [Theory]
+    [InlineData("cloudflare", "AUTH_TOKEN", "^$")]
+    [InlineData("digitalocean", "OTHER", "^WARNING: the DNS provider digitalocean is untested with this login")]
+    [InlineData("route53", "PRIVATE_ZONE", "^WARNING: the DNS provider route53 is untested with this login")]
+    public async Task A_login_that_only_lexicon_can_use_is_called_untested(string provider, string option, string warning)
+    {
+        await using var lab = await AdviceLab.StartAsync();
+        await lab.CreateSecretAsync("login", $"LEXICON_{provider.ToUpperInvariant()}_{option}=true");
+        var set = await lab.TryAsync(
+            ["swarm", "update", "--acme-directory", "https://localhost:1", "--acme-dns", provider, "--acme-dns-env", "login"]);
+        Assert.Equal(0, set.ExitCode);
+        Assert.Matches(warning, set.Error);
+        Assert.Equal("", (await lab.TryAsync(["swarm", "update", "--task-history-limit", "3"])).Error);
     }
 
     [Fact]

@@ -38,6 +38,11 @@ internal static class ServiceCases
             await lab.RunAsync("service pause app_web");
             await lab.RunAsync("service update --detach --user a app_web");
         }),
+        Ends(StackStopped, async lab =>
+        {
+            await lab.DeployWebAsync();
+            await lab.RunAsync("stack stop app");
+        }),
         Ends(CanaryWaits, async lab =>
         {
             await lab.DeployWebAsync("deploy: {replicas: 2}, x-orch: {canary: {replicas: 1}}");
@@ -103,6 +108,22 @@ internal static class ServiceCases
         {
             await lab.DeployWebAsync("x-orch: {routes: [{host: shop.example, tls: false, port: 80, allow: 10.0.0.0/8}]}");
             await lab.DeployWebAsync("x-orch: {routes: [{host: shop.example, tls: false, port: 80}]}");
+        }),
+        Ends(HostRemoved, async lab =>
+        {
+            await lab.DeployWebAsync("x-orch: {routes: [{host: shop.example, tls: false, port: 80}]}");
+            await lab.DeployWebAsync();
+        }),
+        Ends(FileDropped, async lab =>
+        {
+            var first = await lab.WriteAsync("project/base.yml", "services: {web: {user: a}}");
+            await lab.DeployAsync($"web: {{{Sleeper}}}", flags: $"-c {first}");
+            await lab.DeployWebAsync();
+        }),
+        Ends(VolumeUnmounted, async lab =>
+        {
+            await VolumeCases.DeployAsync(lab, "data: follow");
+            await lab.DeployAsync($"web: {{{Sleeper}}}", flags: "--prune");
         }),
         Ends(ReplicasReset, async lab =>
         {

@@ -14,6 +14,9 @@ internal sealed class SharedCluster(SimulatedCluster cluster) : ICluster, IDispo
 
     internal int Proposals { get; private set; }
 
+    /// <summary>Runs before each turn of the cluster, for the loops that the simulation lacks.</summary>
+    internal Action? EachTurn { get; set; }
+
     public async Task<Outcome> ProposeAsync(Command command, CancellationToken stop)
     {
         await turn.WaitAsync(stop);
@@ -51,7 +54,13 @@ internal sealed class SharedCluster(SimulatedCluster cluster) : ICluster, IDispo
         await turn.WaitAsync();
         try
         {
-            await cluster.RunUntilAsync(() => false, time);
+            await cluster.RunUntilAsync(
+                () =>
+                {
+                    EachTurn?.Invoke();
+                    return false;
+                },
+                time);
         }
         finally
         {

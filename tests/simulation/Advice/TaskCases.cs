@@ -21,6 +21,8 @@ internal static class TaskCases
         Reported(TaskUnhealthy, TaskState.Failed, Log),
         Reported(TaskFailed, TaskState.Failed, Log),
         Reported(TaskNeverHealthy, TaskState.Starting, Log),
+        Reported(TaskNeverListens, TaskState.Starting, Log),
+        Reported(TaskPlatformUnsupported, TaskState.Rejected, Error) with { Variant = "on its node" },
         Reported(TaskNodeOutOfMemory, TaskState.Failed, Error),
         Reported(TaskProgramMissing, TaskState.Failed, Error),
         Reported(TaskImageMissing, TaskState.Preparing, Error),

@@ -33,6 +33,14 @@ internal static class VolumeCases
         }),
     ];
 
+    internal static IEnumerable<AdviceCase> OfFailovers =>
+    [
+        Ends(NodeFailedOver, FailOverAsync),
+        Ends(VolumeWritesLost, FailOverAsync),
+        new(new(VolumeDiverged, "promote") { Shows = "app_data is promoted" }, DivergeAsync),
+        new(new(VolumeDiverged, "rm"), DivergeAsync),
+    ];
+
     internal static IEnumerable<AdviceCase> OfMoves =>
     [
         Shows(TaskAwaitsCopy, "app_data .*copying", async lab =>
@@ -64,6 +72,16 @@ internal static class VolumeCases
             lab.Cluster.VolumeFault = report =>
                 report with { Restore = report.Restore is { } restore ? restore with { IsDownloaded = false, Error = Error } : null };
             lab.Apply(new RestoreVolume(Volume, "restore", "latest", Node: null, From: null) { At = lab.Now });
+        }),
+        new(new(BackupOverdue, "backup"), async lab =>
+        {
+            await DeployAsync(lab, Backup);
+            lab.EachTurn(() =>
+            {
+                var request = lab.State.Volumes[Volume].BackupRequest;
+                if (lab.State.Volumes[Volume].Status.Backup?.Request != request)
+                    lab.Report(status => status with { Backup = new() { Request = request, IsOverdue = request == 0 } });
+            });
         }),
         Shows(VolumeFilesFailed, Error, async lab =>
         {
@@ -99,6 +117,23 @@ internal static class VolumeCases
     {
         await DeployAsync(lab, settings);
         lab.Primary.PowerOff();
+    }
+
+    private static async Task FailOverAsync(AdviceLab lab)
+    {
+        await DeployAsync(lab, "copies: 1");
+        var (lost, instant) = (lab.Primary, lab.Now);
+        lab.Report(status => status.ActiveEpoch > 1 ? status with { DataFrom = instant } : status);
+        lost.PowerOff();
+    }
+
+    /// <summary>The former primary is back, and keeps its data under another name.</summary>
+    private static async Task DivergeAsync(AdviceLab lab)
+    {
+        await FailOverAsync(lab);
+        await lab.Reader.AwaitAsync(new(NodeFailedOver));
+        lab.Cluster.Hosts.Single(host => !host.IsOn).PowerOn();
+        await lab.PassAsync(10);
     }
 
     /// <summary>A move to host3 copies nothing.</summary>
