@@ -84,15 +84,10 @@ internal sealed class ContainerTaskExecutor(
         Claim(task);
         try
         {
-            if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null)
+            if (containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is not null || images.Has(task.Task))
                 return;
-            if (!images.Has(task.Task))
-            {
-                await payloadsKnown.Task.WaitAsync(stop);
-                await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), report, stop);
-            }
-
-            await TaskPlatform.DemandAsync(task.Task.Spec, containers.Content, stop);
+            await payloadsKnown.Task.WaitAsync(stop);
+            await images.FetchAsync(task.Task, () => payloads.LoginOf(task.Task), report, stop);
         }
         catch (ImageException e)
         {

@@ -1,6 +1,4 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Images;
 
@@ -32,32 +30,5 @@ public sealed class TaskImageTests
             .PullAsync(() => request, source, _ => ValueTask.CompletedTask, TestContext.Current.CancellationToken));
 
         Assert.Equal(advice, PullAdvice.For(request.Image, "web", failed.Failure));
-    }
-
-    /// <summary>No host of the tests has an emulator for this CPU.</summary>
-    [Fact]
-    public async Task An_image_for_another_CPU_is_rejected_before_its_task_is_prepared()
-    {
-        var status = await PrepareAsync("vax", platforms: []);
-        Assert.Equal((TaskState.Rejected, "TaskPlatformUnsupported"), (status.State, status.Cause));
-        Assert.Contains("the image cpu:vax is for vax", status.Err, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_stated_platform_and_a_32_bit_image_are_prepared()
-    {
-        Assert.Equal(TaskState.Ready, (await PrepareAsync("vax", [new() { Os = "linux" }])).State);
-        Assert.Equal(TaskState.Ready, (await PrepareAsync(HostPlatform.Architecture == "amd64" ? "386" : "arm", platforms: [])).State);
-        Assert.Equal(TaskState.Ready, (await PrepareAsync(HostPlatform.Machine, platforms: [])).State);
-    }
-
-    private static async Task<ServiceTaskStatus> PrepareAsync(string architecture, Platform[] platforms)
-    {
-        await using var node = new TestNode();
-        var plain = TestNode.Assign(1, TaskState.Ready, $"cpu:{architecture}");
-        var spec = plain.Task.Spec with { Placement = new() { Platforms = platforms } };
-        node.Manager.Send(complete: true, [plain with { Task = plain.Task with { Spec = spec } }]);
-        await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) >= TaskState.Ready, "it is prepared or not");
-        return node.Manager.Last[TestNode.Id(1)];
     }
 }

@@ -7,7 +7,6 @@ using Orchestrator.Runtime.Archives;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Plan;
-using Orchestrator.Worker.Images.Build.Steps;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Engine.Containers.Files;
@@ -33,12 +32,6 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     /// <summary>The paths that an image of this host declares as volumes.</summary>
     internal async Task<IEnumerable<string>> ListImageVolumesAsync(string image, CancellationToken stop) =>
         (await services.Images.ResolveAsync(image, stop))?.Config?.Volumes?.Keys ?? [];
-
-    /// <summary>The architecture of an image of this host, if neither the CPU nor an emulator runs its programs. Else null.</summary>
-    internal async Task<string?> FindForeignArchitectureAsync(string image, CancellationToken stop) =>
-        await services.Images.ResolveAsync(image, stop) is { Architecture: var architecture } && !Emulation.CanRun(architecture)
-            ? architecture
-            : null;
 
     /// <summary>People read these lists. A directory can have millions of files.</summary>
     internal const int MaxListed = 5000;

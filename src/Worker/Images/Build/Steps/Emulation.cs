@@ -22,11 +22,6 @@ internal static class Emulation
         .Where(p => p != Platforms.Host && Problem(p, _ => false) is null)
         .Prepend(Platforms.Host);
 
-    /// <summary>An image may omit its architecture, and may bring the emulator's file.</summary>
-    internal static bool CanRun(string architecture) =>
-        architecture.Length == 0 || Platforms.GoName(architecture) == HostPlatform.Architecture
-        || Problem(new() { Os = HostPlatform.Os, Architecture = Platforms.GoName(architecture) }, _ => true) is null;
-
     /// <summary>The reason why a step cannot run; null: it can.</summary>
     /// <param name="exists">Whether the step's files contain a path.</param>
     internal static string? Problem(OciPlatform platform, Func<string, bool> exists) =>

@@ -245,15 +245,9 @@ internal sealed class FakeImages : IImageLayers
 
     internal static bool Has(string reference) => !reference.StartsWith("missing", StringComparison.Ordinal);
 
-    internal static string ArchitectureOf(string reference) => reference.Split(':') is ["cpu", var architecture] ? architecture : "";
-
     public ValueTask<ImageRecord?> ResolveAsync(string reference, CancellationToken stop) => ValueTask.FromResult(
         Has(reference)
-            ? new ImageRecord
-            {
-                Id = "sha256:" + new string('a', 64), ManifestDigest = "sha256:" + new string('b', 64), Config = Config,
-                Architecture = ArchitectureOf(reference),
-            }
+            ? new ImageRecord { Id = "sha256:" + new string('a', 64), ManifestDigest = "sha256:" + new string('b', 64), Config = Config }
             : null);
 
     public void MarkUsed(string reference) { }
