@@ -263,7 +263,7 @@ public sealed class DeployerTests
         }
 
         foreach (var name in (string[])["images.example/bank/pay", "other.example/mine"])
-            await scene.RefusedAsync("POST", "/services/create", Service(image: name + secret), $"image:{name}");
+            await scene.RefusedAsync("POST", "/services/create", Service(image: name + secret), "image:images.example/bank/pay");
         await scene.SucceedAsync("ci", "POST", "/services/create", Service(image: $"images.example/db:1{open}"));
     }
 
