@@ -77,6 +77,9 @@ public sealed class SlotJudge(string slot)
             : wait.Type == TaskUnhealthy ? wait.Newest.Spec.ContainerSpec?.Healthcheck
             : null)?.StartPeriod ?? TimeSpan.Zero;
 
+    private static bool HasTurnedUnhealthy(ServiceTask failed) =>
+        failed.RunningSince is not null && CauseOf(failed.Status) == TaskUnhealthy;
+
     private SlotFailure DescribeFailures(ServiceTask newest) =>
         new(CauseOf(failures[0].Status), TaskFaults.FailureReason(failures[0]), slot, newest, failures[0].Status.Timestamp, failures);
 
@@ -125,6 +128,10 @@ public sealed class SlotJudge(string slot)
                 (CauseOf(task.Status), ReleasedTexts.WithoutNextAttempt(task.Status.Err!)),
             _ => ((ProblemType?)null, (string?)null),
         };
+
+        // A program that has been healthy with this spec does not merely start slowly.
+        if (type == TaskNeverHealthy && failures.Exists(HasTurnedUnhealthy))
+            type = TaskUnhealthy;
         return type is null ? null : new(type, error!, slot, task, task.UpdatedAt < now ? task.UpdatedAt : now, failures);
     }
 
