@@ -152,7 +152,7 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.SettingsNotApplied, "runs with other settings than its file has"),
         Condition(ConditionTypes.SocketLost, "has a container that has lost the daemon's socket"),
         Condition(
-            ConditionTypes.TunnelDown, "has no tunnels to other nodes", "drain", Resources.Network | Resources.Tunnels,
+            ConditionTypes.TunnelDown, "lacks a tunnel to another node", "drain", Resources.Network | Resources.Tunnels,
             Resources.Firewall | Resources.Tunnels),
         Condition(ConditionTypes.UserPortClosed, "cannot open the port for users"),
         Condition(ConditionTypes.VolumeStillMounted, "cannot unmount a cluster volume"),
