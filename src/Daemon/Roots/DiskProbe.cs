@@ -1,5 +1,6 @@
 using Orchestrator.Linux;
 using Orchestrator.Manager;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Roots;
@@ -8,7 +9,7 @@ namespace Orchestrator.Daemon.Roots;
 /// <param name="Uses">The <see cref="DiskUses"/> of the file system, separated by commas.</param>
 internal sealed record DiskProbe(string Folder, string Uses)
 {
-    internal const string FileName = ".disk-probe";
+    internal const string FileName = DataRootNames.Probe;
 
     /// <summary>A whole page, which the kernel need not read first.</summary>
     private const int BlockBytes = 4096;

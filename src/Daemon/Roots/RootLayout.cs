@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Runtime.Disks;
 
 namespace Orchestrator.Daemon.Roots;
 
@@ -26,13 +27,8 @@ internal sealed record RootLayout
     internal static RootLayout Data { get; } = new()
     {
         Flag = "--data-root",
-        Marker = "orch-data-root",
-        Names =
-        [
-            "agent", "build", "build-cache", "build-history", "cache-mounts", "containers", "content", "engine-id", "image", "layers",
-            "manager", "network", "plugins", "proxy", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
-            "log", "history", DiskProbe.FileName,
-        ],
+        Marker = DataRootNames.Marker,
+        Names = DataRootNames.All,
         LegacyMarkers = ["cgroup-root"],
         LegacyFirstFiles = ["daemon.lock"],
         DockerPaths =

@@ -18,7 +18,7 @@ internal static class DiskReportPlan
         var (size, free, _) = isOfInodes ? inodes : bytes;
         var shares = steps.Where(step => !step.Item.IsOnOtherDisk)
             .Select(step => Describe(step) with { Amount = isOfInodes ? step.Item.Usage.Inodes : step.Item.Usage.Bytes }).ToList();
-        shares.Add(new("files outside the data root", "\"du -x\" on that node finds them")
+        shares.Add(new("files outside the data root", "\"du -xa\" on that node finds them")
         {
             Amount = size - free - shares.Sum(share => share.Amount),
         });
@@ -57,8 +57,8 @@ internal static class DiskReportPlan
             DiskItemKind.ContainerLog => new("logs of containers", "give it the log option max-size", $"the log of {owner}"),
             DiskItemKind.TaskLogs => new("logs of ended tasks", "lower the daemon's \"task-logs\" limits"),
             DiskItemKind.Registry => new("content of the cluster's registry", "\"orch registry rm\" removes an image from it"),
-            DiskItemKind.Records => new(
-                "the cluster's records, running builds and other files in the data root", "\"du -x\" on that node finds them"),
+            DiskItemKind.Foreign => new("other files in the data root", "orch has not put it there, so move it to another disk", item.Name),
+            DiskItemKind.Records => new("the cluster's records and running builds", "\"du -xa\" on that node finds them"),
             _ => Describe(step.Kept ?? KeepReason.Recent),
         };
     }

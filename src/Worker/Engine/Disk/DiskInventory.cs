@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Logs.Archive;
@@ -54,6 +55,8 @@ internal sealed class DiskInventory(ContainerHost containers, ImageStore images,
         {
             Count = Directory.Exists(Path.Combine(Content.RegistryBlobs.Root, "blobs")) ? Content.RegistryBlobs.All().Count() : 0,
         },
+        .. Directory.EnumerateFileSystemEntries(dataRoot).Where(path => DataRootNames.IsForeign(Path.GetFileName(path)))
+            .Select(path => new DiskItem(DiskItemKind.Foreign, path, [path])),
         new(DiskItemKind.Records, "", [Path.TrimEndingDirectorySeparator(dataRoot)]),
     ];
 

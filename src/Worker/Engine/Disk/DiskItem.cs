@@ -22,6 +22,9 @@ internal enum DiskItemKind
     BuildCache,
     Registry,
 
+    /// <summary>A file or folder directly in the data root that orch has not created.</summary>
+    Foreign,
+
     /// <summary>The rest of the data root: the journal, the node's records, and the folders of running builds.</summary>
     Records,
 }

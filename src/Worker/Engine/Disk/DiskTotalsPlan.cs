@@ -39,6 +39,7 @@ internal static class DiskTotalsPlan
         DiskItemKind.TaskLogs => "Task Logs",
         DiskItemKind.StackFiles => "Stack Files",
         DiskItemKind.Registry => "Registry",
+        DiskItemKind.Foreign => "Other Files",
         DiskItemKind.Records => "Records",
         _ => throw new System.Diagnostics.UnreachableException(),
     };

@@ -27,6 +27,14 @@ public sealed class DiskReportPlanTests
         DiskReportPlan.Explain(Steps, DiskCapacity.From(new(1000, 100, 1000, 20, 0))));
 
     [Fact]
+    public void A_file_that_somebody_has_left_in_the_data_root_is_named() => Assert.Contains(
+        "with 80%, is /data/dump.sql: orch has not put it there",
+        DiskReportPlan.Explain(
+            [Step(new(DiskItemKind.Foreign, "/data/dump.sql", []) { Usage = new(800, 1) })],
+            DiskCapacity.From(new(1000, 100, 1000, 900, 0))),
+        StringComparison.Ordinal);
+
+    [Fact]
     public void The_advice_for_a_service_names_its_largest_container()
     {
         CleanupStep Ended(string name, long bytes) => Step(new(DiskItemKind.Container, name, [])
