@@ -80,7 +80,7 @@ public static partial class ProblemTypes
         .Depends(Resources.None, Resources.Listener);
 
     public static ProblemType TaskImageMissing { get; } =
-        OfTasks("check the image's name and tag. If its registry needs a login, deploy with --with-registry-auth", "image")
+        OfTasks("check the image's name and tag, and that its registry works", "image")
             .Depends(Resources.WorkingHost | Resources.Image, Resources.Image);
 
     public static ProblemType ServiceDataSplit { get; } = Add(new(

@@ -27,7 +27,7 @@ exports.list = ({ nodes, services, tasks }) => {
         { Arguments: { times: '3', task: tasks[3].ID, nextAttempt: ago(-75) }, Tasks: [tasks.at(-1).ID] }),
         problem(service(5), 'TaskImageMissing', 'warning', 'image', ['service blog_site runs 7 of 8 tasks',
             'No such image: registry.example/blog/site:1.9 (manifest unknown)',
-            "check the image's name and tag. If its registry needs a login, deploy with --with-registry-auth"], { Tasks: [tasks[21].ID] }),
+            "check the image's name and tag, and that its registry works"], { Tasks: [tasks[21].ID] }),
         problem(service(7), 'TaskLacksResources', 'warning', 'resources scale', ['service batch_import runs 6 of 8 tasks',
             tasks[7].Status.Err, 'lower the reservation, or add a node'], { Tasks: [tasks[7].ID], SilencedUntil: ago(-3000) }),
         problem(service(2), 'CanaryWaits', 'notice', 'promote rollBack', ['service shop_db runs a canary', 'the other tasks wait for it']),
