@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 
@@ -12,18 +13,24 @@ internal sealed record WantedImage(string Service, string Name, ServiceSpec? Dep
     /// <summary>The user has asked for the tag's present image, so the one that runs is no substitute.</summary>
     internal bool IsDemanded { get; init; }
 
-    /// <summary>The flag that leaves the name to the nodes.</summary>
-    internal string SkipFlag { get; init; } = "--resolve-image never";
+    /// <summary>For a service that is new to the tag: the service of its stack whose digest counts as its own.</summary>
+    internal ServiceSpec? Peer { get; init; }
 
-    /// <summary>The service's image, if it has this name already.</summary>
+    /// <summary>The volumes and paths that the file lets the service write. An anonymous volume has an empty name.</summary>
+    internal IReadOnlyList<string> Written { get; init; } = [];
+
+    /// <summary>The spec whose image a lookup is compared with.</summary>
+    internal ServiceSpec? Baseline => Peer ?? Deployed;
+
+    /// <summary>The image of <see cref="Baseline"/>, if it has this name already.</summary>
     internal ServiceImage? Running =>
-        Deployed?.TaskTemplate.WithPinnedImage() is { ContainerSpec.Image: var image } task && IsNameOf(image)
+        Baseline?.TaskTemplate.WithPinnedImage() is { ContainerSpec.Image: var image } task && IsNameOf(image)
             ? new(image, task.Placement?.Platforms ?? [])
             : null;
 
     internal string? RunningDigest => Running?.Name.Split('@') is [_, var digest] ? digest : null;
 
-    private bool IsNameOf(string image) =>
+    internal bool IsNameOf(string image) =>
         ImageReference.TryParse(image, out var present, out _) && ImageReference.TryParse(Name, out var wanted, out _)
         && (present!.Repository, present.Tag) == (wanted!.Repository, wanted.Tag) && (wanted.Digest ?? present.Digest) == present.Digest;
 }
@@ -90,6 +97,25 @@ internal static class ImageChoicePlan
         return $"cannot look up the image {image}: {failed.Error?.TrimEnd('.')}. {advice}";
     }
 
+    /// <summary>The last version of a stack that has not failed, and in which the service had a digest of the wanted tag.</summary>
+    internal static int? FindVersion(WantedImage wanted, IEnumerable<HistoryEntry> history)
+    {
+        int? found = null;
+        var hasTag = false;
+        foreach (var entry in history.OrderBy(entry => entry.Number))
+        {
+            var change = entry.Changes.FirstOrDefault(one => one.Kind == "service" && one.Name == wanted.Service);
+            if (change?.Action == StackAction.Removed)
+                hasTag = false;
+            else if (change?.Settings.FirstOrDefault(setting => setting.Key == ChangedSetting.ImageKey) is { } image)
+                hasTag = image.After is { } name && ImageResolver.IsPinned(name) && wanted.IsNameOf(name);
+            if (hasTag && entry.Verdict != VersionVerdict.Failed)
+                found = entry.Number;
+        }
+
+        return found;
+    }
+
     private static ImageChoice PlanFailure(WantedImage wanted, ImageLookup failed)
     {
         // A digest says what runs, and a node may have that image. The nodes then also name its volumes.
@@ -106,6 +132,6 @@ internal static class ImageChoicePlan
         var left = new ImageChoice(new ServiceImage(wanted.Name));
         return failed.IsOnNodes || isUnchanged
             ? left with { Warning = $"{wanted.Service}: each node uses the {wanted.Name} that it has or can pull: {failed.Error}" }
-            : left with { Error = $"{error}. To use an image that the nodes have already, add {wanted.SkipFlag}" };
+            : left with { Error = error };
     }
 }

@@ -6,7 +6,8 @@ using Orchestrator.Shared.Model.Formats;
 namespace Orchestrator.Cli.Commands.Registries;
 
 /// <summary>Looks each name up once, and gives its services their images by <see cref="ImageChoicePlan"/>.</summary>
-internal sealed class ImageChooser(Invocation call)
+/// <param name="stack">The stack that is deployed, if any.</param>
+internal sealed class ImageChooser(Invocation call, string? stack = null)
 {
     private readonly Dictionary<string, IReadOnlyList<string>> volumes = new(StringComparer.Ordinal);
 
@@ -42,7 +43,7 @@ internal sealed class ImageChooser(Invocation call)
                     volumes[choice.Image.Name] = lookup.Volumes;
                 warnings.Add(choice.Warning);
                 if (choice.Error is { } error)
-                    errors.Add(one.Running is null ? error + await SuggestAsync(one.Name, stop) : error);
+                    errors.Add(one.Running is null ? error + await SuggestAsync(one, stop) : error);
             }
         }
 
@@ -121,8 +122,28 @@ internal sealed class ImageChooser(Invocation call)
         return ImageChoicePlan.HasSameImages(former, lookup, architectures) ? wanted.RunningDigest : null;
     }
 
+    /// <summary>Nodes pull by digest and lack the tag, so only a rollback reaches the image of an earlier version.</summary>
+    private async Task<string> SuggestAsync(WantedImage wanted, CancellationToken stop) =>
+        ImageChoicePlan.FindVersion(wanted, await ReadHistoryAsync(stop)) is { } version
+            ? $"\nVersion {version} has this tag, and needs no lookup. To go back to it: orch stack rollback --to {version} {stack}"
+            : await SuggestNameAsync(wanted.Name, stop);
+
+    private async Task<IReadOnlyList<HistoryEntry>> ReadHistoryAsync(CancellationToken stop)
+    {
+        if (stack is null)
+            return [];
+        try
+        {
+            return await call.Client.GetAsync<IReadOnlyList<HistoryEntry>>($"/orch/stacks/{EngineClient.Name(stack)}/history", stop);
+        }
+        catch (EngineException missing) when (missing.Status is 403 or 404)
+        {
+            return []; // the stack is new, or another user's
+        }
+    }
+
     /// <summary>Names an image of the manager that differs by a typing error.</summary>
-    private async Task<string> SuggestAsync(string image, CancellationToken stop)
+    private async Task<string> SuggestNameAsync(string image, CancellationToken stop)
     {
         try
         {

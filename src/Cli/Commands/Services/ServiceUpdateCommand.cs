@@ -90,7 +90,7 @@ internal static class ServiceUpdateCommand
     {
         if (image.StartsWith("sha256:", StringComparison.Ordinal))
             return new(image);
-        var wanted = new WantedImage(deployed.Name, image, deployed) { IsDemanded = true, SkipFlag = "--no-resolve-image" };
+        var wanted = new WantedImage(deployed.Name, image, deployed) { IsDemanded = true };
         return (await new ImageChooser(call).ChooseAsync([wanted], stop))[deployed.Name].Image;
     }
 

@@ -22,22 +22,48 @@ internal static class StackTagPlan
             .Where(tag => tag.WithData.Count > 0),
     ];
 
+    /// <summary>Gives a service that is new to a tag the digest with which its stack runs that tag.</summary>
+    /// <remarks>Among several digests, that of the service's own data goes first, and then that of any data.</remarks>
+    internal static WantedImage WithPeer(WantedImage wanted, IEnumerable<ServiceSpec> deployed)
+    {
+        if (wanted.Running is not null || ImageResolver.IsPinned(wanted.Name))
+            return wanted;
+        var peers = deployed.Where(spec => (wanted with { Peer = spec }).RunningDigest is not null)
+            .OrderBy(spec => spec.Name, StringComparer.Ordinal).ToList();
+        var ofOwnData = peers.Find(spec => ListWritten(spec).Intersect(wanted.Written, StringComparer.Ordinal).Any(name => name != ""));
+        return wanted with { Peer = ofOwnData ?? peers.Find(spec => ListWritten(spec).Count > 0) ?? peers.FirstOrDefault() };
+    }
+
+    /// <summary>The sources of a new service that only removed services have written. No record says with which image.</summary>
+    internal static List<string> ListKeptData(WantedImage wanted, StackMounts stack) =>
+    [
+        .. from record in stack.Records
+           let writers = record.Users.Where(user => user.MayHaveWritten).Select(user => user.Service).ToList()
+           where record.IsWritten != false && writers.Count > 0 && !stack.Services.Any(service => writers.Contains(service.Name))
+           where record.Kind == MountKind.Anonymous ? writers.Contains(wanted.Service) : wanted.Written.Any(name => Has(record, name))
+           select record.Source,
+    ];
+
+    internal static bool IsData(Mount mount) =>
+        mount is { Type: "volume" or "bind" or ClusterMounts.Type, ReadOnly: false }
+        && !PathMounts.IsPlacement(mount) && !mount.Target.EndsWith(".sock", StringComparison.Ordinal);
+
     /// <summary>Whether a service with <c>image</c> and <c>build</c> is built, if the manager lacks the image.</summary>
     /// <remarks>Docker Hub refuses a name that it does not have, and a cluster without a registry gets no response.</remarks>
     internal static bool IsBuilt(WantedImage wanted, ImageLookup lookup)
     {
         if (lookup.IsFound)
             return false;
-        if (lookup.Outcome == ImageLookupOutcome.NotFound || wanted.Deployed is { } deployed && WasBuilt(deployed))
+        if (lookup.Outcome == ImageLookupOutcome.NotFound || wanted.Baseline is { } deployed && WasBuilt(deployed))
             return true;
         var repository = RegistryCalls.Name(wanted.Name).Repository;
-        var usesRegistry = wanted.Deployed?.TaskTemplate.WithPinnedImage().ContainerSpec?.Image is { } image
+        var usesRegistry = wanted.Baseline?.TaskTemplate.WithPinnedImage().ContainerSpec?.Image is { } image
             && RegistryCalls.Name(image) is { Digest: not null } present && present.Repository == repository;
         return !usesRegistry && (lookup.IsSilent || lookup.Outcome == ImageLookupOutcome.Refused);
     }
 
     /// <summary>Whether the service runs an image of this name that no deploy has built. A build never replaces that one.</summary>
-    internal static bool RunsForeignImage(WantedImage wanted) => wanted.RunningDigest is not null && !WasBuilt(wanted.Deployed!);
+    internal static bool RunsForeignImage(WantedImage wanted) => wanted.RunningDigest is not null && !WasBuilt(wanted.Baseline!);
 
     /// <summary>Whether the file says that a running service keeps its digest.</summary>
     internal static bool Holds(PullPolicy policy, bool pinsImages) =>
@@ -48,7 +74,14 @@ internal static class StackTagPlan
         deployed.Labels.GetValueOrDefault(StackSpec.BuildLabel)?.Split('@') is [_, var digest]
         && deployed.TaskTemplate.ContainerSpec?.Image.EndsWith($"@{digest}", StringComparison.Ordinal) == true;
 
-    private static bool HasData(WantedImage wanted) => (wanted.Deployed?.TaskTemplate.ContainerSpec?.Mounts ?? []).Any(mount =>
-        mount is { Type: "volume" or "bind" or ClusterMounts.Type, ReadOnly: false }
-        && !PathMounts.IsPlacement(mount) && !mount.Target.EndsWith(".sock", StringComparison.Ordinal));
+    private static bool HasData(WantedImage wanted) => wanted.Written.Count > 0 || ListWritten(wanted.Deployed).Count > 0;
+
+    private static bool Has(MountRecord record, string source) =>
+        record.Source == source || (record.Kind == MountKind.Folder && ProjectPath.Overlap(record.Source, source));
+
+    private static List<string> ListWritten(ServiceSpec? spec) =>
+    [
+        .. (spec?.TaskTemplate.ContainerSpec?.Mounts ?? []).Where(IsData)
+            .Select(mount => PathMounts.Label(mount, PathMounts.PathLabel)?.TrimEnd('/') ?? mount.Source ?? ""),
+    ];
 }

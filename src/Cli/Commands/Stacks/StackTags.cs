@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
@@ -22,9 +23,13 @@ internal sealed record TagOptions(string Resolve)
 /// <summary>Chooses the images of the services that a deploy does not build. It reads the deployed services at most once.</summary>
 internal sealed class StackTags(Invocation call, ComposeFile file, string stack, TagOptions options)
 {
-    private readonly ImageChooser chooser = new(call);
+    private readonly ImageChooser chooser = new(call, stack);
     private readonly Dictionary<string, ServiceImage> images = new(StringComparer.Ordinal);
     private readonly List<WantedImage> open = [];
+
+    /// <summary>The new services whose file pins a tag for which the stack has no digest.</summary>
+    private readonly List<WantedImage> withoutPin = [];
+
     private DeployedStack? deployed;
 
     /// <inheritdoc cref="ImageChooser.Volumes"/>
@@ -59,6 +64,8 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
         foreach (var service in services)
         {
             var wanted = await DescribeAsync(service, stop);
+            if (LacksPin(service.Pull, wanted))
+                withoutPin.Add(wanted);
             if (await SettleAsync(service.Pull, wanted, stop) is { } settled)
                 images[wanted.Service] = settled;
             else
@@ -81,16 +88,45 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
                 images[kept.Service] = kept.Running!;
         }
 
+        await WarnOfKeptDataAsync(stop);
         return images;
+    }
+
+    private bool LacksPin(PullPolicy policy, WantedImage wanted) =>
+        StackTagPlan.Holds(policy, file.PinsImages) && wanted is { Baseline: null, IsDemanded: false }
+        && !ImageResolver.IsPinned(wanted.Name);
+
+    private async Task WarnOfKeptDataAsync(CancellationToken stop)
+    {
+        if (withoutPin.Count == 0 || await new StackPathClient(call, stack).GetMountsAsync(stop) is not { } mounts)
+            return;
+        await call.WarnAsync(
+            from wanted in withoutPin
+            let kept = StackTagPlan.ListKeptData(wanted, mounts)
+            where kept.Count > 0
+            select $"WARNING: {wanted.Service} gets the present image of {wanted.Name}, which may convert the data in "
+                + $"{string.Join(", ", kept)}: the pin was removed with the service that wrote it");
     }
 
     private async Task<WantedImage> DescribeAsync(ComposeService service, CancellationToken stop)
     {
         deployed ??= await StackFiles.FetchAsync(call.Client, stack, stop);
-        return new(StackConversion.NameOf(service, stack), StackConversion.ImageOf(service, stack), deployed.Find(service.Name))
+        var image = StackConversion.ImageOf(service, stack);
+        var wanted = new WantedImage(StackConversion.NameOf(service, stack), image, deployed.Find(service.Name))
         {
             IsDemanded = options.Pulls || service.Pull == PullPolicy.Always,
+            Written = [.. service.Container.Mounts.Where(StackTagPlan.IsData).Select(SourceOf)],
         };
+        return StackTagPlan.WithPeer(wanted, deployed.Services);
+    }
+
+    /// <summary>The source as the stack's mount records name it.</summary>
+    private string SourceOf(Mount mount)
+    {
+        var source = mount.Source ?? "";
+        if (mount.Type == "bind")
+            return file.Paths.GetValueOrDefault(source)?.Place ?? source;
+        return file.Volumes.FirstOrDefault(volume => volume.Key == source) is { } named ? StackConversion.Name(named, stack) : source;
     }
 
     /// <summary>Null if the name has to be looked up.</summary>
@@ -109,13 +145,14 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
         var followsManager = here is not null && pulled is null && !file.PinsImages;
         if (StackTagPlan.Holds(policy, file.PinsImages) && wanted.RunningDigest is not null && !followsManager)
             return wanted.Running;
-        if (options.Resolve != "always" && wanted.Deployed is { } spec && IsUnchanged(spec, wanted.Name))
+        if (options.Resolve != "always" && (IfUnchanged(wanted.Deployed, wanted) ?? IfUnchanged(wanted.Peer, wanted)) is { } spec)
             return new(spec.TaskTemplate.ContainerSpec?.Image ?? "", spec.TaskTemplate.Placement?.Platforms ?? []);
         var isLeft = options.Resolve == "never" || (policy == PullPolicy.Never && here is null);
         return isLeft ? new(wanted.Name) : pulled;
     }
 
-    private static bool IsUnchanged(ServiceSpec deployed, string image) => deployed.Labels.GetValueOrDefault(StackSpec.ImageLabel) == image;
+    private static ServiceSpec? IfUnchanged(ServiceSpec? deployed, WantedImage wanted) =>
+        deployed?.Labels.GetValueOrDefault(StackSpec.ImageLabel) == wanted.Name ? deployed : null;
 
     private async Task<bool> MayMoveAsync(MovedTag tag, CancellationToken stop)
     {

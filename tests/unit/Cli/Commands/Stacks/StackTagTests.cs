@@ -1,7 +1,9 @@
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Support;
 using Orchestrator.Tests.Unit.Cli.Commands.Registries;
 
@@ -123,17 +125,110 @@ public sealed class StackTagTests : IAsyncLifetime
         Assert.Equal((builds ? 0 : 1, builds), (ran.Code, HasBuilt()));
     }
 
+    [Theory]
+    [InlineData(Pinned, "", "", "old")]
+    [InlineData("", "pull_policy: missing", "", "old")]
+    [InlineData("", "", "--resolve-image=changed", "old")]
+    [InlineData(Pinned, "", "--pull", "new")]
+    public async Task A_service_that_is_new_to_a_pinned_tag_gets_the_digest_of_its_stack(string top, string keys, string flag, string sent)
+    {
+        var ran = await Run.OrchAsync(DeployRenamed(top, keys, flag));
+        Assert.Equal((0, "", sent), (ran.Code, ran.Error, Sent()));
+    }
+
+    [Fact]
+    public async Task A_person_is_asked_about_the_data_of_a_renamed_service()
+    {
+        var ran = await Run.WithPersonAsync("\n", DeployRenamed());
+        Assert.Equal((0, "old"), (ran.Code, Sent()));
+        Assert.Contains("may convert the data of app_pg", ran.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failed_lookup_gives_a_renamed_service_the_digest_of_its_stack()
+    {
+        tag = new() { Outcome = ImageLookupOutcome.Unavailable, Error = "503" };
+        Assert.Equal((0, "old"), ((await Run.OrchAsync(DeployRenamed())).Code, Sent()));
+    }
+
+    [Fact]
+    public async Task Among_several_digests_a_renamed_service_gets_that_of_its_own_data()
+    {
+        var own = Spec("app_z", new Mount { Type = "volume", Source = "app_d", Target = "/d" });
+        deployed = $"db:1@{New}";
+        var other = Spec("app_a", new Mount { Type = "volume", Source = "app_other", Target = "/d" });
+        Respond("GET /orch/stacks/app", () => new StackSpec { Services = [other, own] });
+        await Run.OrchAsync(DeployRenamed(Pinned));
+        Assert.Equal("old", Sent());
+    }
+
+    [Theory]
+    [InlineData("app_d", true, "", true)]
+    [InlineData("app_d", null, "", true)]
+    [InlineData("app_d", false, "", false)]
+    [InlineData("app_other", true, "", false)]
+    [InlineData("app_d", true, "--pull", false)]
+    public async Task A_pinned_deploy_warns_of_data_that_has_outlasted_its_pin(string volume, bool? isWritten, string flag, bool warns)
+    {
+        deployed = null;
+        var record = new MountRecord(MountKind.Volume, volume) { Volume = volume, IsWritten = isWritten, Users = [new("app_db", "/d")] };
+        Respond("GET /orch/stacks/app/mounts", () => new StackMounts { ResolvesMounts = true, Records = [record] });
+        var ran = await Run.OrchAsync(DeployRenamed(Pinned, flag: flag));
+        Assert.Equal((0, "new"), (ran.Code, Sent()));
+        Assert.Equal(warns, ran.Error.Contains("may convert the data in app_d: the pin was removed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_data_of_a_project_folder_is_recognized_by_its_place()
+    {
+        deployed = null;
+        var record = new MountRecord(MountKind.Folder, "./data") { Volume = "app_data", Users = [new("app_db", "/d")] };
+        Respond("GET /orch/stacks/app/mounts", () => new StackMounts { ResolvesMounts = true, Records = [record] });
+        engine.On("POST /orch/stacks/app/mounts", "{}");
+        var ran = await Run.OrchAsync(DeployFile($"{Pinned}\nservices:\n  db:\n    image: db:1\n    volumes: [./data:/d]\n", ""));
+        Assert.Contains("may convert the data in ./data: the pin was removed", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, VersionVerdict.Worked, "orch stack rollback --to 2 app")]
+    [InlineData(true, VersionVerdict.Failed, "orch stack rollback --to 1 app")]
+    [InlineData(false, VersionVerdict.Worked, "Try again when the registry works")]
+    public async Task A_refusal_names_the_last_good_version_with_a_digest_of_the_tag(bool hadDigest, VersionVerdict second, string advice)
+    {
+        (deployed, tag) = ($"db:0@{Old}", new() { Outcome = ImageLookupOutcome.Unavailable, Error = "503" });
+        Respond<IReadOnlyList<HistoryEntry>>("GET /orch/stacks/app/history", () =>
+            [Entry(3, $"db:0@{Old}"), new() { Number = 2, Verdict = second }, Entry(1, hadDigest ? $"db:1@{New}" : "db:1")]);
+        var ran = await Run.OrchAsync(DeployRenamed());
+        Assert.Equal((1, null), (ran.Code, Sent()));
+        Assert.Contains($"{advice}\nNothing was changed.", ran.Error, StringComparison.Ordinal);
+
+        static HistoryEntry Entry(int number, string image) => new()
+        {
+            Number = number,
+            Changes = [new("service", "app_pg", StackAction.Updated) { Settings = [ChangedSetting.Create("image", null, image)] }],
+        };
+    }
+
     private bool HasBuilt() => engine.Calls.Exists(call => call.Call.StartsWith("POST /build", StringComparison.Ordinal));
 
     private void Respond<T>(string call, Func<T> value) =>
         engine.On(call, async (http, _) => await http.Response.Body.WriteAsync(ModelJson.Write(value())));
 
-    private ServiceSpec Spec(string name, params Mount[] mounts) =>
-        new() { Name = name, TaskTemplate = new() { ContainerSpec = new() { Image = deployed!, Mounts = mounts } } };
-
-    private string[] Deploy(string top = "", string keys = "", string flag = "")
+    private ServiceSpec Spec(string name, params Mount[] mounts) => new()
     {
-        File.WriteAllText(folder["stack.yml"], $"{top}\nservices:\n  db: &db\n    image: db:1\n    {keys}\n  cron: *db\n");
+        Name = name, Labels = new Dictionary<string, string> { [StackSpec.ImageLabel] = deployed!.Split('@')[0] },
+        TaskTemplate = new() { ContainerSpec = new() { Image = deployed, Mounts = mounts } },
+    };
+
+    private string[] Deploy(string top = "", string keys = "", string flag = "") =>
+        DeployFile($"{top}\nservices:\n  db: &db\n    image: db:1\n    {keys}\n  cron: *db\n", flag);
+
+    private string[] DeployRenamed(string top = "", string keys = "", string flag = "") =>
+        DeployFile($"{top}\nvolumes:\n  d:\nservices:\n  pg:\n    image: db:1\n    volumes: [d:/d]\n    {keys}\n", flag);
+
+    private string[] DeployFile(string text, string flag)
+    {
+        File.WriteAllText(folder["stack.yml"], text);
         string[] flags = flag.Length == 0 ? [] : [flag];
         return ["-H", $"unix://{engine.Socket}", "stack", "deploy", "-d", "-c", folder["stack.yml"], .. flags, "app"];
     }
