@@ -101,8 +101,13 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         ? $"service {name} has no enabled profile, and stays as it is: deploy with its --profile to update it, or with --prune to remove it"
         : $"service {name} is no longer in the file, and stays: deploy with --prune to remove it";
 
-    private static string Describe(ClusterProblem loss) =>
-        $"after this change {loss.Message}{(loss.Argument(Alternative) is { } advice ? $"; {advice}" : "")}";
+    private static string Describe(ClusterProblem loss)
+    {
+        var advice = loss.Type == ProblemTypes.FileDropped
+            ? "to keep them, name that file and the others with -c"
+            : loss.Argument(Alternative);
+        return $"after this change {loss.Message}{(advice is null ? "" : $"; {advice}")}";
+    }
 
     private bool IsRecorded => ClusterCapabilities.ChangePlans.IsAvailable(state.NodeIndex.Outdated.Values);
 

@@ -36,7 +36,7 @@ public sealed class DroppedInputTests
 
         var call = await scene.Files.DeployAsync(null, scene.Read(Second + Protected, "compose.yml"));
 
-        Assert.Matches("is protected.*production.yml", FileScene.MessageOf(call));
+        Assert.Matches(@"is protected.*production.yml.*name that file .* with -c[\s\S]*--force", FileScene.MessageOf(call));
     }
 
     [Fact]
