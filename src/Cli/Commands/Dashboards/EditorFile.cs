@@ -21,8 +21,7 @@ internal static class EditorFile
         var values = EnvironmentList.ByName(stored.Env).Where(pair => pair.Value.Length > 0).ToDictionary(StringComparer.Ordinal);
         var index = new FieldIndex(fields);
         var payloads = spec.Configs.Select(index.Find).OfType<FilledField>();
-        var running = spec.Services.SelectMany(index.Find).Concat(payloads)
-            .SelectMany(text => text.Filled.Spans, (text, span) => KeyValuePair.Create(span.Name, text.Filled.ValueOf(span)));
+        var running = spec.Services.SelectMany(index.Find).Concat(payloads).SelectMany(text => text.Filled.ListValues());
         var markers = new VariableMarkers(running.Where(pair => values.ContainsKey(pair.Key)), plain);
         var marked = spec with
         {

@@ -15,16 +15,19 @@ internal static class TaskLogTail
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>If the log cannot be read, the last line says why.</summary>
-    internal static async Task<IReadOnlyList<string>> ReadAsync(Invocation call, TaskId task, TaskSpec template, CancellationToken stop)
+    /// <param name="service">The service's name and the task's spec.</param>
+    internal static async Task<IReadOnlyList<string>> ReadAsync(
+        Invocation call, string? stack, ServiceSpec service, TaskId task, CancellationToken stop)
     {
         using var deadline = new Deadline(Timeout, call.Shell.Time, stop);
         var lines = new List<string>();
         var path = EngineClient.Query($"/tasks/{task}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{LogExcerpt.MaxRead}"));
         try
         {
-            await LogLines.ReadAsync(call.Client, path, template, (_, bytes) =>
+            var mask = LogMask.Read(call.Client, stack, service, deadline.Token);
+            await LogLines.ReadAsync(call.Client, path, service.TaskTemplate, (_, bytes) =>
             {
-                var line = Encoding.UTF8.GetString(bytes.Span).TrimEnd();
+                var line = mask.Hide(Encoding.UTF8.GetString(bytes.Span)).TrimEnd();
                 lines.Add(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
                 return Task.CompletedTask;
             }, deadline.Token);

@@ -21,7 +21,7 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     private static readonly TimeSpan FailureLag = TimeSpan.FromSeconds(2), SuccessLag = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider time = call.Shell.Time;
-    private readonly MigrationLog? log = services.Quiet ? null : new(call, deployId, services.EndedBefore);
+    private readonly MigrationLog? log = services.Quiet ? null : new(call, stack, deployId, services.EndedBefore);
     private DeployStatus status = new();
     private long readAt = call.Shell.Time.GetTimestamp();
     private bool isSuperseded;

@@ -13,7 +13,7 @@ namespace Orchestrator.Cli.Commands.Progress;
 /// </summary>
 /// <param name="deploy">See <see cref="DeployStatus.Id"/>.</param>
 /// <param name="endedBefore">The tasks of earlier runs.</param>
-internal sealed class MigrationLog(Invocation call, ulong deploy, IReadOnlySet<TaskId> endedBefore) : IAsyncDisposable
+internal sealed class MigrationLog(Invocation call, string stack, ulong deploy, IReadOnlySet<TaskId> endedBefore) : IAsyncDisposable
 {
     private const int BufferedLines = 10_000;
 
@@ -87,7 +87,9 @@ internal sealed class MigrationLog(Invocation call, ulong deploy, IReadOnlySet<T
         var path = EngineClient.Query($"/tasks/{task.Id}/logs", ("stdout", "1"), ("stderr", "1"), ("follow", "1"));
         try
         {
-            await LogLines.ReadAsync(call.Client, path, task.Spec, (_, bytes) => AddAsync(Encoding.UTF8.GetString(bytes.Span)), ends.Token);
+            var mask = LogMask.Read(call.Client, stack, new() { Name = task.ServiceName, TaskTemplate = task.Spec }, ends.Token);
+            await LogLines.ReadAsync(
+                call.Client, path, task.Spec, (_, bytes) => AddAsync(mask.Hide(Encoding.UTF8.GetString(bytes.Span))), ends.Token);
         }
         catch (Exception e) when (!ends.IsCancellationRequested
             && e is EngineException or EngineUnreachableException or IOException or InvalidDataException)

@@ -77,7 +77,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         if (await ReadOptionalAsync<ServiceTask>(query, stop) is [var task, ..])
             await WriteDetailsAsync(failure.Service ?? task.ServiceId.Value, task.Spec, task, null, stop);
         else
-            await WriteLastLinesAsync(failure.Service ?? id.Value, id, new(), stop);
+            await WriteLastLinesAsync(failure.Service ?? id.Value, new(), id, stop);
     }
 
     /// <summary>The problems of labels are left out: the manager's response to the change has named them.</summary>
@@ -131,13 +131,14 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         if (image is not null && type == ProblemTypes.TaskImageMissing
             && await FindSimilarImageAsync(CellFormat.Image(image, noTrunc: false), stop) is { } similar)
             await call.WarnAsync([$"Did you mean {similar}?"]);
+        var service = new ServiceSpec { Name = name, TaskTemplate = template };
         if (culprit?.Status.ContainerStatus is { ContainerId.Length: > 0 })
-            await WriteLastLinesAsync($"{name}.{TaskSlotKey.From(culprit)}", culprit.Id, culprit.Spec, stop);
+            await WriteLastLinesAsync($"{name}.{TaskSlotKey.From(culprit)}", service, culprit.Id, stop);
     }
 
-    private async Task WriteLastLinesAsync(string name, TaskId task, TaskSpec template, CancellationToken stop)
+    private async Task WriteLastLinesAsync(string name, ServiceSpec service, TaskId task, CancellationToken stop)
     {
-        if (await TaskLogTail.ReadAsync(call, task, template, stop) is not { Count: > 0 } lines)
+        if (await TaskLogTail.ReadAsync(call, Stack, service, task, stop) is not { Count: > 0 } lines)
             return;
         var id = CellFormat.Id(task.Value, noTrunc: !call.Shell.ErrorIsTerminal);
         await call.WarnAsync([$"Last lines of {name} (all of them: orch service logs {id}):", .. lines.Select(l => $"  | {l}")]);

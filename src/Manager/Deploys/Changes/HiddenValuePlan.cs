@@ -44,7 +44,7 @@ internal static class HiddenValuePlan
     }
 
     private static IEnumerable<KeyValuePair<string, string>> ListValues(IEnumerable<FilledField> filled) =>
-        filled.SelectMany(text => text.Filled.Spans, (text, span) => KeyValuePair.Create(span.Name, text.Filled.ValueOf(span)));
+        filled.SelectMany(text => text.Filled.ListValues());
 
     /// <summary>Another text, which is a port or a count if the text is one.</summary>
     private static string Alter(FilledField text) =>

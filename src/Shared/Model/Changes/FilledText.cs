@@ -22,6 +22,8 @@ public sealed record FilledText(string Text, IReadOnlyList<VariableSpan> Spans)
 
     public string ValueOf(VariableSpan span) => Text.Substring(span.Start, span.Length);
 
+    public IEnumerable<KeyValuePair<string, string>> ListValues() => Spans.Select(span => KeyValuePair.Create(span.Name, ValueOf(span)));
+
     /// <param name="value">Gives a variable's other value; null if it stays.</param>
     public FilledText Refill(Func<string, string?> value)
     {

@@ -26,6 +26,23 @@ public sealed class DeployWaiterTests
     }
 
     [Fact]
+    public async Task The_output_of_a_migration_has_the_name_of_a_stored_variable_for_its_value()
+    {
+        const string Ended = """
+            [{"ID":"task1","ServiceName":"hello_web","Version":{"Index":7},"Spec":{"ContainerSpec":{"Image":"web:1"}},
+              "Status":{"State":"complete","ContainerStatus":{"ContainerID":"c1"}}}]
+            """;
+        await using var engine = await StartAsync($"[{Deploy(7, "done", Step("migrating"), Step("updating"))}]");
+        var asked = 0;
+        byte[] frame = [1, 0, 0, 0, 0, 0, 0, 18, .. "with new-password\n"u8];
+        engine.On("GET /orch/stacks/hello/env", """{"Env":["PW=new-password"]}""")
+            .On("GET /tasks", (http, _) => http.Response.WriteAsync(asked++ == 0 ? "[]" : Ended))
+            .On("GET /tasks/task1/logs", (http, _) => http.Response.Body.WriteAsync(frame).AsTask());
+
+        Assert.Contains("hello_web | with ${PW}\n", (await DeployAsync(engine)).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failed_migration_names_the_new_services_that_were_not_started_for_it()
     {
         var failure = Step("migrating", ""","Failure":{"Message":"hello_web: task: non-zero exit (1)"}""");

@@ -86,6 +86,20 @@ public sealed class StackDeployTests
     }
 
     [Fact]
+    public async Task The_last_lines_have_the_names_of_stored_variables_for_their_values()
+    {
+        await using var engine = await PausedUpdateAsync("task: non-zero exit (3)");
+        var padding = new string('x', 495);
+        engine.On("GET /orch/stacks/hello/env", """{"Env":["PW=new-password","KEY=first line\nsecond line","N=1"]}""").On(
+            "GET /tasks/task1task1task1task1task1t/logs",
+            (http, _) => FramesAsync(http, "db://app:new-password@db/1\n", "second line\n", $"{padding}new-password\n"));
+
+        var ran = await DeployAsync(engine);
+
+        Assert.Contains($"  | db://app:${{PW}}@db/1\n  | ${{KEY}}\n  | {padding}${{PW}}\n", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_missing_image_gets_the_nearest_name_and_an_unreadable_log_does_not_hide_the_verdict()
     {
         await using var engine = await PausedUpdateAsync("No such image: web:1");
@@ -229,6 +243,9 @@ public sealed class StackDeployTests
     private static async Task FramesAsync(HttpContext http, params string[] lines)
     {
         foreach (var line in lines)
-            await http.Response.Body.WriteAsync((byte[])[1, 0, 0, 0, 0, 0, 0, (byte)line.Length, .. Encoding.ASCII.GetBytes(line)]);
+        {
+            byte[] frame = [1, 0, 0, 0, 0, 0, (byte)(line.Length / 256), (byte)(line.Length % 256), .. Encoding.ASCII.GetBytes(line)];
+            await http.Response.Body.WriteAsync(frame);
+        }
     }
 }
