@@ -79,6 +79,9 @@ internal sealed record ComposeService
 
     /// <summary>The variables. One without a value is removed from those of the image.</summary>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
+
+    /// <summary>The variables that the service sets after it has taken all stored ones by <c>env_file</c>; null if it does not.</summary>
+    public IReadOnlyList<string>? OwnVariables { get; init; }
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
     public IReadOnlyDictionary<string, string> ServiceLabels { get; init; } = new Dictionary<string, string>();
     public IReadOnlyList<PortConfig> Ports { get; init; } = [];

@@ -16,6 +16,20 @@ internal static class VariableFieldFinder
     /// <param name="values">The stored variables that the files have asked for.</param>
     internal static List<VariableField> Find(ComposeFile file, ComposeInputs inputs, string stack, Dictionary<string, string> values)
     {
+        var fields = FindValues(file, inputs, stack, values);
+        var takers = file.Services.Where(service => service.OwnVariables is not null)
+            .ToDictionary(service => StackConversion.NameOf(service, stack), StringComparer.Ordinal);
+        if (takers.Count > 0)
+        {
+            fields.AddRange(StackConversion.Convert(file, stack, prune: false).Services.Where(spec => takers.ContainsKey(spec.Name))
+                .Select(spec => VariableField.ForEnvFile(spec, takers[spec.Name].OwnVariables)));
+        }
+
+        return fields;
+    }
+
+    private static List<VariableField> FindValues(ComposeFile file, ComposeInputs inputs, string stack, Dictionary<string, string> values)
+    {
         // Compose's own variables choose what is read.
         values = values.Where(pair => !pair.Key.StartsWith("COMPOSE_", StringComparison.Ordinal)).ToDictionary(StringComparer.Ordinal);
         if (values.Count == 0)

@@ -51,7 +51,7 @@ internal sealed class PreStartJobs(ParserContext context, IReadOnlyList<ComposeS
         Mode = new() { ReplicatedJob = new() { MaxConcurrent = 1, TotalCompletions = 1 } },
         RestartPolicy = new() { Condition = RestartCondition.None },
         Placement = service.Placement,
-        Environment = service.Environment, Secrets = service.Secrets, Configs = service.Configs,
+        Environment = service.Environment, OwnVariables = service.OwnVariables, Secrets = service.Secrets, Configs = service.Configs,
         NetworkMode = service.NetworkMode,
         Networks = [.. service.Networks.Select(attachment => AttachmentParser.Plain(attachment.Network, attachment.At))],
         ServiceLabels = service.ServiceLabels.Where(label => label.Key == Dialect.Label).ToDictionary(StringComparer.Ordinal),
@@ -73,6 +73,7 @@ internal sealed class PreStartJobs(ParserContext context, IReadOnlyList<ComposeS
         {
             At = step.At,
             Environment = environment,
+            OwnVariables = template.OwnVariables?.Concat(hook.Env.Select(variable => variable.Split('=', 2)[0])).ToList(),
             Container = template.Container with { Args = hook.Command, User = hook.User, Dir = hook.Dir, Orch = own.IsEmpty ? null : own },
         };
         if (step.Image is null || step.Image == template.Image)

@@ -47,10 +47,11 @@ internal static class InputRecordPlan
 
         // A rollback carries a variable's text into other services, so a client cannot pass off another text as a stored value.
         var added = (command as RestoreStack)?.KeptValues?.Fields
-            ?? [.. Find(new(stated?.Fields ?? []), spec).Where(text => HoldsStored(text.Filled, stored)).Select(text => text.Field)];
+            ?? [.. Find(new(stated?.Fields ?? []), spec).Where(text => IsCredible(text, stored)).Select(text => text.Field)];
 
-        // The request knows best what its own values come from.
-        var outdated = Find(new(record.Fields), spec).Select(text => text.Field);
+        // The request knows best what its own values come from. Only the project's files have an env_file.
+        var outdated = Find(new(record.Fields), spec).Select(text => text.Field)
+            .Where(field => field.Key != VariableField.EnvFileKey || stated is { Files.Count: > 0 });
         var index = new FieldIndex(added.Concat(record.Fields.Except(outdated)));
         var fields = Find(before, index, ListKept(before, stack)).Concat(Find(after, index, ListKept(after, stack))).Distinct();
         var next = record with
@@ -80,6 +81,9 @@ internal static class InputRecordPlan
     private static Dictionary<string, string> ListDigests(ClusterState state, string stack) =>
         EnvironmentList.ByName(state.StackEnvs.GetValueOrDefault(stack)?.Env ?? [])
             .ToDictionary(pair => pair.Key, pair => StackInputs.DigestOf(pair.Value), StringComparer.Ordinal);
+
+    private static bool IsCredible(FilledField text, Dictionary<string, string> digests) =>
+        text.Field.Key == VariableField.EnvFileKey ? text.Field.Spans.Count == 0 : HoldsStored(text.Filled, digests);
 
     private static bool HoldsStored(FilledText text, Dictionary<string, string> digests) => text.Spans.Count > 0
         && text.Spans.All(span => digests.GetValueOrDefault(span.Name) == StackInputs.DigestOf(text.ValueOf(span)));

@@ -13,7 +13,8 @@ namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>
 /// Gives the versions of a stack the values of stored variables that the stack runs with today. A rollback takes back code, and a replaced
-/// password opens nothing any more. Versions that differ only in such values thus are one release.
+/// password opens nothing any more. Versions that differ only in such values thus are one release. A service that takes all stored
+/// variables also keeps today's set of them.
 /// </summary>
 /// <remarks>A variable in an image's name chooses the code, so it goes back. Replicas have a rule of their own.</remarks>
 internal sealed class KeptValuePlan
@@ -68,7 +69,16 @@ internal sealed class KeptValuePlan
                      from span in text.Filled.Spans
                      where FindValue(text.Field, span.Name) is { } value && value != text.Filled.ValueOf(span)
                      select span.Name).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
-        return names.Count == 0 ? [] : [$"the stack keeps today's value of the stored {string.Join(", ", names)}"];
+        if (names.Count > 0)
+            yield return $"the stack keeps today's value of the stored {string.Join(", ", names)}";
+        foreach (var item in For(number)?.Items.Where(item => item.Service is not null) ?? [])
+        {
+            var (old, kept) = (ListEntries(former[item.Key].Service!.Spec).Keys, ListEntries(item.Service!.Spec).Keys);
+            if (kept.Except(old).ToList() is [_, ..] added)
+                yield return $"{item.Name} keeps the stored {string.Join(", ", added)}, which that version did not have";
+            if (old.Except(kept).ToList() is [_, ..] removed)
+                yield return $"{item.Name} does not get the removed {string.Join(", ", removed)} back";
+        }
     }
 
     /// <summary>A deploy that has changed only stored values, and has failed, shows that these values are the cause.</summary>
@@ -86,7 +96,7 @@ internal sealed class KeptValuePlan
     {
         if (item.Service is not { Spec: var spec } revision)
             return RefillPayload(item.Id) is var id && id != item.Id ? item with { Id = id } : item;
-        var next = index.Change(spec, Refill);
+        var next = RefillEnvFile(spec, index.Change(spec, Refill));
         var successors = ServiceReferences.PayloadsOf(spec.TaskTemplate).Distinct(StringComparer.Ordinal)
             .Where(id => RefillPayload(id) != id).ToDictionary(id => id, RefillPayload, StringComparer.Ordinal);
 
@@ -94,6 +104,62 @@ internal sealed class KeptValuePlan
         var isValid = ReferenceEquals(next, spec) || ServiceSpecValidation.Check(next).Count <= ServiceSpecValidation.Check(spec).Count;
         next = RetiredPayloadSteps.WithSuccessors(isValid ? next : spec, successors);
         return ReferenceEquals(next, spec) ? item : item with { Service = revision with { Spec = next } };
+    }
+
+    /// <summary>Gives a version that takes all stored variables today's set of them. Those that it sets itself are its code.</summary>
+    /// <param name="next">The version with today's values.</param>
+    private ServiceSpec RefillEnvFile(ServiceSpec spec, ServiceSpec next)
+    {
+        if (index.FindEnvFile(spec)?.Field is not { } envFile || next.TaskTemplate.ContainerSpec is not { } container)
+            return next;
+        var running = state.ServiceIndex.Named(spec.Name)?.Spec;
+        var today = running is null ? null : index.FindEnvFile(running)?.Field;
+        var stored = EnvironmentList.ByName(state.StackEnvs.GetValueOrDefault(recorded.Name)?.Env ?? []).Keys;
+
+        // The running service shows the set without its pending changes, but not the names that it sets itself.
+        var unknown = today is null ? stored : stored.Intersect(today.OwnNames ?? []);
+        var names = unknown.Union(today is null ? [] : ListStoredNames(running!)).ToList();
+        var fixedNames = ofImages.Union(envFile.OwnNames ?? []).ToList();
+        var entries = ListEntries(next);
+        foreach (var name in ListStoredNames(spec).Except(names).Except(fixedNames))
+        {
+            // The checkout's own .env may have taken the variable over.
+            var isInEnvFile = today is not null && today.OwnNames?.Contains(name) != true;
+            if (isInEnvFile && ListEntries(running!).TryGetValue(name, out var entry))
+                entries[name] = entry;
+            else
+                entries.Remove(name);
+        }
+
+        foreach (var name in names.Except(fixedNames))
+        {
+            if (FindValue(envFile, name) is not { } value)
+                continue;
+            var text = new FilledText(entries[name] = $"{name}={value}", [new(name, name.Length + 1, value.Length)]);
+            fields.Add(text.ToField(envFile.Owner, SpecValues.EnvKey));
+        }
+
+        if (!entries.Values.SequenceEqual(container.Env))
+            next = next with { TaskTemplate = next.TaskTemplate with { ContainerSpec = container with { Env = [.. entries.Values] } } };
+        fields.Add(VariableField.ForEnvFile(next, envFile.OwnNames));
+        return next;
+    }
+
+    /// <summary>The variables of the service that have the value of the stored variable of their name.</summary>
+    private IEnumerable<string> ListStoredNames(ServiceSpec spec) =>
+        from text in index.Find(spec)
+        where text.Field is { Key: SpecValues.EnvKey, Spans.Count: 1 }
+        let span = text.Field.Spans[0]
+        where text.Filled.Text == $"{span.Name}={text.Filled.ValueOf(span)}"
+        select span.Name;
+
+    /// <summary>The entries of the environment by name, in the order that a stack file gives them.</summary>
+    private static SortedDictionary<string, string> ListEntries(ServiceSpec spec)
+    {
+        var entries = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var entry in spec.TaskTemplate.ContainerSpec?.Env ?? [])
+            entries[entry.Split('=', 2)[0]] = entry;
+        return entries;
     }
 
     /// <summary>The id of the version with today's values.</summary>

@@ -19,8 +19,14 @@ public sealed class FieldIndex(IEnumerable<VariableField> fields)
             found.Add(filled);
             return filled.Filled.Text;
         });
+        if (FindEnvFile(spec) is { } environment)
+            found.Add(environment);
         return found;
     }
+
+    /// <summary>Null unless this version of the service takes all stored variables.</summary>
+    public FilledField? FindEnvFile(ServiceSpec spec) =>
+        Find(VariableField.OwnerOf(spec), VariableField.EnvFileKey, VariableField.EnvironmentOf(spec));
 
     /// <summary>Null if no stored variable has filled the data.</summary>
     public FilledField? Find(PayloadSpec spec) => spec.Data is { } data && Utf8.IsValid(data)

@@ -32,13 +32,24 @@ public sealed record StackInputs
 /// that value, and in none that another client has changed since.
 /// </summary>
 /// <param name="Owner">Such as <c>service shop_web</c>.</param>
-/// <param name="Key">A key of <see cref="SpecValues"/>, or <see cref="DataKey"/>.</param>
+/// <param name="Key">A key of <see cref="SpecValues"/>, <see cref="DataKey"/> or <see cref="EnvFileKey"/>.</param>
 public sealed record VariableField(string Owner, string Key, string Digest)
 {
     public const string DataKey = "Data";
 
+    /// <summary>The whole environment of a service that takes all stored variables by its <c>env_file</c>. It has no spans.</summary>
+    public const string EnvFileKey = "EnvFile";
+
     /// <summary>In the order of the text.</summary>
     public IReadOnlyList<VariableSpan> Spans { get; init => field = value ?? []; } = [];
+
+    /// <summary>Only with <see cref="EnvFileKey"/>: the variables that the service sets itself. No stored one replaces them.</summary>
+    public IReadOnlyList<string>? OwnNames { get; init; }
+
+    public static VariableField ForEnvFile(ServiceSpec spec, IReadOnlyList<string>? ownNames) =>
+        new(OwnerOf(spec), EnvFileKey, StackInputs.DigestOf(EnvironmentOf(spec))) { OwnNames = ownNames };
+
+    internal static string EnvironmentOf(ServiceSpec spec) => string.Join('\0', spec.TaskTemplate.ContainerSpec?.Env ?? []);
 
     public static string OwnerOf(ServiceSpec spec) => $"service {spec.Name}";
 

@@ -52,7 +52,8 @@ public sealed class StackInputTests : IDisposable
             Write(".env", text);
         var spec = await DeployAsync(Stored);
         Assert.Equal(expected.Split(' '), spec.Services[0].TaskTemplate.ContainerSpec!.Env);
-        Assert.Equal(expected.Split(' ').Length, spec.Inputs!.Fields.Count);
+        Assert.Equal(expected.Split(' ').Length, spec.Inputs!.Fields.Count(field => field.Spans.Count > 0));
+        Assert.Single(spec.Inputs.Fields, field => field.Key == "EnvFile");
     }
 
     [Theory]

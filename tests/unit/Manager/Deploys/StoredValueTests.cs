@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Commands.Dashboards;
+using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -68,6 +69,70 @@ public sealed class StoredValueTests
             Assert.Equal("second", scene.DataOf(scene.Web.Secrets[0].SecretId));
             Assert.Equal($"release {release} with second", scene.DataOf(scene.Web.Configs[0].ConfigId));
         }
+    }
+
+    [Fact]
+    public async Task A_rollback_reaches_the_earlier_code_with_the_set_of_variables_that_an_env_file_has_today()
+    {
+        await scene.StoreAsync("PASSWORD=first", "OLD=leaked");
+        foreach (var release in new[] { 1, 2, 3 })
+            await scene.DeployAsync(WithEnvFile(release), "compose.yml");
+        await scene.StoreAsync("NEW=added", "PASSWORD=second");
+        await scene.Files.SendAsync(null, "POST", "/orch/stacks/shop/env", new StackEnvChange { Remove = ["OLD"] });
+        await scene.DeployAsync(WithEnvFile(3), "compose.yml");
+        await scene.StoreAsync("PENDING=1");
+
+        foreach (var release in new[] { 2, 1 })
+        {
+            var reply = await scene.RollBackAsync();
+
+            Assert.Equal(release, reply.RestoredVersion);
+            Assert.Equal(["NEW=added", "PASSWORD=second", $"RELEASE={release}"], scene.Web.Env);
+            Assert.Contains("shop_web does not get the removed OLD back", reply.Warnings);
+            var (spec, stored) = (await scene.SendAsync<StackSpec>("GET", ""), await scene.SendAsync<StackEnv>("GET", "/env"));
+            Assert.DoesNotMatch("added|second", EditorFile.Write(spec, "shop", stored, id => scene.Files.State.Networks[new(id)].Name));
+        }
+    }
+
+    [Theory]
+    [InlineData("env_file: [{path: .env, required: false}]", "NEW=added")]
+    [InlineData("env_file: [{path: .env, required: false}], environment: {NEW: own}", "NEW=own")]
+    [InlineData("init: true", "")]
+    public async Task The_first_stored_variable_reaches_only_a_version_that_would_take_it(string keys, string expected)
+    {
+        await scene.DeployAsync($"services: {{web: {{image: 'web:1', {keys}}}}}", "compose.yml");
+        await scene.DeployAsync(WithEnvFile(2), "compose.yml");
+        await scene.StoreAsync("NEW=added");
+        await scene.DeployAsync(WithEnvFile(2), "compose.yml");
+
+        Assert.Equal(1, (await scene.RollBackAsync()).RestoredVersion);
+
+        Assert.Equal(expected, string.Join(' ', scene.Web.Env));
+    }
+
+    [Fact]
+    public async Task An_added_variable_goes_if_its_deploy_has_failed()
+    {
+        await scene.DeployAsync(WithEnvFile(1), "compose.yml");
+        await scene.StoreAsync("MODE=mistyped");
+        await scene.Files.RunAsync(scene.Read(WithEnvFile(1), "compose.yml"));
+        scene.End(DeployAction.Fail);
+
+        await scene.RollBackAsync();
+
+        Assert.Equal(["RELEASE=1"], scene.Web.Env);
+    }
+
+    [Fact]
+    public async Task The_lines_of_a_task_hide_the_value_that_it_runs_with_although_another_is_stored()
+    {
+        await scene.StoreAsync("PASSWORD=old-password", "HOST=shop.example");
+        await scene.DeployAsync(Release(1));
+        await scene.StoreAsync("PASSWORD=new-password");
+
+        var mask = LogMask.Create(await scene.SendAsync<StackEnv>("GET", "/env"), scene.Files.State.ServiceIndex.Named("shop_web")!.Spec);
+
+        Assert.Equal("URL=db://app:${PASSWORD}@db/1", mask.Hide(Url));
     }
 
     [Fact]
@@ -154,6 +219,14 @@ public sealed class StoredValueTests
         Assert.NotEmpty((await scene.SendAsync<StackEnv>("GET", "/env", "ci")).Inputs!.Fields);
         Assert.Null((await scene.SendAsync<StackEnv>("GET", "/env", "eve")).Inputs);
     }
+
+    private static string WithEnvFile(int number) => $$"""
+        services:
+          web:
+            image: "web:{{number}}"
+            env_file: [{path: .env, required: false}]
+            environment: ["RELEASE={{number}}"]
+        """;
 
     private static string Release(int number) => $$$"""
         services:

@@ -10,8 +10,10 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
     /// The service's variables. A name without a value gets the shell's value. If the shell has none, the name stays without a value,
     /// which removes the image's variable of that name.
     /// </summary>
-    internal Dictionary<string, string?> Variables()
+    /// <returns>Also <see cref="ComposeService.OwnVariables"/>.</returns>
+    internal (Dictionary<string, string?> Values, List<string>? Own) Variables()
     {
+        List<string>? own = null;
         var environment = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var (path, required, isRaw, at) in EnvFiles())
         {
@@ -25,7 +27,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                 {
                     // A name alone that the shell does not know is left out here, as by docker. In the stack file it has a meaning.
                     if ((value ?? context.Variable(name)) is { } known)
-                        environment[name] = known;
+                        Set(name, known);
                 }
             }
             else if (required && stored.Count == 0)
@@ -35,6 +37,8 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
 
             foreach (var (name, value) in stored)
                 environment[name] = value;
+            if (IsProjectFile(path))
+                own = [];
         }
         foreach (var pair in body.Pairs("environment"))
         {
@@ -43,9 +47,15 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
             else if (Confusables.Any(pair.Name) || (pair.Name.Any(char.IsWhiteSpace) && body.Take("environment") is SequenceNode))
                 context.Problems.Add(pair.At, $"{body.Subject}.environment: '{pair.Name}' is not a valid variable name: write NAME=value");
             else
-                environment[pair.Name] = pair.Value ?? context.Variable(pair.Name);
+                Set(pair.Name, pair.Value ?? context.Variable(pair.Name));
         }
-        return environment;
+        return (environment, own);
+
+        void Set(string name, string? value)
+        {
+            environment[name] = value;
+            own?.Add(name);
+        }
     }
 
     internal Dictionary<string, string> Labels()
@@ -68,11 +78,13 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
         return labels;
     }
 
+    private bool IsProjectFile(string path) => context.Absolute(path) == context.Absolute(".env");
+
     /// <summary>The stored variables, if the path is the project's <c>.env</c>. Checkouts with and without it must agree.</summary>
     private Dictionary<string, string> ListStored(string path)
     {
         var stored = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var name in context.Absolute(path) == context.Absolute(".env") ? context.Inputs.StoredNames() : [])
+        foreach (var name in IsProjectFile(path) ? context.Inputs.StoredNames() : [])
         {
             if (context.Budget.Count(context.Inputs.Stored(name)) is { } value)
                 stored[name] = value;

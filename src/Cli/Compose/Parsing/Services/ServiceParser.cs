@@ -35,6 +35,7 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
         var (image, build, pull) = new ImageParser(context, entry.At).Read(body);
         var container = new ContainerParser(context, declaredVolumes).Read(body);
         var environment = new EnvironmentParser(context, body);
+        var (variables, ownVariables) = environment.Variables();
         service = service with
         {
             Image = image,
@@ -46,7 +47,8 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
             ContainerName = (body.Take("container_name") as ScalarNode)?.Text,
             MacAddress = body.Take("mac_address"),
             PreStart = HookParser.ReadPreStart(body, context),
-            Environment = environment.Variables(),
+            Environment = variables,
+            OwnVariables = ownVariables,
             Labels = environment.Labels(),
             Ports = PortParser.Read(body, context.Budget),
             Networks = AttachmentParser.Read(body),

@@ -73,7 +73,7 @@ public sealed class ServicePartTests
         };
         var context = new ParserContext(inputs, name => name == "C" ? "shell" : null, problems);
 
-        var variables = new EnvironmentParser(context, Body("{env_file: web.env, environment: [A=stack, UNSET]}")).Variables();
+        var variables = new EnvironmentParser(context, Body("{env_file: web.env, environment: [A=stack, UNSET]}")).Variables().Values;
 
         Assert.Equal(
             new Dictionary<string, string?> { ["A"] = "stack", ["B"] = "file", ["C"] = "shell", ["UNSET"] = null }, variables);
