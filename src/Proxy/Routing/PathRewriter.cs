@@ -11,6 +11,7 @@ internal sealed class PathRewriter(HttpRoute route, Func<string, Regex> compile)
 
     private readonly string[] prefixes = [.. route.StripPrefixes.Select(RequestTarget.Normalize).OfType<string>()];
     private readonly Regex?[] rewrites = [.. route.Rewrites.Select(rule => rule.Pattern is { } text ? compile(text) : null)];
+    private readonly string[] targets = [.. route.Rewrites.Select(rule => RewrittenQuery.MarkSeparators(rule.To))];
     private readonly Regex[] redirects = [.. route.RedirectRules.Select(rule => compile(rule.Pattern ?? ""))];
 
     /// <summary>Null if the result has a dot segment, and so could lead anywhere.</summary>
@@ -25,7 +26,7 @@ internal sealed class PathRewriter(HttpRoute route, Func<string, Regex> compile)
         var result = stripped is null ? path : RequestTarget.Strip(path, stripped);
         for (var i = 0; i < rewrites.Length && result is not null; i++)
         {
-            var (to, rest) = (route.Rewrites[i].To, result[Math.Min(own.Length, result.Length)..]);
+            var (to, rest) = (targets[i], result[Math.Min(own.Length, result.Length)..]);
             result = rewrites[i] is { } pattern ? Replace(pattern, result, to)
                 : own is "" or [.., '/'] || rest is ['/', ..] ? $"{to.TrimEnd('/')}/{rest.TrimStart('/')}"
                 : to + rest;
@@ -57,7 +58,7 @@ internal sealed class PathRewriter(HttpRoute route, Func<string, Regex> compile)
     }
 
     private static string Join(string added, string query) =>
-        $"?{added.Replace("#", "%23", StringComparison.Ordinal)}{(query.Length > 1 ? $"&{query[1..]}" : "")}";
+        $"?{RewrittenQuery.Escape(added)}{(query.Length > 1 ? $"&{query[1..]}" : "")}";
 
     /// <summary>As in Go, an empty match right after another match is not replaced. Null if the result is too long.</summary>
     private static string? Replace(Regex pattern, string text, string replacement)
