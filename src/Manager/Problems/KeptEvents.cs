@@ -8,9 +8,16 @@ namespace Orchestrator.Manager.Problems;
 /// <summary>An event outlasts its evidence, until it is acknowledged, its volume is removed, or it is seen to be undone.</summary>
 internal static class KeptEvents
 {
-    internal static IEnumerable<ClusterProblem> List(ClusterState state) => state.ProblemRecords.Values
-        .Where(record => !record.IsAcknowledged).Select(record => record.Problem).OfType<ClusterProblem>()
-        .Where(kept => kept.Type.IsEvent && (kept.Type.IsLoss || state.Volumes.ContainsKey(kept.SubjectId)) && !IsUndone(state, kept));
+    internal static IEnumerable<ClusterProblem> List(ClusterState state) => ListLatest(state)
+        .Where(record => !record.IsAcknowledged).Select(record => record.Problem!)
+        .Where(kept => (kept.Type.IsLoss || state.Volumes.ContainsKey(kept.SubjectId)) && !IsUndone(state, kept));
+
+    /// <summary>A loss replaces an earlier one with the same words. The leader then removes the record that is no longer listed.</summary>
+    private static IEnumerable<ProblemRecord> ListLatest(ClusterState state) => state.ProblemRecords.Values
+        .Where(record => record.Problem is { Type.IsEvent: true }).OrderByDescending(record => record.Problem!.Since)
+        .DistinctBy(
+            record => record.Problem is { Type.IsLoss: true } loss ? $"{loss.Code} {loss.Stack} {loss.Line}" : record.Key,
+            StringComparer.Ordinal);
 
     private static bool IsUndone(ClusterState state, ClusterProblem kept) => kept.Code switch
     {

@@ -68,6 +68,23 @@ public sealed class LossTests
             FileScene.Read($"{{services: {{db: {{image: 'db:1', volumes: {list}}}}}, volumes: {{data: , old: , new: }}}}");
     }
 
+    [Theory]
+    [InlineData("basic_auth: vault", 1)]
+    [InlineData("allow: [10.0.0.0/8]", 2)]
+    public async Task A_repeated_loss_is_listed_once_and_one_acknowledgement_ends_it(string second, int listed)
+    {
+        foreach (var protection in new[] { "basic_auth: vault", second })
+        {
+            await scene.RunAsync(FileScene.Read(Base, Admin + protection + "}]}}}"));
+            await scene.RunAsync(FileScene.Read(Base));
+        }
+
+        Assert.Equal((2, listed), (scene.State.ProblemRecords.Count, scene.Events.Length));
+        var request = new ProblemRequest { Code = "RouteUnprotected", Subject = "shop.example" };
+        await scene.SendAsync(null, "POST", "/orch/problems/ack", request);
+        Assert.Empty(scene.Events);
+    }
+
     [Fact]
     public async Task A_source_that_would_fill_the_records_is_refused()
     {
