@@ -152,7 +152,7 @@ internal static class RouteProblems
         if (service.Problems is [var first, ..])
             yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("error", first));
 
-        // The search reads the histories of other services, and finds nothing without a deployer.
+        // The search reads the labels of other services, and finds nothing without a deployer.
         var hasDeployer = state.Users.Values.Any(user => user.User.Spec.Role == UserRole.Deployer);
         if (hasDeployer && SharedNamePolicy.List(state, service).FirstOrDefault() is { } shared)
             yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("part", "shared"), ("error", shared));

@@ -11,11 +11,13 @@ namespace Orchestrator.Manager.State.Users;
 /// Keeps deployers from shaping the routes of other stacks. Traefik's names of middlewares and services are the same in all stacks, and a
 /// deployer chooses its aliases and host names. A route that names one of these could so get the deployer's passwords or server.
 /// </summary>
+/// <remarks>The stack decides, and not the author: a rollback or an admin's update writes a deployer's text under another name.</remarks>
 internal static class SharedNamePolicy
 {
     /// <summary>The refusals of a change after which a further route depends on a deployer of another stack.</summary>
     internal static IEnumerable<string> Check(ClusterState before, ClusterState after) =>
-        ListAll(after).ToList() is [_, ..] found ? found.Except(ListAll(before), StringComparer.Ordinal) : [];
+        (ListAll(after).ToList() is [_, ..] found ? found.Except(ListAll(before), StringComparer.Ordinal) : [])
+            .Concat(ListDropped(before, after));
 
     /// <summary>A sentence for each name in the service's routes to which a deployer of another stack gives its meaning.</summary>
     internal static IEnumerable<string> List(ClusterState state, RoutedService user) =>
@@ -24,24 +26,34 @@ internal static class SharedNamePolicy
         .. (user.AuthServers?.Select(server => DescribeServer(state, user, server.Key, server.Value.Id)) ?? []).OfType<string>(),
     ];
 
-    /// <summary>Passes over the services with routes. Only a service's history names the author of a definition.</summary>
-    private static IEnumerable<string> ListAll(ClusterState state) =>
-        state.RouteIndex.Config.TraefikLabels ? state.RouteIndex.ByService.Values.SelectMany(user => List(state, user)) : [];
+    private static IEnumerable<string> ListAll(ClusterState state) => ListUsers(state).SelectMany(user => List(state, user));
+
+    /// <summary>Passes over the services with routes.</summary>
+    private static IEnumerable<RoutedService> ListUsers(ClusterState state) =>
+        state.RouteIndex.Config.TraefikLabels ? state.RouteIndex.ByService.Values : [];
+
+    /// <summary>Nothing can refuse an automatic rollback, so a route may not begin to wait for a definition that one brings back.</summary>
+    private static IEnumerable<string> ListDropped(ClusterState before, ClusterState after) => ListUsers(after).SelectMany(user =>
+        from name in after.RouteIndex.ListSharedMiddlewares(user.Id)
+        where !before.RouteIndex.ListSharedMiddlewares(user.Id).Contains(name) && !after.RouteIndex.Defining(name).Any()
+        where !MayUse(after, user, name)
+        from owner in Ownership.Find(after, Ownership.Middleware, name)
+        where IsForeign(after, user, owner.Stack) && StackNames.HasServices(after, owner.Stack)
+        select $"the routes of service {user.Name} name the middleware {name}, which a deployer of another stack controls in an earlier "
+            + $"version of stack {owner.Stack}: define it for {user.Name} under another name");
 
     /// <summary>A definition that equals a trusted one changes nothing, and many stacks have the same redirect under one name.</summary>
     private static string? DescribeMiddleware(ClusterState state, RoutedService user, string name)
     {
         var definers = state.RouteIndex.Defining(name).Select(id => state.Services[id])
-            .ToLookup(service => IsForeign(state, user, service, spec => IsSame(spec, service.Spec)));
-        var foreign = definers[true].FirstOrDefault(service => !definers[false].Any(trusted => IsSame(trusted.Spec, service.Spec)));
-        return foreign is null || IsGranted(state, user, $"{UserGrants.Middleware}:{name}") || IsGranted(state, user, UserGrants.Traefik)
+            .ToLookup(service => IsForeign(state, user, AuthServerNames.StackOf(service)));
+        var foreign = definers[true].FirstOrDefault(service => !definers[false].Any(trusted => Find(trusted).IsSame(Find(service))));
+        return foreign is null || MayUse(state, user, name)
             ? null
-            : $"the routes of service {user.Name} name the middleware {name}, which a deployer of another stack has defined in service "
+            : $"the routes of service {user.Name} name the middleware {name}, which a deployer of another stack controls in service "
                 + $"{foreign.Spec.Name}: define it for {user.Name} under another name";
 
-        bool IsSame(ServiceSpec spec, ServiceSpec defining) => Find(spec)?.IsSame(Find(defining)!) == true;
-
-        TraefikSection? Find(ServiceSpec spec) => TraefikLabels.MiddlewaresOf(spec).FirstOrDefault(section => section.Name == name);
+        TraefikSection Find(Service service) => TraefikLabels.MiddlewaresOf(service.Spec).First(section => section.Name == name);
     }
 
     /// <summary>A service's own name begins with that of its stack, so the route's author has chosen that stack.</summary>
@@ -50,32 +62,21 @@ internal static class SharedNamePolicy
         var server = state.Services[id];
         var isChosen = server.Spec.Name.Equals(name, StringComparison.OrdinalIgnoreCase)
             || IsGranted(state, user, $"{UserGrants.Auth}:{server.Spec.Name}");
-        if (isChosen || !IsForeign(state, user, server, HasName))
+        if (isChosen || !IsForeign(state, user, AuthServerNames.StackOf(server)))
             return null;
         var advice = name.EndsWith(ErrorServiceConfig.NameSuffix, StringComparison.Ordinal)
             ? "serve the error pages under another name"
             : $"to trust that service, write {server.Spec.Name} in the address";
-        return $"the routes of service {user.Name} ask {name}, which a deployer of another stack has given to service "
+        return $"the routes of service {user.Name} ask {name}, which a deployer of another stack controls as a name of service "
             + $"{server.Spec.Name}: {advice}";
-
-        bool HasName(ServiceSpec spec) => AuthServerNames.List(server with { Spec = spec }).Contains(name, StringComparer.OrdinalIgnoreCase)
-            || state.RouteIndex.Read(server with { Spec = spec }).Routes.Any(route => route.Host == name);
     }
 
-    /// <summary>Whether the part is in another stack, and its author may not change the routes that use it.</summary>
-    private static bool IsForeign(ClusterState state, RoutedService user, Service service, Func<ServiceSpec, bool> hasPart)
-    {
-        if (AuthServerNames.StackOf(service) is not { } stack || stack == user.Stack
-            || SpecAuthors.FindClient(state, service, hasPart) is not { } client
-            || !client.StartsWith(ClusterUser.CallerPrefix, StringComparison.Ordinal))
-            return false;
-        return state.UserNamed(client[ClusterUser.CallerPrefix.Length..])?.User.Spec switch
-        {
-            { Role: UserRole.Admin } => false,
-            { Role: UserRole.Deployer } author => !author.HasStack(user.Stack ?? ""),
-            _ => StackNames.HasDeployer(state, stack), // the author's role at that time is not recorded
-        };
-    }
+    /// <summary>Whether the stack has a deployer who may not change the routes of the service.</summary>
+    private static bool IsForeign(ClusterState state, RoutedService user, string? stack) => stack is not null && state.Users.Values.Any(
+        stored => stored.User.Spec is { Role: UserRole.Deployer } spec && spec.HasStack(stack) && !spec.HasStack(user.Stack ?? ""));
+
+    private static bool MayUse(ClusterState state, RoutedService user, string middleware) =>
+        IsGranted(state, user, $"{UserGrants.Middleware}:{middleware}") || IsGranted(state, user, UserGrants.Traefik);
 
     private static bool IsGranted(ClusterState state, RoutedService user, string grant) => user.Stack is { } stack
         && state.Users.Values.Any(stored => stored.User.Spec.HasStack(stack) && UserGrants.Allow(stored.User.Spec, grant));

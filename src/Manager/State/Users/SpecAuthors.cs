@@ -15,7 +15,7 @@ internal static class SpecAuthors
         FindDeployer(state, FindClient(state, service, hasPart));
 
     /// <summary>The author, as <see cref="Commands.Command.By"/> names it.</summary>
-    internal static string? FindClient(ClusterState state, Service service, Func<ServiceSpec, bool> hasPart)
+    private static string? FindClient(ClusterState state, Service service, Func<ServiceSpec, bool> hasPart)
     {
         var first = ServiceHistory.Read(state, service).Revisions.Reverse().TakeWhile(revision => hasPart(revision.Spec)).LastOrDefault();
 

@@ -96,6 +96,7 @@ public sealed class ExtendedRouteTests
     public async Task A_label_names_a_server_by_the_URL_of_its_route_unless_that_route_has_a_guard()
     {
         var scene = await CreateAsync();
+        scene.Do(new RemoveUser(scene.User("ci").Id) { At = scene.Scene.Now }); // a deployer's stack lends no host name
         Update(scene, new() { Proxy = new() { TraefikLabels = true } });
         await scene.AdminAsync("POST", "/services/create", """
             {'Name':'wiki','TaskTemplate':{'ContainerSpec':{'Image':'wiki:1'}},'Labels':{'traefik.enable':'true',

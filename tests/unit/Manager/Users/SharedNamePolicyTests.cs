@@ -2,6 +2,7 @@ using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Users;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
@@ -22,14 +23,65 @@ public sealed class SharedNamePolicyTests
         await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", $"{Router},{Auth("2")}"));
     }
 
-    [Theory]
-    [InlineData("infra")]
-    [InlineData("shop")]
-    public async Task An_admins_middleware_is_shared_from_any_stack(string stack)
+    [Fact]
+    public async Task A_middleware_is_shared_from_a_stack_without_deployers()
     {
         var scene = await WithTraefikAsync();
-        await scene.AdminAsync("PUT", $"/orch/stacks/{stack}", In(stack, Auth("1")));
+        await scene.AdminAsync("PUT", "/orch/stacks/infra", In("infra", Auth("1")));
         await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
+        Assert.Equal("10.0.0.1", Assert.Single(Assert.Single(scene.State.RouteIndex.OfHost("hr.example")).Allow));
+    }
+
+    [Theory]
+    [InlineData("/orch/stacks/shop/rollback?to=1")]
+    [InlineData("/orch/services/shop_web/rollback?to=1")]
+    public async Task An_admins_rollback_does_not_make_a_deployers_middleware_trusted(string rollback)
+    {
+        var scene = await WithDroppedAsync();
+        await scene.AdminAsync("POST", rollback);
+        Assert.Single(scene.State.RouteIndex.Defining("auth"));
+        await AssertRefusedAsync(scene, "PUT", "/orch/stacks/hr", In("hr", Router));
+    }
+
+    [Theory]
+    [InlineData("/orch/stacks/shop/rollback?to=1")]
+    [InlineData("/orch/services/shop_web/rollback?to=1")]
+    public async Task An_admins_rollback_does_not_bring_a_deployers_middleware_to_a_route(string rollback)
+    {
+        var scene = await WithDroppedAsync();
+        await scene.AdminAsync("PUT", "/orch/stacks/infra", In("infra", Auth("2")));
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
+        await scene.AdminAsync("DELETE", "/services/infra_web");
+        await AssertRefusedAsync(scene, "POST", rollback, null);
+        await AssertRefusedAsync(scene, "PUT", "/orch/stacks/shop", In("shop", Auth("1")));
+    }
+
+    [Fact]
+    public async Task A_route_does_not_wait_for_a_middleware_that_an_automatic_rollback_could_bring_back()
+    {
+        var scene = await WithDroppedAsync();
+        await AssertRefusedAsync(scene, "PUT", "/orch/stacks/hr", In("hr", Router));
+    }
+
+    [Theory]
+    [InlineData("middleware:auth")]
+    [InlineData("traefik")]
+    public async Task A_grant_lets_a_stack_use_the_middleware_of_another_stacks_deployer(string grant)
+    {
+        var scene = await WithDroppedAsync();
+        scene.Add(new() { Name = "people", Role = UserRole.Deployer, Stacks = ["hr"], Grants = [grant] });
+        await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Router));
+        await scene.AdminAsync("POST", "/orch/stacks/shop/rollback?to=1");
+        Assert.Equal("10.0.0.1", Assert.Single(Assert.Single(scene.State.RouteIndex.OfHost("hr.example")).Allow));
+    }
+
+    [Fact]
+    public async Task A_deployer_shares_a_middleware_among_its_own_stacks()
+    {
+        var scene = await WithTraefikAsync();
+        scene.Add(new() { Name = "both", Role = UserRole.Deployer, Stacks = ["infra", "hr"] });
+        await scene.SucceedAsync("both", "PUT", "/orch/stacks/infra", In("infra", Auth("1")));
+        await scene.SucceedAsync("both", "PUT", "/orch/stacks/hr", In("hr", Router));
         Assert.Equal("10.0.0.1", Assert.Single(Assert.Single(scene.State.RouteIndex.OfHost("hr.example")).Allow));
     }
 
@@ -100,6 +152,15 @@ public sealed class SharedNamePolicyTests
     {
         var scene = await CreateAsync(grants);
         Assert.Null(SwitchOn(scene).Refusal);
+        return scene;
+    }
+
+    /// <summary>Version 1 of shop defines the middleware, and version 2 does not.</summary>
+    private static async Task<UserScene> WithDroppedAsync()
+    {
+        var scene = await WithTraefikAsync();
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Auth("1")));
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", "'version':'2'"));
         return scene;
     }
 
