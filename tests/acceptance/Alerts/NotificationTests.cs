@@ -47,7 +47,8 @@ public sealed class NotificationTests
     {
         var (leader, _) = await lab.RolesAsync();
         await lab.CutAsync(leader);
-        await ArrivesOnceAsync(lab, $"Warning: node {leader} is (down|unreachable) .*As a result, the quorum has no manager to spare");
+        // It is critical if the receiver's service goes down with the leader.
+        await ArrivesOnceAsync(lab, $"(Warning|Critical): node {leader} is (down|unreachable) .*As a result, .*no manager to spare");
         await lab.HealAsync();
         await ArrivesOnceAsync(lab, $"Resolved[^|]*: node {leader} is (down|unreachable)");
     }
