@@ -20,10 +20,19 @@ internal static class UnusedSiblings
     internal static IEnumerable<string> Describe(OwnedVolume changed, IEnumerable<OwnedVolume> all) =>
         from other in all
         where other.Name != changed.Name && other.Users.Count == 0 && StackOf(other) is { } stack && stack == StackOf(changed)
+        where !IsAtSameInstant(changed, other)
         select $"WARNING: volume {other.Name} of the same stack keeps its data, because no task links it with {changed.Name} at present"
             + (FindCounterpart(changed, other) is { } copy
                 ? $". For its data of the same instant, run: orch volume promote {other.Name} --from {copy}"
                 : ". If they belong together, bring it to the same instant too");
+
+    /// <summary>Both go on from one node's copies of one epoch.</summary>
+    private static bool IsAtSameInstant(OwnedVolume changed, OwnedVolume other) =>
+        (changed.Reset?.Node ?? changed.Primary) == (other.Reset?.Node ?? other.Primary)
+        && FindPromotedEpoch(changed) is { } epoch && epoch == FindPromotedEpoch(other);
+
+    private static ulong? FindPromotedEpoch(OwnedVolume volume) =>
+        VolumeCopyNames.ParseDivergedEpoch((volume.Reset?.Origin ?? volume.Origin).Copy);
 
     private static string? FindCounterpart(OwnedVolume changed, OwnedVolume other)
     {

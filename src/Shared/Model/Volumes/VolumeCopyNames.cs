@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Model.Volumes;
@@ -23,6 +24,12 @@ public static class VolumeCopyNames
     /// <summary>Null if the name is not that of an internal copy.</summary>
     public static (string Volume, string Kind)? ParseInternal(string name) =>
         name.Split('@') is [var volume, var kind] && (kind is Replica or Restoring or Staged || IsForBackups(kind)) ? (volume, kind) : null;
+
+    /// <summary>The epoch whose data <c>NAME.diverged-EPOCH</c> has. A further number may follow. Null for any other name.</summary>
+    public static ulong? ParseDivergedEpoch(string? name) =>
+        name?.Split(".diverged-") is [_, .., var end] && ulong.TryParse(end.Split('.')[0], CultureInfo.InvariantCulture, out var epoch)
+            ? epoch
+            : null;
 
     /// <summary>Whether a copy of this kind exists only while the volume has a backup setting.</summary>
     public static bool IsForBackups(string? kind) => kind is BackupBase or BackupCache or Verifying;

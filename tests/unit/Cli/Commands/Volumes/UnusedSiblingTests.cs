@@ -21,6 +21,20 @@ public sealed class UnusedSiblingTests
         Assert.EndsWith(advice, warning, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("n1", "shop_data.diverged-1", 0)]
+    [InlineData("n1", "shop_data.diverged-1.2", 0)]
+    [InlineData("n1", "shop_data.diverged-2", 1)]
+    [InlineData("n2", "shop_data.diverged-1", 1)]
+    public void A_volume_that_has_gone_on_from_the_same_instant_is_not_named(string node, string copy, int warnings)
+    {
+        var origin = new VolumeOrigin { Kind = VolumeOriginKind.Failover, Copy = "shop_log.diverged-1" };
+        var log = Volume("shop", "log", 0) with { Reset = new() { Origin = origin, Node = new("n1") } };
+        var data = Volume("shop", "data", 0) with { Primary = new(node), Origin = origin with { Copy = copy }, FormerCopies = [] };
+
+        Assert.Equal(warnings, UnusedSiblings.Describe(log, [data, log]).Count());
+    }
+
     private static OwnedVolume Volume(string stack, string name, int hour) => new()
     {
         Name = $"{stack}_{name}", Id = name, Epoch = 2, Primary = new("n1"), Origin = new() { Kind = VolumeOriginKind.Restore },
