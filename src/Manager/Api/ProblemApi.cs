@@ -7,6 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Api;
 
@@ -23,14 +24,9 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
     /// nodes without what they say about other stacks.
     /// </summary>
     internal static List<ClusterProblem> Visible(IEnumerable<ClusterProblem> problems, ApiRequest request) => ProblemEffects.Describe(
-    [
-        .. from problem in problems
-           let isShared = problem.Kind is ProblemSubject.Cluster or ProblemSubject.Node
-           where request.Deployer is null || problem.Type != ProblemTypes.NodeFailedOver // it names the services of all stacks
-           where request.Deployer is not { } deployer || isShared || (problem.Stack is { } stack && deployer.Spec.HasStack(stack))
-           let shown = request.Deployer is not null && isShared ? WithoutVolume(problem) : problem
-           select request.IsRedacted || (request.Deployer is not null && isShared) ? Confidential.Redact(shown) : shown,
-    ]);
+        request.Deployer is { } deployer
+            ? ListForDeployer(problems, deployer.Spec, request.IsRedacted)
+            : [.. problems.Select(problem => request.IsRedacted ? Confidential.Redact(problem) : problem)]);
 
     /// <summary>The problems that the volumes' own responses have, by the volume's name.</summary>
     internal static ILookup<string, ClusterProblem> OfVolumes(RunningManager manager, ApiRequest request) =>
@@ -48,6 +44,23 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
         router.Map("GET", "/orch/problems", Permission.ReadStack, ListAsync);
         routes.Map("POST", "/orch/problems/ack", Permission.Admin, AcknowledgeAsync);
         routes.Map("POST", "/orch/problems/silence", Permission.Admin, SilenceAsync);
+    }
+
+    internal static List<ClusterProblem> ListForDeployer(IEnumerable<ClusterProblem> problems, UserSpec deployer, bool isRedacted)
+    {
+        var all = problems.ToList();
+        var own = all.FindAll(IsOwn);
+        return [.. all.Select(Show).OfType<ClusterProblem>()];
+
+        bool IsOwn(ClusterProblem problem) => problem.Stack is { } stack && deployer.HasStack(stack);
+
+        ClusterProblem? Show(ClusterProblem problem) => problem switch
+        {
+            { Code: nameof(ProblemTypes.NodeFailedOver) } => FailoverProblems.Narrow(problem, own),
+            { Kind: ProblemSubject.Cluster or ProblemSubject.Node } => Confidential.Redact(WithoutVolume(problem)),
+            _ when !IsOwn(problem) => null,
+            _ => isRedacted ? Confidential.Redact(problem) : problem,
+        };
     }
 
     private static ClusterProblem WithoutVolume(ClusterProblem problem) => problem with

@@ -25,7 +25,7 @@ internal static class FailoverProblems
     /// <returns>Those problems and the failovers. The problem of a node that is still away says whether its services run.</returns>
     internal static List<ClusterProblem> AddTo(ClusterState state, List<ClusterProblem> open, DateTimeOffset now)
     {
-        var losses = open.Where(problem => problem.Type == VolumeWritesLost && problem.SilencedUntil is null)
+        var losses = open.Where(IsLoss)
             .GroupBy(loss => loss.Argument("former") ?? "", StringComparer.Ordinal).Where(same => same.Key.Length > 0);
         var failovers = losses.Select(same => Describe(state, new(same.Key), [.. same], open)).ToList();
         var recent = failovers.Where(one => one.Argument("recovered") is not null && now - TimeOf(one, "until") < RequestDelay);
@@ -36,6 +36,16 @@ internal static class FailoverProblems
         return [.. present.Select(problem => WithOutcome(problem, failovers)), .. failovers];
     }
 
+    /// <summary>The failover as far as it concerns these problems' volumes, without its services. Null if they have lost nothing.</summary>
+    internal static ClusterProblem? Narrow(ClusterProblem failover, List<ClusterProblem> own)
+    {
+        var losses = own.FindAll(problem => IsLoss(problem) && problem.Argument("former") == failover.SubjectId);
+        return losses.Count == 0 ? null : Summarize(failover.SubjectId, losses, own, [], []) with
+        {
+            Since = losses.Max(loss => loss.Since), SilencedUntil = failover.SilencedUntil, CausedBy = failover.CausedBy,
+        };
+    }
+
     /// <summary>Whether the problem is about a node whose volumes are failing over, or whose services have not started again yet.</summary>
     internal static bool IsUnderWay(ClusterState state, ClusterProblem problem)
     {
@@ -44,6 +54,8 @@ internal static class FailoverProblems
         var node = new NodeId(problem.SubjectId);
         return state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Any(volume => IsLeaving(state, volume, node));
     }
+
+    private static bool IsLoss(ClusterProblem problem) => problem.Type == VolumeWritesLost && problem.SilencedUntil is null;
 
     private static bool IsLeaving(ClusterState state, OwnedVolume volume, NodeId node)
     {
@@ -65,20 +77,10 @@ internal static class FailoverProblems
 
     private static ClusterProblem Describe(ClusterState state, NodeId node, List<ClusterProblem> losses, List<ClusterProblem> open)
     {
-        var (from, until) = (losses.Min(loss => TimeOf(loss, "from")), losses.Max(loss => TimeOf(loss, "until")));
-        var services = ListServices(state, node, losses, from, until);
+        var services = ListServices(state, node, ListNewest(losses));
         var serving = services.FindAll(service => service.ServiceStatus!.RunningTasks > 0);
         var unserved = services.FindAll(OutageProblems.HasNoServingTask);
-        var kept = open.Where(copy => copy.Type == VolumeDiverged && copy.Argument("node") == losses[0].Argument("node"))
-            .Where(copy => losses.Exists(loss => loss.SubjectId == copy.SubjectId && loss.Argument("epoch") == copy.Argument("epoch")));
-        var volumes = losses.Select(loss => loss.Subject).Distinct(StringComparer.Ordinal).ToList();
-        var problem = NodeFailedOver.On(
-            new(ProblemSubject.Node, node.Value, losses[0].Argument("node") ?? node.Value),
-            ("serving", Join(serving.Select(service => service.Spec.Name))),
-            ("unserved", Join(unserved.Select(service => service.Spec.Name))),
-            ("recovered", serving.Count > 0 && unserved.Count == 0), ("from", from), ("until", until), ("volumes", Join(volumes)),
-            ("many", volumes.Count > 1), ("kept", Join(kept.Select(copy => copy.Argument("kept")).OfType<string>())),
-            ("snapshot", losses.Exists(loss => loss.Argument("snapshot") is not null)));
+        var problem = Summarize(node.Value, losses, open, serving, unserved);
 
         // Its record says that it was announced. Only a later loss changes its start, and is announced again.
         var announced = state.ProblemRecords.GetValueOrDefault(problem.Key)?.Problem?.Since;
@@ -89,10 +91,36 @@ internal static class FailoverProblems
         };
     }
 
-    /// <summary>The services that use the volumes, or had a replica on the node when it was lost. They come with their counts.</summary>
-    private static List<Service> ListServices(
-        ClusterState state, NodeId node, List<ClusterProblem> losses, DateTimeOffset from, DateTimeOffset until)
+    private static ClusterProblem Summarize(
+        string node, List<ClusterProblem> losses, List<ClusterProblem> open, List<Service> serving, List<Service> unserved)
     {
+        var newest = ListNewest(losses);
+        var earlier = losses.Except(newest).OrderByDescending(loss => loss.Argument("until"), StringComparer.Ordinal)
+            .Select(loss => $"{loss.Subject} between {loss.Argument("from")} and {loss.Argument("until")}");
+        var kept = open.Where(copy => copy.Type == VolumeDiverged && copy.Argument("node") == losses[0].Argument("node"))
+            .Where(copy => losses.Exists(loss => loss.SubjectId == copy.SubjectId && loss.Argument("epoch") == copy.Argument("epoch")));
+        var volumes = newest.Select(loss => loss.Subject).Distinct(StringComparer.Ordinal).ToList();
+        return NodeFailedOver.On(
+            new(ProblemSubject.Node, node, losses[0].Argument("node") ?? node),
+            ("serving", Join(serving.Select(service => service.Spec.Name))),
+            ("unserved", Join(unserved.Select(service => service.Spec.Name))), ("recovered", serving.Count > 0 && unserved.Count == 0),
+            ("from", newest.Min(loss => TimeOf(loss, "from"))), ("until", newest.Max(loss => TimeOf(loss, "until"))),
+            ("volumes", Join(volumes)), ("many", volumes.Count > 1), ("earlier", OnlyCopyText.Join([.. earlier])),
+            ("kept", Join(kept.Select(copy => copy.Argument("kept")).OfType<string>())),
+            ("snapshot", losses.Exists(loss => loss.Argument("snapshot") is not null)));
+    }
+
+    /// <summary>The periods of one failover overlap, because each contains the instant at which the node was lost.</summary>
+    private static List<ClusterProblem> ListNewest(List<ClusterProblem> losses)
+    {
+        var start = losses.Max(loss => TimeOf(loss, "from"));
+        return losses.FindAll(loss => TimeOf(loss, "from") == start || TimeOf(loss, "until") > start);
+    }
+
+    /// <summary>The services that use the volumes, or had a replica on the node when it was lost. They come with their counts.</summary>
+    private static List<Service> ListServices(ClusterState state, NodeId node, List<ClusterProblem> losses)
+    {
+        var (from, until) = (losses.Max(loss => TimeOf(loss, "from")), losses.Max(loss => TimeOf(loss, "until")));
         var users = losses.SelectMany(loss => state.Volumes.GetValueOrDefault(loss.SubjectId)?.Users ?? []).Select(user => user.ServiceId);
         var displaced = state.Tasks.OnNode(node).Take(MaxRead)
             .Where(task => task.RunningSince < until && (!task.Status.State.IsTerminal() || task.UpdatedAt >= from));

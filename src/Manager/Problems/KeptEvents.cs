@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
@@ -14,11 +15,26 @@ internal static class KeptEvents
 
     private static bool IsUndone(ClusterState state, ClusterProblem kept) => kept.Code switch
     {
-        nameof(ProblemTypes.VolumeWritesLost) =>
-            state.Volumes[kept.SubjectId].Origin is { LostNothing: true } origin && origin.FencedAt == kept.Since,
+        nameof(ProblemTypes.VolumeWritesLost) => HasWrites(state.Volumes[kept.SubjectId], kept),
         nameof(ProblemTypes.VolumeUnmounted) => !IsChanging(state, kept.Stack) && ListUsers(state, kept).Any(user => Mounts(user, kept)),
         _ => false,
     };
+
+    /// <summary>Nothing was lost, or the volume has gone on from the copy that the former primary has kept of that epoch.</summary>
+    private static bool HasWrites(OwnedVolume volume, ClusterProblem loss)
+    {
+        if (volume.Origin.LostNothing)
+            return volume.Origin.FencedAt == loss.Since;
+        if (!volume.IsActive || VolumeCopyNames.ParseDivergedEpoch(volume.Origin.Copy) is not { } epoch)
+            return false;
+
+        // A copy of an earlier volume with this name can have the same number.
+        var isOrphan = volume.FormerCopies.Any(
+            copy => copy.Node == volume.Primary && copy.Epoch == epoch && copy.KeptAs != volume.Origin.Copy);
+        var isOfLoss = loss.Argument("former") == volume.Primary.Value
+            && loss.Argument("epoch") == epoch.ToString(CultureInfo.InvariantCulture);
+        return isOfLoss && !isOrphan;
+    }
 
     /// <summary>A deploy records its losses at its start, and may change its services only after a migration.</summary>
     private static bool IsChanging(ClusterState state, string? stack) =>

@@ -86,7 +86,11 @@ internal sealed class ProblemCauses
         {
             foreach (var id in needs.HasFlag(resource) ? ids.ListNeeded(effect, resource) : [])
             {
-                if (FindBreaker(resource, id) is { } cause && cause.Key != effect.Key && MayCause(cause, effect, resource))
+                if (FindBreaker(resource, id) is not { } cause || cause.Key == effect.Key || !MayCause(cause, effect, resource))
+                    continue;
+
+                // A failover that stands for one copy does not name the other, and must not acknowledge it.
+                if (resource != Resources.Instant || FindCause(cause) is null)
                     return cause;
             }
         }

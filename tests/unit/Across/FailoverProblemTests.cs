@@ -1,8 +1,12 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Unit.Manager;
 using Orchestrator.Tests.Unit.Manager.Problems;
 
 namespace Orchestrator.Tests.Unit.Across;
@@ -112,6 +116,93 @@ public sealed class FailoverProblemTests
         Assert.Equal(["NodeFailedOver"], scene.Codes);
         Report(new() { Name = "", Id = "", Epoch = 0, HasEqualCopy = true });
         Assert.Empty(All);
+    }
+
+    [Theory]
+    [InlineData("data.diverged-1", false)]
+    [InlineData("data.diverged-1.2", true)]
+    [InlineData("data.diverged-0", true)]
+    public void A_promotion_ends_it_only_when_the_copy_with_its_writes_is_in_use(string copy, bool stays)
+    {
+        FailOver();
+        ComeBack();
+        scene.Do(new PromoteVolume("data", "id", Lost, copy) { At = scene.Scene.Now });
+        Assert.Contains("NodeFailedOver", scene.Codes);
+        scene.Obey();
+
+        Assert.True(scene.Scene.State.Volumes["data"] is { Epoch: 3, IsActive: true });
+        Assert.Equal(stays, scene.Codes.Contains("NodeFailedOver"));
+        Assert.Equal(stays, scene.Scene.State.ProblemRecords.Values.Any(record => record.Problem?.Code == "VolumeWritesLost"));
+    }
+
+    [Fact]
+    public void A_second_one_has_its_own_period_and_services_and_names_the_earlier_period()
+    {
+        FailOver();
+        ComeBack();
+        var first = scene.Node.Problems.Report().Problems.Single(problem => problem.Code == "VolumeWritesLost");
+        var second = Loss("other", "shop", 0);
+
+        var message = FailoverProblems.AddTo(scene.Scene.State, [first, second], scene.Scene.Now)[^1].Rendered().Message;
+
+        Assert.Equal(
+            $"the writes between {second.Argument("from")} and {second.Argument("until")} are missing in volume other; before that, "
+            + $"failovers of this node have lost the writes of data between {first.Argument("from")} and {first.Argument("until")}",
+            message);
+    }
+
+    [Theory]
+    [InlineData("shop", "are missing in volumes shop_data, shop_log")]
+    [InlineData("blog", null)]
+    public void A_deployer_gets_one_problem_with_the_period_of_its_own_volumes(string stack, string? end)
+    {
+        List<ClusterProblem> losses = [Loss("shop_data", "shop", 0), Loss("shop_log", "shop", 5), Loss("hr_data", "hr", -20)];
+        var (state, now) = (scene.Scene.State, scene.Scene.Now);
+        var all = ProblemEffects.Link(state, FailoverProblems.AddTo(state, losses, now), now);
+
+        var seen = ProblemEffects.Describe(ProblemApi.ListForDeployer(all, new() { Name = "ci", Stacks = [stack] }, isRedacted: false));
+
+        Assert.Equal(
+            end is null ? [] : [$"the writes between {losses[0].Argument("from")} and {losses[1].Argument("until")} {end}"],
+            seen.Where(problem => problem.NeedsPerson).Select(problem => problem.Rendered().Message));
+        Assert.DoesNotContain(seen.SelectMany(one => one.Arguments.Values), value => value.Contains("hr_", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_deploy_is_told_that_a_volume_has_no_other_problem()
+    {
+        FailOver();
+        ComeBack();
+        Assert.True((await scene.SendAsync("GET", "/orch/volumes/data")).Json.GetProperty("HasOnlyFailover").GetBoolean());
+    }
+
+    [Fact]
+    public void The_copies_that_a_restore_leaves_of_a_group_are_one_problem_and_each_has_its_turn()
+    {
+        Mount data = new() { Type = "volume", Source = "data", Target = "/data" };
+        Mount[] mounts = [data, data with { Source = "log", Target = "/log" }];
+        scene.Create(Scene.Spec("web") with { TaskTemplate = new() { ContainerSpec = new() { Image = "web:1", Mounts = mounts } } });
+        scene.Obey(15);
+        var state = scene.Scene.State;
+        var restored = state.Volumes.Values
+            .Select(volume => VolumeEdits.BeginEpoch(state, volume, volume.Primary, new() { Kind = VolumeOriginKind.Restore }));
+        var copies = restored.SelectMany(volume => VolumeProblems.List(state, volume, scene.Scene.Now)).ToList();
+
+        Assert.Equal(["data"], ListCauses(copies));
+        Assert.Equal(["log"], ListCauses([copies[1]]));
+        Assert.Equal(["log"], ListCauses([copies[0] with { Severity = ProblemSeverity.Notice }, copies[1]]));
+        Assert.Equal(["data", "log"], ListCauses([Loss("data", "shop", 0), .. copies]));
+
+        IEnumerable<string> ListCauses(List<ClusterProblem> problems) =>
+            ProblemEffects.Link(state, problems, scene.Scene.Now).Where(problem => problem.NeedsPerson).Select(problem => problem.Subject);
+    }
+
+    private ClusterProblem Loss(string volume, string stack, int seconds)
+    {
+        var from = scene.Scene.Now.AddSeconds(seconds);
+        return ProblemTypes.VolumeWritesLost.On(
+            new(ProblemSubject.Volume, volume, volume), ("from", from), ("until", from.AddSeconds(40)), ("epoch", 1),
+            ("former", Lost.Value), ("node", "host-1")) with { Stack = stack };
     }
 
     private void FailOver(string labels = "", int seconds = 120)

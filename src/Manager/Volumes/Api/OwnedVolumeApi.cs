@@ -74,11 +74,12 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         Describe(access.State, volume, access.Now) with
         {
             Problems = [.. problems[volume.Name].Select(problem => problem.Line)], IsStalled = access.Manager.Problems.IsStalled(volume),
-            HasOnlyFailover = problems.Contains(volume.Name) && problems[volume.Name].All(IsOfFailover),
+            HasOnlyFailover = problems.Contains(volume.Name) && AreOfFailovers([.. problems[volume.Name]]),
         };
 
-    private static bool IsOfFailover(ClusterProblem problem) =>
-        problem is { Code: nameof(ProblemTypes.VolumeWritesLost) or nameof(ProblemTypes.VolumeDiverged), CausedBy: not null };
+    /// <summary>Each one is a loss of writes, or the copy that has them.</summary>
+    private static bool AreOfFailovers(List<ClusterProblem> problems) => problems.TrueForAll(problem =>
+        problems.Exists(loss => loss.Type == ProblemTypes.VolumeWritesLost && loss.Argument("epoch") == problem.Argument("epoch")));
 
     private async Task MoveAsync(ApiRequest request)
     {

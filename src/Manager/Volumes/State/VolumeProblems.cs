@@ -144,7 +144,7 @@ internal static class VolumeProblems
         where !(isOfFailover && volume.Origin.LostNothing)
         select (volume.IsLeftInPlace(copy) ? VolumeLeftBehind : VolumeDiverged).On(
             Subject(volume), ("part", FormattableString.Invariant($"{copy.Node}/{copy.Epoch}")), ("node", Hostname(state, copy.Node)),
-            ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs), ("epoch", copy.Epoch),
+            ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs), ("epoch", copy.Epoch), ("started", copy.LastTaskStart),
             ("copy", copy.Node == volume.Primary || FindTie(state, volume) is null ? copy.KeptAs : null));
 
     private static IEnumerable<ClusterProblem> ListSeparate(ClusterState state, OwnedVolume volume) =>

@@ -12,7 +12,8 @@ public static partial class ProblemTypes
     private const string DeployAllFiles = "if that was not meant, deploy the stack with all of its files";
 
     private const string FailoverOutcome = "[serving?the failover has brought back {serving}; ][unserved?no replica of {unserved} serves; ]"
-        + "the writes between {from} and {until} are missing in volume[many?s] {volumes}";
+        + "the writes between {from} and {until} are missing in volume[many?s] {volumes}"
+        + "[earlier?; before that, failovers of this node have lost the writes of {earlier}]";
 
     // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
     private static Dictionary<string, ProblemType>? rows;
