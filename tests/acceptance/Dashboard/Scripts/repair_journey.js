@@ -211,6 +211,7 @@ step('the volume of a lost node is abandoned', async () => {
     await prints(/No such file/, 'exec', 'db_app', 'cat', '/data/row');
 });
 step('a backup of the cluster that fails is made on request, and its problem ends', async () => {
+    await visit('/');
     fs.writeFileSync(`${folder}/backups`, 'a file where the repository should be');
     await orch('secret', 'create', 'backup_password', 'password');
     await orch('swarm', 'update', '--backup-to', `${folder}/backups`, '--backup-password', 'backup_password',
