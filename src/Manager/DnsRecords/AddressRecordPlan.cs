@@ -52,9 +52,12 @@ internal static class AddressRecordPlan
     {
         var host = records.Host;
         var isAllowed = !HostNames.IsPrivate(host) || (hasOwnServer && !host.EndsWith(".localhost", StringComparison.Ordinal));
-        return state.RouteIndex.ByHost.ContainsKey(host) && HostNames.AllowsTls(host) && host.Contains('.', StringComparison.Ordinal)
-            && isAllowed && (records.Owner == RecordOwner.Cluster || FindWildcard(state, host) is not { } wildcard
-                || !state.RouteIndex.Below(wildcard).Skip(MaxCheckedBelowWildcard).Any());
+        var isDomain = HostNames.AllowsTls(host) && host.Contains('.', StringComparison.Ordinal);
+        if (!isAllowed || !isDomain || !state.RouteIndex.ByHost.ContainsKey(host))
+            return false;
+        if (records.Owner == RecordOwner.Cluster || FindWildcard(state, host) is not { } wildcard)
+            return true;
+        return !state.RouteIndex.Below(wildcard).Skip(MaxCheckedBelowWildcard).Any();
     }
 
     /// <summary>The route's wildcard whose addresses the name has, unless it has records of its own.</summary>
@@ -118,7 +121,7 @@ internal static class AddressRecordPlan
             var observed = records.Pending.Count > 0 ? records : records with { Error = null };
             var isLate = now - records.ChangedAt >= CheckInterval;
             observed = observed with { IsUnresolved = records.IsUnresolved && !found.IsResolved && !isLate };
-            return now - records.ChangedAt < CheckInterval ? observed : Correct(observed, own);
+            return isLate ? Correct(observed, own) : observed;
         }
 
         // The addresses may be a wildcard's, so adopted ones are added like new ones.

@@ -39,7 +39,9 @@ internal static class StackTagPlan
     [
         .. from record in stack.Records
            let writers = record.Users.Where(user => user.MayHaveWritten).Select(user => user.Service).ToList()
-           where record.IsWritten != false && writers.Count > 0 && !stack.Services.Any(service => writers.Contains(service.Name))
+           let mayHaveData = record.IsWritten != false && writers.Count > 0
+           let hasWriter = stack.Services.Any(service => writers.Contains(service.Name))
+           where mayHaveData && !hasWriter
            where record.Kind == MountKind.Anonymous ? writers.Contains(wanted.Service) : wanted.Written.Any(name => Has(record, name))
            select record.Source,
     ];
@@ -54,12 +56,14 @@ internal static class StackTagPlan
     {
         if (lookup.IsFound)
             return false;
-        if (lookup.Outcome == ImageLookupOutcome.NotFound || wanted.Baseline is { } deployed && WasBuilt(deployed))
+        var wasBuilt = wanted.Baseline is { } deployed && WasBuilt(deployed);
+        if (wasBuilt || lookup.Outcome == ImageLookupOutcome.NotFound)
             return true;
         var repository = RegistryCalls.Name(wanted.Name).Repository;
         var usesRegistry = wanted.Baseline?.TaskTemplate.WithPinnedImage().ContainerSpec?.Image is { } image
             && RegistryCalls.Name(image) is { Digest: not null } present && present.Repository == repository;
-        return !usesRegistry && (lookup.IsSilent || lookup.Outcome == ImageLookupOutcome.Refused);
+        var mayBeUnknownName = lookup.IsSilent || lookup.Outcome == ImageLookupOutcome.Refused;
+        return mayBeUnknownName && !usesRegistry;
     }
 
     /// <summary>Whether the service runs an image of this name that no deploy has built. A build never replaces that one.</summary>
