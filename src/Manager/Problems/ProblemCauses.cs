@@ -90,7 +90,7 @@ internal sealed class ProblemCauses
                     continue;
 
                 // A failover that stands for one copy does not name the other, and must not acknowledge it.
-                if (resource != Resources.Instant || FindCause(cause) is null)
+                if (resource != Resources.SnapshotTime || FindCause(cause) is null)
                     return cause;
             }
         }

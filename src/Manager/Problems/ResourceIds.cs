@@ -34,7 +34,7 @@ internal sealed class ResourceIds(ClusterState state)
         Resources.Image => FindService(problem)?.Spec.TaskTemplate.ContainerSpec?.Image,
         Resources.Repository => FindRepository(problem),
         Resources.DnsProvider => problem.Code,
-        Resources.Instant => problem.Argument("started") is { } start ? $"{problem.Stack}/{problem.Argument("node")}/{start}" : null,
+        Resources.SnapshotTime => problem.Argument("started") is { } start ? $"{problem.Stack}/{problem.Argument("node")}/{start}" : null,
         _ => problem.SubjectId,
     };
 

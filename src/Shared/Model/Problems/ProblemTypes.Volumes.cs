@@ -168,7 +168,7 @@ public static partial class ProblemTypes
             + "[copy?; or go on from it with \"orch volume promote {name} --from {node}:{copy}\"]"
             + "[kept!it becomes a volume with another name when that node reports]",
         Remedies = "[kept?keptCopy] volume acknowledge",
-        IsAcceptable = true, Breaks = Resources.Instant, Needs = Resources.Writes | Resources.Copy | Resources.Instant,
+        IsAcceptable = true, Breaks = Resources.SnapshotTime, Needs = Resources.Writes | Resources.Copy | Resources.SnapshotTime,
     });
 
     public static ProblemType VolumeLeftBehind { get; } = Add(new(

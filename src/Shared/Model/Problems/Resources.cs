@@ -81,7 +81,7 @@ public enum Resources
     DnsProvider = 1 << 23,
 
     /// <summary>One instant of a group of volumes, of which a node keeps a copy for each volume.</summary>
-    Instant = 1 << 24,
+    SnapshotTime = 1 << 24,
 
     /// <summary>All that goes with a node.</summary>
     Node = Host | Copy | Manager | SpareNode,
