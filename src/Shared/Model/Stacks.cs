@@ -39,6 +39,12 @@ public sealed record StackSpec
     /// </summary>
     public bool? IsProtected { get; init; }
 
+    /// <summary>
+    /// Makes a new stack a preview, which is removed with its data this long after its last deploy. Refused for a stack that was made
+    /// without it.
+    /// </summary>
+    public TimeSpan? ExpireAfter { get; init; }
+
     /// <summary>Only in a request, and only if the stack's variables have <see cref="StackEnv.Authors"/>.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
 
