@@ -63,8 +63,9 @@ public sealed class ApiUser(ClusterUser user)
             var hint = route.Template is ["grpc" or "session"] && Spec.Role == UserRole.Deployer
                 ? ". Build with \"orch build\", or with DOCKER_BUILDKIT=0"
                 : "";
-            var call = $"{route.Method} /{string.Join('/', route.Template)}";
-            throw new ApiException(403, $"user {Spec.Name} is a {Spec.Role.ToWireName()}, and {call} needs {roles}{hint}");
+            var action = RouteActions.Describe(route);
+            throw new ApiException(
+                403, $"user {Spec.Name} is a {Spec.Role.ToWireName()}, and may not {action}: that needs {roles}{hint}");
         }
 
         // A deployer gets its own specs unchanged, because an update sends them back.
