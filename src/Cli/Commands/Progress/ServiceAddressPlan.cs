@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Networking;
@@ -11,14 +12,17 @@ internal static class ServiceAddressPlan
 {
     private const int MaxAddresses = 6;
 
-    /// <summary>One line for the routing mesh and one for ports in host mode; without either, one for the service's name.</summary>
+    /// <summary>
+    /// One line each for the routing mesh, for ports in host mode and for ports on loopback; without any, one for the service's name.
+    /// </summary>
     /// <param name="running">The service's running tasks.</param>
     /// <param name="nodes">The managers, the nodes with a conflict, and the nodes of tasks with ports in host mode, or more.</param>
     internal static IEnumerable<string> Describe(Service service, IReadOnlyList<ServiceTask> running, IReadOnlyList<Node> nodes)
     {
         var name = service.Spec.Name;
         var ready = nodes.Where(n => n.Status.State == NodeState.Ready).ToList();
-        var mesh = MeshPorts(service).Where(p => running.Any(t => IsOpen(t, p))).ToList();
+        var open = MeshPorts(service).Where(p => running.Any(t => IsOpen(t, p))).ToList();
+        var mesh = open.FindAll(p => !IsOnLoopback(p));
         var addresses = mesh.Select(p => (Port: p, Node: ready.Find(n => !n.HasConflictAt(p))))
             .Where(found => found.Node is not null).Select(found => Address(found.Node, found.Port));
         if (List(addresses) is { } shared)
@@ -31,8 +35,12 @@ internal static class ServiceAddressPlan
 
         var byId = nodes.ToDictionary(n => n.Id);
         if (List(running.OrderBy(t => t.Slot).SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p))
-            .Select(p => Address(byId.GetValueOrDefault(t.NodeId), p)))) is { } own)
+            .Where(p => !IsOnLoopback(p)).Select(p => Address(byId.GetValueOrDefault(t.NodeId), p)))) is { } own)
             yield return $"{name} answers at {own}";
+        var local = open.Where(p => ready.Exists(n => !n.HasConflictAt(p)))
+            .Concat(running.SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p)))).Where(IsOnLoopback).ToList();
+        if (local.Count > 0)
+            yield return DescribeLoopback(name, local);
         var listens = running.SelectMany(t => t.Status.Listens).Distinct(StringComparer.Ordinal);
         if (service.Endpoint.Ports.Count == 0 && List(listens.Select(port => $"{name}:{WithoutTcp(port)}")) is { } inside)
             yield return $"{name} answers at {inside} (in its networks)";
@@ -50,6 +58,18 @@ internal static class ServiceAddressPlan
         if (List(served[true].Distinct()) is { } waiting)
             yield return $"{routes[0].ServiceName} will answer at {waiting} once it has a certificate. See: orch route ls";
     }
+
+    /// <summary>The machine that prints the line is rarely a node, and has a loopback of its own.</summary>
+    private static string DescribeLoopback(string name, List<PortConfig> ports)
+    {
+        var where = ports.TrueForAll(p => p.PublishMode == "ingress") ? "the nodes themselves" : "the nodes that run it";
+        var targets = ports.Where(p => p.Protocol == "tcp").DistinctBy(p => p.PublishedPort).Take(MaxAddresses)
+            .Select(p => FormattableString.Invariant($"{p.PublishedPort}:{name}:{p.TargetPort}")).ToList();
+        return $"{name} answers at {List(ports.Select(p => Address(null, p)).Distinct())} only on {where}"
+            + (targets.Count == 0 ? "" : $". From another machine: orch forward {string.Join(' ', targets)}");
+    }
+
+    private static bool IsOnLoopback(PortConfig port) => IPAddress.TryParse(port.HostIp, out var address) && IPAddress.IsLoopback(address);
 
     private static IEnumerable<PortConfig> MeshPorts(Service service) =>
         service.Endpoint.Ports.Where(p => p.PublishMode == "ingress" && p.PublishedPort > 0);

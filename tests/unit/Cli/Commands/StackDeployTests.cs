@@ -25,7 +25,8 @@ public sealed class StackDeployTests
             Creating service hello_web
             hello_web  0/1 running, preparing
             hello_web  1/1 running
-            hello_web answers at 10.0.0.1:8080, 127.0.0.1:8081
+            hello_web answers at 10.0.0.1:8080 (on every node)
+            hello_web answers at 127.0.0.1:8081 only on the nodes themselves. From another machine: orch forward 8081:hello_web:81
 
             """, ran.Out);
         Assert.Equal(0, ran.Code);
@@ -214,10 +215,10 @@ public sealed class StackDeployTests
         engine.On("GET /tasks", "[]").On("GET /services", "[]")
             .On("GET /distribution/y:latest/json", """{"Descriptor":{"digest":"sha256:1"}}""")
             .On("PUT /orch/stacks/x",
-                """{"message":"two problems","Problems":[{"Where":"a","Message":"one"},{"Where":"b","Message":"two"}]}""", 400);
+                """{"message":"two","Problems":[{"Where":"services.a","Message":"one"},{"Where":"networks.b","Message":"two"}]}""", 400);
         var ran = await Run.OrchAsync(
             ["-H", "unix://" + engine.Socket, "stack", "deploy", "-c", "-", "x"], input: "services: {a: {image: y}}");
-        Assert.Equal((1, "a: one\nb: two\n"), (ran.Code, ran.Error));
+        Assert.Equal((1, "services.a: one\nnetworks.b: two\n"), (ran.Code, ran.Error));
     }
 
     private static Task<CliResult> DeployAsync(FakeEngine engine, params string[] flags) => Run.OrchAsync(

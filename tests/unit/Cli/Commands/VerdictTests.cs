@@ -43,6 +43,19 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void A_port_on_loopback_answers_only_on_the_nodes_and_names_the_command_that_reaches_it()
+    {
+        var local = Http with { HostIp = "127.0.0.1" };
+        Assert.Equal(
+            ["web answers at 127.0.0.1:8090 only on the nodes themselves. From another machine: orch forward 8090:web:80"],
+            ServiceAddressPlan.Describe(Web(local), [Running(1)], [Free]));
+        var own = local with { PublishMode = "host", Protocol = "udp", HostIp = "::1" };
+        Assert.Equal(
+            ["web answers at [::1]:8090/udp only on the nodes that run it"],
+            ServiceAddressPlan.Describe(Web(own), [Running(2, new() { PortStatus = new() { Ports = [own] } })], [Free]));
+    }
+
+    [Fact]
     public void The_extent_of_an_outage_counts_slots_whose_task_answers()
     {
         var deaf = Running(2, new() { PortMismatch = new() { IsTotal = true } });
