@@ -144,7 +144,9 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.NodeWentBack, "has gone back in time"),
         Condition(ConditionTypes.NotificationFailing, "cannot send alerts"),
         Condition(ConditionTypes.PluginDown, "cannot start a plugin"),
-        Condition(ConditionTypes.PortConflict, "cannot open a published port", "ports", Resources.Port, Resources.Port),
+        Condition(
+            ConditionTypes.PortConflict, "cannot open a published port", "ports", Resources.Port, Resources.Port,
+            "stop the program that holds the port, and the node opens it by itself. Or publish another port"),
         Condition(ConditionTypes.ProxyFailing, "has a failing proxy", "routes", breaks: Resources.Port, needs: Resources.Disk),
         Condition(ConditionTypes.RecordsUnreadable, "runs without records that it could not read"),
         Condition(ConditionTypes.RecoveryIncomplete, "has not taken over everything from its previous daemon"),
@@ -278,10 +280,10 @@ public static partial class ProblemTypes
         new(Warning, $"a change[by? by {{by}}] {effect}", message) { Advice = advice, Remedies = "acknowledge", IsLoss = true }, code);
 
     private static ProblemType Condition(
-        string type, string effect, string remedy = "", Resources breaks = default, Resources needs = default) => Add(
+        string type, string effect, string remedy = "", Resources breaks = default, Resources needs = default, string advice = "") => Add(
         new(Warning, $"node {{name}} {effect}", "{error}")
         {
-            Remedies = $"{remedy} node", Breaks = breaks, Needs = needs,
+            Advice = advice, Remedies = $"{remedy} node", Breaks = breaks, Needs = needs,
             ImpairsNode = type is ConditionTypes.TunnelDown or ConditionTypes.NetworkBroken or ConditionTypes.EncryptionFailing
                 or ConditionTypes.PortConflict or ConditionTypes.ProxyFailing or ConditionTypes.RecoveryIncomplete,
         },
