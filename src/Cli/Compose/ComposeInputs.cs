@@ -22,6 +22,9 @@ internal sealed record ComposeInputs
     /// <summary>Lists the names of the variables that the cluster keeps for the stack.</summary>
     public Func<IEnumerable<string>> StoredNames { get; init; } = static () => [];
 
+    /// <summary>Gets the name of each variable whose value comes from a <c>.env</c> that no flag has named.</summary>
+    internal Action<string> UsedFromDotEnv { get; init; } = static _ => { };
+
     /// <summary>Gives a file in spite of its problems, without the values that are wrong.</summary>
     internal bool SkipsChecks { get; init; }
 

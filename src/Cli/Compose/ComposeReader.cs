@@ -163,7 +163,10 @@ internal static class ComposeReader
             var isInNamedFile = inputs.EnvFiles is not null && written is not null;
             if (isInNamedFile && inputs.Stored(name) is { } stored && stored != written)
                 problems.Warn($"The value of {name} that the cluster keeps for the stack replaces the env file's.");
-            return OfShellOrCluster(name) ?? written;
+            var value = OfShellOrCluster(name);
+            if (value is null && written is not null && !isInNamedFile)
+                inputs.UsedFromDotEnv(name);
+            return value ?? written;
         }
 
         // A value that the file builds from its own default must get the stored variable that replaces that default.

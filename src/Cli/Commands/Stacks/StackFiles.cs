@@ -39,6 +39,15 @@ internal static class StackFiles
                 [$"WARNING: the file does not use the stored {string.Join(", ", unused)}: a container gets a variable only by its 'environment'"]);
         }
 
+        if (variables.ListUnstored() is [var first, ..] unstored)
+        {
+            await call.WarnAsync(
+            [
+                $"WARNING: stack {final} has stored variables, but takes {string.Join(", ", unstored)} from this machine's .env. "
+                + $"To store a value: orch stack env set {final} {first}=VALUE",
+            ]);
+        }
+
         return (variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final }, inputs.Folder);
     }
 

@@ -14,13 +14,17 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
 {
     private readonly SortedSet<string> usedOfOthers = new(StringComparer.Ordinal);
     private readonly HashSet<string> asked = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> fromDotEnv = new(StringComparer.Ordinal);
 
     internal StackEnv Stored => field ??= Fetch();
 
     private Dictionary<string, string> Values => field ??= EnvironmentList.ByName(Stored.Env);
 
     /// <summary>The inputs with these variables.</summary>
-    internal ComposeInputs AddTo(ComposeInputs inputs) => inputs with { Stored = Find, StoredNames = () => Values.Keys };
+    internal ComposeInputs AddTo(ComposeInputs inputs) => inputs with
+    {
+        Stored = Find, StoredNames = () => Values.Keys, UsedFromDotEnv = name => fromDotEnv.Add(name),
+    };
 
     private string? Find(string name)
     {
@@ -32,6 +36,10 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
 
     /// <summary>The variables that the files have not asked for. They reach no container, although people expect that.</summary>
     internal List<string> ListUnused() => [.. Values.Keys.Where(name => !asked.Contains(name))];
+
+    /// <summary>The variables with a value from this machine's <c>.env</c>, if others are stored. Compose's own are no settings.</summary>
+    internal List<string> ListUnstored() =>
+        Values.Count == 0 ? [] : [.. fromDotEnv.Where(name => !name.StartsWith("COMPOSE_", StringComparison.Ordinal))];
 
     /// <summary>The variables that the files have not asked for, and that have changed since the project's files were deployed.</summary>
     internal List<string> ListPending() => [.. (Stored.Inputs?.Pending ?? [.. Values.Keys]).Where(name => !asked.Contains(name))];

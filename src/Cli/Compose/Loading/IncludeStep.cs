@@ -78,7 +78,7 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
         var own = Variables(text, one, folder);
         var variable = own.Keys.All(name => text.Variable(name) is not null)
             ? text.Variable
-            : name => text.Variable(name) ?? own.GetValueOrDefault(name);
+            : name => text.Variable(name) ?? OfOwnFile(name);
         var key = (string.Join('\0', paths), folder.Path, variable);
         if (files.Included.TryGetValue(key, out var known))
             return known;
@@ -95,6 +95,13 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
         return files.Included[key] = loaded is null ? null : folder.Paths.ResolveFile(FillIn(loaded, Counted));
 
         string? Counted(string name) => files.Budget.Count(variable(name));
+
+        string? OfOwnFile(string name)
+        {
+            if (own.TryGetValue(name, out var value) && one.EnvFiles is null)
+                inputs.UsedFromDotEnv(name);
+            return value;
+        }
     }
 
     /// <summary>The default values of the included stack's variables. A value from the including stack takes precedence.</summary>

@@ -74,9 +74,51 @@ public sealed class StackInputTests : IDisposable
         Assert.DoesNotContain("stored-password", error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("image: x, hostname: '${HOST}', user: '${PASSWORD}'", "", true)]
+    [InlineData("image: x, env_file: .env", "", true)]
+    [InlineData("image: x, hostname: '${HOST}'", "-c staging/compose.yml", true)]
+    [InlineData("image: x, env_file: .env", "-c staging/compose.yml", true)]
+    [InlineData("image: x, user: '${PASSWORD}'", "", false)]
+    [InlineData("image: x, env_file: .env, environment: {HOST: fixed}", "", false)]
+    [InlineData("image: x, hostname: '${HOST}'", "--env-file .env", false)]
+    public async Task A_value_from_dot_env_beside_stored_ones_is_named(string keys, string flags, bool isNamed)
+    {
+        WriteProject(keys);
+        var error = (await RunAsync(Stored, flags)).Ran.Error;
+        Assert.True(isNamed == error.Contains("but takes HOST from this machine's .env", StringComparison.Ordinal), error);
+        Assert.DoesNotContain(".env", (await RunAsync("{}", flags)).Ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Stored_variables_stand_in_for_dot_env_of_the_project_that_a_staging_folder_includes()
+    {
+        WriteProject("image: x, env_file: .env");
+        var spec = await DeployAsync(Stored, "-c staging/compose.yml");
+        Assert.Equal(["HOST=laptop", "PASSWORD=stored-password"], spec.Services[0].TaskTemplate.ContainerSpec!.Env);
+    }
+
+    [Fact]
+    public async Task Stored_variables_do_not_reach_the_dot_env_of_a_folder_inside_the_project()
+    {
+        WriteProject("image: x, env_file: staging/.env");
+        Write("staging/.env", "OWN=1");
+        Assert.Equal(["OWN=1"], (await DeployAsync(Stored)).Services[0].TaskTemplate.ContainerSpec!.Env);
+    }
+
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     private void Write(string name, string text) => File.WriteAllText(Path.Combine(folder, name), text);
+
+    private void WriteProject(string keys)
+    {
+        File.Delete(Path.Combine(folder, "compose.override.yml"));
+        File.Delete(Path.Combine(folder, "compose.orch.yml"));
+        Directory.CreateDirectory(Path.Combine(folder, "staging"));
+        Write("compose.yml", $"services: {{web: {{{keys}}}}}");
+        Write("staging/compose.yml", "include: [../compose.yml]");
+        Write(".env", "HOST=laptop\nPASSWORD=laptop");
+    }
 
     private async Task<StackSpec> DeployAsync(string stored, string flags = "")
     {

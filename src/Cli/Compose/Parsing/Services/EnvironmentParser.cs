@@ -14,6 +14,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
     internal (Dictionary<string, string?> Values, List<string>? Own) Variables()
     {
         List<string>? own = null;
+        var local = new HashSet<string>(StringComparer.Ordinal);
         var environment = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var (path, required, isRaw, at) in EnvFiles())
         {
@@ -28,6 +29,8 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                     // A name alone that the shell does not know is left out here, as by docker. In the stack file it has a meaning.
                     if ((value ?? context.Variable(name)) is { } known)
                         Set(name, known);
+                    if (value is not null && IsProjectFile(path) && !stored.ContainsKey(name))
+                        local.Add(name);
                 }
             }
             else if (required && stored.Count == 0)
@@ -49,12 +52,16 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
             else
                 Set(pair.Name, pair.Value ?? context.Variable(pair.Name));
         }
+
+        foreach (var name in local)
+            context.Inputs.UsedFromDotEnv(name);
         return (environment, own);
 
         void Set(string name, string? value)
         {
             environment[name] = value;
             own?.Add(name);
+            local.Remove(name);
         }
     }
 
@@ -78,7 +85,9 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
         return labels;
     }
 
-    private bool IsProjectFile(string path) => context.Absolute(path) == context.Absolute(".env");
+    /// <summary>The folder of a staging stack lies inside the project, and includes the project's Compose file.</summary>
+    private bool IsProjectFile(string path) => context.Absolute(path) is var full && Path.GetFileName(full) == ".env"
+        && context.Absolute(".env").StartsWith(full[..^".env".Length], StringComparison.Ordinal);
 
     /// <summary>The stored variables, if the path is the project's <c>.env</c>. Checkouts with and without it must agree.</summary>
     private Dictionary<string, string> ListStored(string path)
