@@ -111,6 +111,7 @@ internal static class HelpExamples
         new("orch volume ls", "the volumes, their nodes and backups"),
         new("orch volume move shop_data host2", "move the data and its task"),
         new("orch volume backup shop_data", "back it up now"),
+        new("orch volume backup shop", "back up all volumes of a stack now"),
         new("orch volume restore shop_data", "return to its latest backup"),
         new("orch problems", "what is wrong now"),
         new("orch problems ack VolumeWritesLost shop_data", "a past problem has been seen"),

@@ -17,6 +17,8 @@ internal static class NameHints
         var name = ShellQuoting.Quote(ControlCharacters.Escape(missing.Name));
         if (missing.Noun is "SERVICE" or "CONTAINER" or "NAME" && (await FetchAsync("STACK")).Contains(missing.Name))
             return $"{name} is a stack. See its services: orch stack services {name}";
+        if (missing.Noun is "VOLUME" && (await FetchAsync("STACK")).Contains(missing.Name))
+            return $"{name} is a stack. See its volumes: orch stack mounts {name}";
         var services = missing.Noun is "CONTAINER" or "STACK" ? await FetchAsync("SERVICE") : [];
         if (services.Contains(missing.Name))
             return $"{name} is a service. See its tasks: orch service ps {name}";

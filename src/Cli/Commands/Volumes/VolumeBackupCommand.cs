@@ -2,52 +2,119 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
-/// <summary><c>orch volume backup</c>: asks the volume's node for a backup, and waits for its result.</summary>
+/// <summary><c>orch volume backup</c>: asks the nodes of a volume or a stack for backups, and waits for the results.</summary>
 internal static class VolumeBackupCommand
 {
     internal static Command Create(Shell shell)
     {
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the backup to end", "-d");
         var init = Flags.Switch("--init", "Go on without the snapshots of a repository that has vanished, and create it again");
-        var name = Flags.One("VOLUME");
+        var name = Flags.One("VOLUME|STACK");
+        name.Description = "A volume, or a stack for all its volumes that have a backup setting";
         return new Command("backup", "Back up a volume now, with the other volumes of its tasks. The snapshots do not expire")
             .WithAction(shell, [detach, init, name], async (call, stop) =>
         {
-            var path = EngineClient.Query($"{VolumeQueries.PathOf(call.Get(name))}/backup", ("init", call.Get(init) ? "1" : null));
-            var begun = await call.Client.SendRawAsync(
-                HttpMethod.Post, path, body: null, static body => ModelJson.Read<VolumeOverview>(body), stop);
+            var (all, failures) = (new List<VolumeOverview>(), new List<string>());
+            try
+            {
+                await RequestAsync(call.Get(name));
+            }
+            catch (EngineException unknown) when (unknown.Status is 403 or 404)
+            {
+                if (await ListOfStackAsync(call, call.Get(name), stop) is not { } volumes)
+                    throw;
+                foreach (var volume in volumes.Where(volume => !all.Exists(one => one.Volume.Name == volume)))
+                    await RequestOneOfStackAsync(volume);
+            }
+
             if (call.Get(detach))
             {
-                await shell.Out.WriteLineAsync($"A backup of volume {begun.Volume.Name} was requested.");
-                return 0;
+                foreach (var one in all)
+                    await shell.Out.WriteLineAsync($"A backup of volume {one.Volume.Name} was requested.");
             }
-
-            List<VolumeOverview> all = [begun];
-            foreach (var other in begun.Group ?? [])
+            else if (!await FollowAsync(call, all, failures, stop))
             {
-                if (await call.Client.FindOwnedVolumeAsync(other, stop)
-                    is { Volume: { Policy.Backup: not null, BackupRequest: > 0 } } found)
-                    all.Add(found);
-            }
-
-            var failures = new List<string>();
-            foreach (var one in all)
-            {
-                bool HasEnded(OwnedVolume seen) => seen.Policy.Backup is null || seen.Status.Backup?.Request >= one.Volume.BackupRequest;
-                if (await VolumeFollower.UntilAsync(call, one, HasEnded, "backup", stop) is not { } ended)
-                    return VolumeFollower.Interrupted;
-                if (FindFailure(ended.Volume) is { } failure)
-                    failures.Add(failure);
-                else
-                    await shell.Out.WriteLineAsync(ControlCharacters.Escape(Describe(ended.Volume)));
+                return VolumeFollower.Interrupted;
             }
 
             return failures.Count == 0 ? 0 : throw new CommandException(string.Join('\n', failures));
+
+            async Task RequestAsync(string volume) => all.AddRange(await RequestGroupAsync(call, volume, call.Get(init), stop));
+
+            // A volume that cannot be backed up must not cost the others their backups.
+            async Task RequestOneOfStackAsync(string volume)
+            {
+                try
+                {
+                    await RequestAsync(volume);
+                }
+                catch (EngineException refused)
+                {
+                    failures.Add(CommandLine.Message(refused));
+                }
+            }
         });
+    }
+
+    /// <summary>Returns the volume, and the other volumes of its tasks that are backed up with it.</summary>
+    private static async Task<List<VolumeOverview>> RequestGroupAsync(Invocation call, string volume, bool isInit, CancellationToken stop)
+    {
+        var path = EngineClient.Query($"{VolumeQueries.PathOf(volume)}/backup", ("init", isInit ? "1" : null));
+        var begun = await call.Client.SendRawAsync(
+            HttpMethod.Post, path, body: null, static body => ModelJson.Read<VolumeOverview>(body), stop);
+        List<VolumeOverview> group = [begun];
+        foreach (var other in begun.Group ?? [])
+        {
+            if (await call.Client.FindOwnedVolumeAsync(other, stop) is { Volume: { Policy.Backup: not null, BackupRequest: > 0 } } found)
+                group.Add(found);
+        }
+
+        return group;
+    }
+
+    /// <summary>Warns of the stack's data that no backup covers. Null if the caller has no such stack.</summary>
+    /// <exception cref="CommandException">None of its volumes has a backup setting.</exception>
+    private static async Task<List<string>?> ListOfStackAsync(Invocation call, string stack, CancellationToken stop)
+    {
+        IReadOnlyList<MountOverview> mounts;
+        try
+        {
+            mounts = await call.Client.GetAsync<IReadOnlyList<MountOverview>>($"/orch/stacks/{EngineClient.Name(stack)}/sources", stop);
+        }
+        catch (EngineException unknown) when (unknown.Status is 400 or 403 or 404)
+        {
+            return null;
+        }
+
+        var hasBackup = mounts.Where(mount => mount is { Users.Count: > 0, Volume: not null })
+            .ToLookup(mount => mount.Owned?.Volume is { IsPlacement: false, Policy.Backup: not null });
+        if (!hasBackup[true].Any())
+            throw new CommandException($"no volume of stack {stack} has a backup setting: deploy it with x-orch.volumes.backup");
+        await call.WarnAsync(hasBackup[false].Where(mount => mount.IsWritten != false)
+            .Select(mount => $"WARNING: {mount.Source} is not backed up: no backup setting covers it"));
+        return [.. hasBackup[true].Select(mount => mount.Volume!).Distinct(StringComparer.Ordinal)];
+    }
+
+    /// <summary>False: the user has stopped the wait.</summary>
+    private static async Task<bool> FollowAsync(Invocation call, List<VolumeOverview> all, List<string> failures, CancellationToken stop)
+    {
+        foreach (var one in all)
+        {
+            bool HasEnded(OwnedVolume seen) => seen.Policy.Backup is null || seen.Status.Backup?.Request >= one.Volume.BackupRequest;
+            if (await VolumeFollower.UntilAsync(call, one, HasEnded, "backup", stop) is not { } ended)
+                return false;
+            if (FindFailure(ended.Volume) is { } failure)
+                failures.Add(failure);
+            else
+                await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape(Describe(ended.Volume)));
+        }
+
+        return true;
     }
 
     private static string? FindFailure(OwnedVolume volume) =>

@@ -55,10 +55,12 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
 
     private Task InspectAsync(ApiRequest request)
     {
-        var (state, name) = (access.StateFor(request), request.Argument("name"));
-        var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
+        var volume = Find(access.StateFor(request), request.Argument("name"));
         return request.ReplyAsync(Shown(volume, ProblemApi.OfVolumes(access.Manager, request)));
     }
+
+    private static OwnedVolume Find(ClusterState state, string name) => state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(
+        404, $"volume {name} not found among those that the cluster moves, copies and backs up. See: orch stack mounts STACK");
 
     private Task ListSourcesAsync(ApiRequest request)
     {
@@ -140,7 +142,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     private void RequireStandby(string name, NodeId node)
     {
         var state = access.State;
-        var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
+        var volume = Find(state, name);
         if (!VolumePromotionSteps.MeansStandby(state, volume, node))
         {
             var host = VolumeReasons.Hostname(state, node);
@@ -160,6 +162,8 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
 
     private async Task ChangeAsync(ApiRequest request, VolumeCommand command)
     {
+        if (command is not RestoreVolume)
+            Find(access.State, command.Name);
         await access.ProposeAsync(command, request);
         await InspectAsync(request);
     }

@@ -17,6 +17,7 @@ internal static class VolumeReasons
     internal static string Hostname(ClusterState state, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Description?.Hostname is { Length: > 0 } name ? name : node.Value;
 
+    /// <summary>The refusal of Apply, which the state stores. The API has its own words, so only a race shows these.</summary>
     internal static string NotOwned(string name) =>
         $"volume {name} not found: the cluster knows only local volumes that one replica writes, or that have the slot in their name";
 
