@@ -93,13 +93,19 @@ internal static class CommandLine
     /// <summary>EPIPE, which .NET stores in HResult.</summary>
     private const int BrokenPipe = 32;
 
-    internal static string Message(EngineException e) => e.Problems.Count == 0
-        ? DaemonError(e)
-        : string.Join('\n', e.Problems.Select(p => ControlCharacters.Escape(p.ToString())));
+    /// <param name="typed">The command whose flags the problems name in place of the API's fields.</param>
+    internal static string Message(EngineException e, ParseResult? typed = null) => e.Problems.Count == 0
+        ? DaemonError(e, typed)
+        : string.Join('\n', e.Problems.Select(p => ControlCharacters.Escape(FlagLocator.Locate(p, typed).ToString())));
 
     /// <summary>Docker's form of an error. Further lines are indented: they may be users' text, and must not pass for output.</summary>
-    internal static string DaemonError(EngineException e) => $"Error response from daemon: {e.Message.ReplaceLineEndings("\n  ")}"
-        + (e.IsUnknownRoute ? "\n  The daemon or a manager is older than this client and lacks the command: upgrade it." : "");
+    internal static string DaemonError(EngineException e, ParseResult? typed)
+    {
+        var message = e.Problems.Where(problem => problem.Where.Length > 0).Aggregate(
+            e.Message, (text, one) => text.Replace(one.ToString(), FlagLocator.Locate(one, typed).ToString(), StringComparison.Ordinal));
+        return $"Error response from daemon: {message.ReplaceLineEndings("\n  ")}"
+            + (e.IsUnknownRoute ? "\n  The daemon or a manager is older than this client and lacks the command: upgrade it." : "");
+    }
 
     private static async Task<int> FailAsync(Shell shell, string message, int code)
     {

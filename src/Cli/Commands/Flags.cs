@@ -88,7 +88,7 @@ internal static class Flags
             }
             catch (Client.EngineException e)
             {
-                throw new CommandException(await call.WithHintAsync(CommandLine.Message(e), stop));
+                throw new CommandException(await call.WithHintAsync(CommandLine.Message(e, parsed), stop));
             }
             catch (CommandException e)
             {
@@ -133,7 +133,7 @@ internal static class Flags
             }
             catch (Client.EngineException e)
             {
-                await call.Shell.WriteErrorAsync(await call.WithHintAsync(CommandLine.DaemonError(e), CancellationToken.None));
+                await call.Shell.WriteErrorAsync(await call.WithHintAsync(CommandLine.DaemonError(e, call.Typed), CancellationToken.None));
                 failed = true;
             }
         }
@@ -150,7 +150,7 @@ internal static class Flags
             }
             catch (Client.EngineException e) when (force && e.Status == 404)
             {
-                await call.Shell.WriteErrorAsync(CommandLine.DaemonError(e));
+                await call.Shell.WriteErrorAsync(CommandLine.DaemonError(e, call.Typed));
             }
         });
 }

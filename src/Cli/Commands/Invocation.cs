@@ -14,6 +14,8 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
 
     internal Shell Shell => shell;
 
+    internal ParseResult Typed => parsed;
+
     internal EngineClient Client => client ??= shell.Connect(RootFlags.Parse(parsed));
 
     internal bool HasClient => client is not null;

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands;
 using Orchestrator.Server.Import.Plans;
 using Orchestrator.Server.Import.Sources;
 using Orchestrator.Server.Import.Transfer;
@@ -58,7 +59,7 @@ internal sealed class TargetCluster(ImportSession session)
         }
         catch (EngineException e) when (e.Problems.Count > 0)
         {
-            return steps with { Problems = [.. steps.Problems, .. e.Problems.Select(problem => problem.ToString())] };
+            return steps with { Problems = [.. steps.Problems, .. e.Problems.Select(one => FlagLocator.Locate(one, null).ToString())] };
         }
     }
 

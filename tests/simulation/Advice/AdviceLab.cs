@@ -73,6 +73,8 @@ internal sealed class AdviceLab : IAsyncDisposable
 
     internal Task PassAsync(int seconds) => shared.PassAsync(TimeSpan.FromSeconds(seconds));
 
+    internal void CheckRequests() => shared.ChecksRequests = true;
+
     internal void EachTurn(Action loop) => shared.EachTurn += loop;
 
     /// <summary>The command must succeed.</summary>

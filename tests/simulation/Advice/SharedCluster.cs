@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Tests.Simulation.Histories;
 
 namespace Orchestrator.Tests.Simulation.Advice;
@@ -14,11 +15,16 @@ internal sealed class SharedCluster(SimulatedCluster cluster) : ICluster, IDispo
 
     internal int Proposals { get; private set; }
 
+    /// <summary>Refuses what a manager refuses before the log. Without it, a case can set up what only a race would leave.</summary>
+    internal bool ChecksRequests { get; set; }
+
     /// <summary>Runs before each turn of the cluster, for the loops that the simulation lacks.</summary>
     internal Action? EachTurn { get; set; }
 
     public async Task<Outcome> ProposeAsync(Command command, CancellationToken stop)
     {
+        if (ChecksRequests && Preflight.Check(Current, command) is { } refusal)
+            return new(Current.Index, refusal);
         await turn.WaitAsync(stop);
         try
         {

@@ -92,7 +92,7 @@ internal static class ContainerExecCommand
         }
         catch (EngineException e) when (RunCommand.Code(e.Message) is 126 or 127)
         {
-            throw new CommandException(CommandLine.Message(e), RunCommand.Code(e.Message));
+            throw new CommandException(CommandLine.Message(e, call.Typed), RunCommand.Code(e.Message));
         }
     }
 

@@ -57,7 +57,7 @@ internal static class RunCommand
             }
             catch (EngineException e)
             {
-                throw new CommandException(CommandLine.Message(e), Code(e.Message));
+                throw new CommandException(CommandLine.Message(e, call.Typed), Code(e.Message));
             }
             catch (CommandException e) when (e.ExitCode == 1)
             {

@@ -55,7 +55,7 @@ internal sealed class ClusterSteps(Invocation call, SetupPlan plan, ServerLogins
         }
         catch (EngineException refused)
         {
-            throw new CommandException($"{server.Name}: {CommandLine.Message(refused)}");
+            throw new CommandException($"{server.Name}: {CommandLine.Message(refused, call.Typed)}");
         }
 
         await PrintAsync(server.Name, server.IsNew ? $"started the cluster at {address}" : $"has the address {address} now");

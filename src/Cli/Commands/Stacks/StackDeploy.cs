@@ -43,6 +43,9 @@ internal sealed record DeployOptions
 /// </summary>
 internal static class StackDeploy
 {
+    private const string PortAdvice = "A port is published on every node, so only one service of the cluster can have it. Choose another "
+        + "for this stack, as with \"${PORT:-8080}:80\", or give the service \"ports: !reset []\" in this stack's compose.orch.yml.";
+
     internal static Command Create(Shell shell)
     {
         var files = new StackFileFlags();
@@ -137,7 +140,9 @@ internal static class StackDeploy
         catch (EngineException refused) when (refused.Problems.Count > 0)
         {
             var locations = new SpecLocator(file, stack);
-            throw new EngineException(refused.Status, refused.Message, [.. refused.Problems.Select(locations.Locate)]);
+            var isPortTaken = refused.Status == 409 && refused.Problems.Any(problem => problem.Member == "EndpointSpec.Ports");
+            Problem[] advice = isPortTaken ? [new("", PortAdvice)] : [];
+            throw new EngineException(refused.Status, refused.Message, [.. refused.Problems.Select(locations.Locate), .. advice]);
         }
     }
 

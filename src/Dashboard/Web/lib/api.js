@@ -13,7 +13,8 @@ export class Refusal extends Error {
 
 /** The sentences of a failure. A refusal's message mostly repeats its problems, and is then left out. */
 export function sentencesOf({ message, problems = [] }) {
-    const lines = problems.map(one => one.Where ? `${one.Where}: ${one.Message}` : one.Message);
+    const isField = where => /^[A-Z][^: ]*$/.test(where); // of the API, which no form shows
+    const lines = problems.map(one => one.Where && !isField(one.Where) ? `${one.Where}: ${one.Message}` : one.Message);
     return problems.some(one => message.includes(one.Message)) ? lines : [message, ...lines];
 }
 

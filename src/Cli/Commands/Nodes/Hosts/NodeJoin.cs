@@ -71,7 +71,7 @@ internal static class NodeJoin
         {
             // A daemon finishes the join of an interrupted command, and goes on with a slow join after it has reported a timeout.
             if (!await IsMemberAsync(call, (await ReadStateAsync()).NodeId, stop))
-                throw new CommandException($"{host.Name} cannot join: {CommandLine.Message(refused)}");
+                throw new CommandException($"{host.Name} cannot join: {CommandLine.Message(refused, call.Typed)}");
         }
 
         state = await ReadStateAsync();
