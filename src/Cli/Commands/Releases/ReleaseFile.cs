@@ -2,6 +2,9 @@ namespace Orchestrator.Cli.Commands.Releases;
 
 internal enum PackageFormat { Deb, Rpm, Tarball }
 
+/// <summary>The servers' program is machine code alone, or has .NET's runtime in its file.</summary>
+internal enum ProgramForm { Native, Portable }
+
 /// <summary>A file that installs orch on a server.</summary>
 /// <param name="Format">Null for a bare program.</param>
 /// <param name="Machine">The CPU architecture, as uname(1) names it.</param>
@@ -14,4 +17,7 @@ internal sealed record ReleaseFile(string Name, PackageFormat? Format, string Ma
 
     /// <summary>The version in the file's name, as its package manager reports it. It tells the builds of one version apart.</summary>
     internal string? Build { get; init; }
+
+    /// <summary>Null for a package, because a release does not state it.</summary>
+    internal ProgramForm? Form { get; init; }
 }

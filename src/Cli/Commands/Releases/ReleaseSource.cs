@@ -8,6 +8,8 @@ namespace Orchestrator.Cli.Commands.Releases;
 /// <summary>The files that install orch on servers: a release in a directory or on a web server, or one bare program.</summary>
 internal sealed class ReleaseSource : IDisposable
 {
+    private const int ElfHeaderSize = 64;
+
     private readonly Func<string, CancellationToken, Task<string>> locate;
     private readonly ReleaseSite? site;
     private readonly Dictionary<string, Task<string>> fetched = new(StringComparer.Ordinal);
@@ -110,18 +112,25 @@ internal sealed class ReleaseSource : IDisposable
         if (!File.Exists(path))
             throw new CommandException($"{path} is not a file: --program takes the servers' program, --release a directory");
         using var file = File.OpenRead(path);
-        var machine = ReadMachine(file) ?? throw new CommandException($"{path} is not a Linux program for x86-64 or arm64");
+        Span<byte> header = stackalloc byte[ElfHeaderSize];
+        header[file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false)..].Clear();
+        var machine = ReadMachine(header) ?? throw new CommandException($"{path} is not a Linux program for x86-64 or arm64");
         file.Position = 0;
         var digest = Convert.ToHexStringLower(SHA256.HashData(file));
-        return new(Path.GetFileName(path), null, machine, digest, digest);
+        return new(Path.GetFileName(path), null, machine, digest, digest) { Form = ReadForm(header, file.Length) };
     }
 
     /// <summary>Reads <c>e_machine</c> from the program's header, see elf(5).</summary>
-    private static string? ReadMachine(Stream program)
+    private static string? ReadMachine(ReadOnlySpan<byte> header) => header.StartsWith("\u007fELF"u8)
+        ? BinaryPrimitives.ReadUInt16LittleEndian(header[18..]) switch { 62 => "x86_64", 183 => "aarch64", _ => null }
+        : null;
+
+    /// <summary>A linker ends a program with the table of its sections. .NET appends the assemblies of the portable form to that.</summary>
+    private static ProgramForm ReadForm(ReadOnlySpan<byte> header, long length)
     {
-        Span<byte> header = stackalloc byte[20];
-        if (program.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) < header.Length || !header.StartsWith("\u007fELF"u8))
-            return null;
-        return BinaryPrimitives.ReadUInt16LittleEndian(header[18..]) switch { 62 => "x86_64", 183 => "aarch64", _ => null };
+        var table = BinaryPrimitives.ReadInt64LittleEndian(header[40..]); // e_shoff
+        long entrySize = BinaryPrimitives.ReadUInt16LittleEndian(header[58..]); // e_shentsize
+        long entries = BinaryPrimitives.ReadUInt16LittleEndian(header[60..]); // e_shnum
+        return length > table + (entrySize * entries) ? ProgramForm.Portable : ProgramForm.Native;
     }
 }

@@ -1,8 +1,10 @@
 using System.Net;
 using Orchestrator.Cli.Client;
 using System.Net.Sockets;
+using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Setup;
 
@@ -36,6 +38,8 @@ internal static class SetupText
         List<string> others = [.. DescribeCluster(plan), .. DescribeContext(context)];
         foreach (var line in others.Count == 0 ? [] : others.Prepend(""))
             yield return line;
+        foreach (var line in AdviseNative(plan))
+            yield return line;
     }
 
     internal static IEnumerable<string> Repair(IEnumerable<ServerChanges> repairs) => repairs
@@ -61,7 +65,7 @@ internal static class SetupText
     private static IEnumerable<string> Describe(ServerChanges changes, bool isFirst)
     {
         if (changes.Install is { } file)
-            yield return $"install {file.Name}{(changes.Server.Host.Version is { } old ? $" over orch {old}" : "")}";
+            yield return $"install {DescribeFile(file)}{(changes.Server.Host.Version is { } old ? $" over orch {old}" : "")}";
         if (changes.Group is { } group)
             yield return $"add the user to the group {group}, which may use the daemon";
         if (changes.MakesDeployKey)
@@ -76,6 +80,26 @@ internal static class SetupText
             yield return DescribeJoin(changes, isFirst, $"{address}, {DescribeLink(changes.Server.Facts.Find(address))}");
         foreach (var (key, value) in changes.Labels.Where(label => !changes.Server.IsNew || label.Key != SshLabel.Key))
             yield return $"add the label {key}={value}";
+    }
+
+    private static string DescribeFile(ReleaseFile file) => file.Form switch
+    {
+        ProgramForm.Native => $"the native program {file.Name}",
+        ProgramForm.Portable => $"the portable program {file.Name}",
+        _ => file.Name,
+    };
+
+    /// <summary>The command builds for the CPUs of all planned servers, so that none of them is left without a program.</summary>
+    private static IEnumerable<string> AdviseNative(SetupPlan plan)
+    {
+        var files = plan.Servers.Select(changes => changes.Install).OfType<ReleaseFile>().ToList();
+        if (!files.Exists(file => file.Form == ProgramForm.Portable))
+            yield break;
+        var cpus = files.Select(file => file.Machine == "aarch64" ? "arm64" : "x64").Distinct(StringComparer.Ordinal);
+        yield return "";
+        yield return "The native program is faster and needs less memory. A clone on Linux builds it with";
+        yield return $"  dotnet publish src/Client -o build/bin -p:Native=true -p:Servers={ShellQuoting.Quote(string.Join(' ', cpus))}";
+        yield return "You can also change to it later: build it, and run 'orch node upgrade --all'.";
     }
 
     private static string DescribeJoin(ServerChanges changes, bool isFirst, string place) => changes switch

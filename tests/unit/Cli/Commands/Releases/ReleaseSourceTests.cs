@@ -153,6 +153,19 @@ public sealed class ReleaseSourceTests : IAsyncLifetime
         Assert.Null(release.Version);
     }
 
+    [Theory]
+    [InlineData(0, "Native")]
+    [InlineData(1000, "Portable")]
+    public async Task A_program_with_files_after_its_sections_is_portable(int appended, string form)
+    {
+        var program = new byte[64 + (2 * 64) + appended];
+        "\u007fELF"u8.CopyTo(program);
+        (program[18], program[40], program[58], program[60]) = (62, 64, 64, 2);
+        File.WriteAllBytes(Path.Combine(folder, "orch"), program);
+        using var release = await OpenAsync("--program", "orch");
+        Assert.Equal(form, release.Files.Single().Form.ToString());
+    }
+
     private static string Sum(string content) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)));
 
     private void Write(string name, string content) => File.WriteAllText(Path.Combine(folder, name), content);

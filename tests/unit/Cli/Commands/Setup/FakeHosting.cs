@@ -28,9 +28,9 @@ internal sealed record FakeServer(string Name, params string[] Links)
 /// <summary>Servers with ufw and their cluster, which follow a plan one small step at a time.</summary>
 internal sealed class FakeHosting(params FakeServer[] servers)
 {
-    private static readonly ReleaseFile[] Release = [new("orch.deb", PackageFormat.Deb, "x86_64", "a", "b") { Version = "0.12.0" }];
-
     private readonly List<Node> nodes = [];
+
+    internal ReleaseFile[] Release { get; init; } = [new("orch.deb", PackageFormat.Deb, "x86_64", "a", "b") { Version = "0.12.0" }];
 
     internal Swarm? Swarm { get; private set; }
 

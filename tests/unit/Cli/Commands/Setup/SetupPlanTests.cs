@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Setup;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 
@@ -28,6 +29,20 @@ public sealed class SetupPlanTests
 
             Save the context orch (ssh://a), and make it current for orch.
             """, string.Join('\n', SetupText.Plan(plan, new(), ContextPlan.Create(plan, new(), [], null))));
+    }
+
+    [Theory]
+    [InlineData(false, "native")]
+    [InlineData(true, "portable")]
+    public void The_plan_names_the_form_of_a_program_and_the_way_from_the_portable_to_the_native_one(bool isPortable, string form)
+    {
+        var hosting = new FakeHosting(new FakeServer("a", "203.0.113.1 eth0"))
+        {
+            Release = [new("orch-linux-x64", null, "x86_64", "a", "a") { Form = isPortable ? ProgramForm.Portable : ProgramForm.Native }],
+        };
+        var lines = SetupText.Plan(hosting.Plan("a"), new(), null).ToList();
+        Assert.Contains($"  install the {form} program orch-linux-x64", lines);
+        Assert.Equal(isPortable, lines.Contains("  dotnet publish src/Client -o build/bin -p:Native=true -p:Servers=x64"));
     }
 
     [Theory]
