@@ -24,9 +24,9 @@ internal static class ProxyBench
     {
         ["probe", .. var addresses] => await RouteChangeBench.ProbeAsync(addresses),
         ["changes"] => await RouteChangeBench.RunAsync(),
-        ["requests", .. var rest] => NetworkIsolation.IsInside
-            ? await MeasureAsync(Array.ConvertAll(rest, text => int.Parse(text, CultureInfo.InvariantCulture)))
-            : await NetworkIsolation.RunAsync(["proxy", .. arguments]),
+        ["requests" or "beside", ..] when !NetworkIsolation.IsInside => await NetworkIsolation.RunAsync(["proxy", .. arguments]),
+        ["requests", .. var rest] => await MeasureAsync(Array.ConvertAll(rest, text => int.Parse(text, CultureInfo.InvariantCulture))),
+        ["beside", var portable, var rounds] => await CompareFormsAsync(portable, int.Parse(rounds, CultureInfo.InvariantCulture)),
         _ => await RunAsync(["requests", .. arguments]) is not 0 and var failed ? failed : await RouteChangeBench.RunAsync(),
     };
 
@@ -75,6 +75,29 @@ internal static class ProxyBench
                     await CompareAsync(servers[^2..], new(scheme, path, rounds, seconds), folder);
             }
 
+            return 0;
+        }
+        finally
+        {
+            servers.ForEach(server => server.Dispose());
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static async Task<int> CompareFormsAsync(string portable, int rounds)
+    {
+        var (folder, servers) = (Directory.CreateTempSubdirectory("orch-bench-").FullName, new List<BenchServer>());
+        try
+        {
+            using var certificates = new BenchCertificates(folder);
+            using var backend = PeerProxies.Backend(folder) ?? throw new InvalidOperationException("the backend needs nginx on PATH");
+            await backend.WaitForPortAsync();
+            await StartOrchAsync(servers, new("portable") { Program = portable }, folder);
+            await StartOrchAsync(servers, new("native"), folder);
+
+            // The portable proxy compiles its frequent methods again during its first seconds under load, on its only CPU.
+            foreach (var scheme in new[] { "http", "https" })
+                await CompareAsync(servers, new(scheme, "/item", rounds, Seconds: 2) { WarmUpSeconds = 5 }, folder);
             return 0;
         }
         finally
@@ -144,14 +167,14 @@ internal static class ProxyBench
             foreach (var (server, own) in servers.Zip(runs))
             {
                 // The first round warms up. The path is as long as most of the 10,000, so their lookup takes all its steps.
-                var run = await WrkRun.MeasureAsync(server, server.Url(scheme) + path, round < 0 ? 1 : seconds, folder);
+                var run = await WrkRun.MeasureAsync(server, server.Url(scheme) + path, round < 0 ? load.WarmUpSeconds : seconds, folder);
                 if (round >= 0)
                     own.Add(run);
             }
         }
 
         Console.WriteLine(
-            $"{scheme}, medians of {rounds} rounds: requests a second, p99 in ms, µs of CPU a request, orch's rate to this one's");
+            $"{scheme}, medians of {rounds} rounds: requests a second, p99 in ms, µs of CPU a request, the first one's rate to this one's");
         foreach (var (server, own) in servers.Zip(runs))
         {
             var ratio = BenchReport.Median([.. runs[0].Zip(own, (ours, theirs) => ours.Rate / theirs.Rate)]);
@@ -162,7 +185,10 @@ internal static class ProxyBench
         }
     }
 
-    private sealed record Load(string Scheme, string Path, int Rounds, int Seconds);
+    private sealed record Load(string Scheme, string Path, int Rounds, int Seconds)
+    {
+        internal int WarmUpSeconds { get; init; } = 1;
+    }
 
     /// <summary>The settings of one of orch's proxies.</summary>
     private sealed record OrchOptions(string Name)
