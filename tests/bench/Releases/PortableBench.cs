@@ -17,9 +17,6 @@ internal static class PortableBench
     /// <summary>The kernel and the daemons go on with the work of the step before for a while.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>An idle daemon has returned its memory after this time.</summary>
-    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(8);
-
     internal static async Task<int> RunAsync(string program, string[] arguments)
     {
         var rounds = arguments.Length > 0 ? int.Parse(arguments[0], CultureInfo.InvariantCulture) : 3;
@@ -33,9 +30,8 @@ internal static class PortableBench
 
         Print("the first 30 replicas", turn => turn.Starts[0], "s");
         Print("the third 30 replicas", turn => turn.Starts[^1], "s");
-        Print("the leader's resident memory, after the third 30", turn => turn.BusyMemory, "MiB");
+        Print("the leader's resident memory, after the third 30", turn => turn.ResidentMemory, "MiB");
         Print("the part of it that is not the pages of files", turn => turn.OwnMemory, "MiB");
-        Print("the leader's resident memory, idle", turn => turn.IdleMemory, "MiB");
         Print("leader cut off: next write through a survivor", turn => turn.Failover, "s");
         return await ProxyBench.RunAsync(["beside", path, $"{rounds}"]);
 
@@ -57,10 +53,10 @@ internal static class PortableBench
         }
 
         var daemon = CpuTime.Pids([lab.Data(leader)]).Single(pid => PeerDaemon.CommandLine(pid).Split('\0') is [_, "daemon", ..]);
-        var busy = ReadMiB(daemon, "VmRSS:");
-        var own = busy - ReadMiB(daemon, "RssFile:");
-        await Task.Delay(IdleTime, TimeProvider.System);
-        return new(starts, busy, own, ReadMiB(daemon, "VmRSS:"), await LabBench.CutLeaderAsync(lab, round: 0));
+        var resident = ReadMiB(daemon, "VmRSS:");
+        var own = resident - ReadMiB(daemon, "RssFile:");
+        await Task.Delay(Pause, TimeProvider.System);
+        return new(starts, resident, own, await LabBench.CutLeaderAsync(lab, round: 0));
     }
 
     private static double ReadMiB(int pid, string field) => double.Parse(
@@ -68,5 +64,5 @@ internal static class PortableBench
         CultureInfo.InvariantCulture) / 1024;
 
     /// <param name="Starts">For each service, the seconds from its create request until its replicas run.</param>
-    private sealed record Turn(double[] Starts, double BusyMemory, double OwnMemory, double IdleMemory, double Failover);
+    private sealed record Turn(double[] Starts, double ResidentMemory, double OwnMemory, double Failover);
 }
