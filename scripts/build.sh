@@ -2,7 +2,7 @@
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
 #   quick     code that is compiled while it runs: takes up to a minute
-#   portable  the same in one file with .NET's runtime, for hosts without .NET; portable_arm64 for arm64 hosts, built on x86-64
+#   portable  one file with .NET's runtime and mostly compiled code, for hosts without .NET; portable_arm64 for arm64, built on x86-64
 #   arm64     the release binary for arm64 hosts, built on x86-64
 #   client    the client alone, as machine code for this system; portable_client as one file with .NET's runtime
 

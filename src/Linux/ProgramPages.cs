@@ -13,15 +13,33 @@ public static partial class ProgramPages
     private const int MADV_DONTNEED = 4;
 
     /// <summary>
-    /// Releases all of them. Pages that are used again come back from the file cache, at the cost of a page fault. Does nothing in a build
-    /// that loads its assemblies from its file while it runs: a page whose addresses the loader has just adjusted would be lost.
+    /// The mappings that a build with a loader of assemblies may release. In a later mapping, the loader could adjust the addresses of a
+    /// page just before the release, and that page would be lost.
     /// </summary>
+    private static (nuint Start, nuint End)[] loaded = [];
+
+    /// <summary>Releases all of them. Pages that are used again come back from the file cache, at the cost of a page fault.</summary>
     public static void Release()
     {
-        if (RuntimeFeature.IsDynamicCodeSupported)
+        var hasLoader = RuntimeFeature.IsDynamicCodeSupported;
+        if (hasLoader && loaded.Length == 0)
             return;
-        foreach (var (start, end) in Clean(File.ReadLines("/proc/self/smaps"), Environment.ProcessPath ?? ""))
-            _ = madvise(start, end - start, MADV_DONTNEED); // if the kernel does not follow the advice, this costs memory and nothing else
+        foreach (var mapping in ReadClean())
+        {
+            if (!hasLoader || Array.IndexOf(loaded, mapping) >= 0)
+                Drop(mapping);
+        }
+    }
+
+    /// <summary>
+    /// Releases the pages that loading the assemblies has touched, and lets <see cref="Release"/> do the same later.
+    /// No other thread may load an assembly during the call.
+    /// </summary>
+    public static void ReleaseLoaded()
+    {
+        loaded = [.. ReadClean()];
+        foreach (var mapping in loaded)
+            Drop(mapping);
     }
 
     /// <summary>
@@ -35,12 +53,18 @@ public static partial class ProgramPages
         foreach (var line in smaps)
         {
             if (line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is [var range, { Length: 4 } rights, _, _, _, var file])
-                mapping = rights is [_, not 'w', _, 'p'] && (file.Trim() == program || IsLibrary(file)) ? Range(range) : null;
+                mapping = rights is [_, not 'w', _, _] && (file.Trim() == program || IsLibrary(file)) ? Range(range) : null;
             else if (line.StartsWith("Anonymous:", StringComparison.Ordinal) && line.EndsWith(" 0 kB", StringComparison.Ordinal)
                 && mapping is { } clean)
                 yield return clean;
         }
     }
+
+    private static IEnumerable<(nuint Start, nuint End)> ReadClean() =>
+        Clean(File.ReadLines("/proc/self/smaps"), Environment.ProcessPath ?? "");
+
+    /// <summary>If the kernel does not follow the advice, this costs memory and nothing else.</summary>
+    private static void Drop((nuint Start, nuint End) mapping) => _ = madvise(mapping.Start, mapping.End - mapping.Start, MADV_DONTNEED);
 
     private static bool IsLibrary(string file) => Path.GetFileName(file).Split('.').Skip(1).Contains("so", StringComparer.Ordinal);
 

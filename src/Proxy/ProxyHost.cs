@@ -139,6 +139,9 @@ public static class ProxyHost
             ["DOTNET_EnableDiagnostics"] = "0",
             ["MALLOC_ARENA_MAX"] = "2",
 
+            // .NET's default of 100 ms, in hexadecimal. The portable daemon waits longer before it optimises its frequent methods.
+            ["DOTNET_TC_CallCountingDelayMs"] = "64",
+
             // The proxy verifies no certificate, and the host's roots would take megabytes.
             ["SSL_CERT_FILE"] = "/dev/null",
             ["SSL_CERT_DIR"] = "/dev/null",

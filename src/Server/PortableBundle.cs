@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Server;
 
@@ -16,7 +17,10 @@ internal static class PortableBundle
         if (RuntimeFeature.IsDynamicCodeSupported
             && Array.Exists(args, word => word is "daemon" or "shim" or "proxy" or "setup" or "upgrade")
             && typeof(PortableBundle).Assembly is { Location: "" } program)
+        {
             LoadReferences(program, []);
+            ProgramPages.ReleaseLoaded();
+        }
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The portable form is not trimmed.")]

@@ -21,10 +21,12 @@ public sealed class ProgramPagesTests
         Anonymous:             0 kB
         7f0000002000-7f0000003000 r--p 00000000 00:00 0
         Anonymous:             0 kB
+        7f0000003000-7f0000004000 r--s 00a00000 08:01 77                 /opt/my orch
+        Anonymous:             0 kB
         """;
 
     [Fact]
     public void Only_read_only_pages_of_the_program_and_its_libraries_that_were_never_written_are_released() => Assert.Equal(
-        [(0x404000, 0x1cd6000), (0x1cd6000, 0x2ff6000), (0x7f0000000000, 0x7f0000001000)],
+        [(0x404000, 0x1cd6000), (0x1cd6000, 0x2ff6000), (0x7f0000000000, 0x7f0000001000), (0x7f0000003000, 0x7f0000004000)],
         ProgramPages.Clean(Smaps.Split('\n'), "/opt/my orch").Select(range => ((long)range.Start, (long)range.End)));
 }
