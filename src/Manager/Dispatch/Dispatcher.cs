@@ -160,11 +160,14 @@ internal sealed class Dispatcher : IDispatcher
         if (session.Confirm(request.Endpoints))
             dispatch!.Confirm(session, request.Endpoints);
         HeartbeatReceived?.Invoke(request);
-        var (lease, maxPeriod) = leases.Grant(request.NodeId);
+
+        // A failover relies on a node that is marked as unheard having had no lease in this term. Asked before the grant reads the state.
+        var mayHaveLease = !sessions.IsBeingMarkedUnheard(request.NodeId);
+        var (lease, maxPeriod) = leases.Grant(request.NodeId, period);
         var delay = Heartbeats.NextDelay(sessions.Now, maxPeriod < period ? maxPeriod : period, options.Jitter());
         return Task.FromResult(new HeartbeatReply
         {
-            Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = lease,
+            Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = mayHaveLease ? lease : TimeSpan.Zero,
             Stop = StopReplyPlan.Plan(cluster.Current, request.NodeId, request.Stop, time.GetUtcNow()),
         });
     }

@@ -32,7 +32,9 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
                 log.NodeDown(node);
             foreach (var some in late.Chunk(MaxNodesPerEntry))
             {
-                if (!await DownAsync(some, stop))
+                if (await DownAsync(some, stop))
+                    sessions.MarkedDown(some);
+                else
                     sessions.Expect(some, now + sessions.Period); // not stored, so it is tried again
             }
 
@@ -51,9 +53,12 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
     private async Task<bool> DownAsync(IReadOnlyList<NodeId> nodes, CancellationToken stop)
     {
         var at = cluster.Clock.Now(time);
-        var heard = at - (sessions.Period * Heartbeats.MaxMissed);
-        SetNodeState Down(NodeId node) =>
-            new(node, NodeState.Down, sessions.IsUnheard(node) ? NodeLoss.Unheard : NodeLoss.Silent, heard) { At = at };
+        var missed = sessions.Period * Heartbeats.MaxMissed;
+        SetNodeState Down(NodeId node) => sessions.UnheardFor(node) switch
+        {
+            null => new(node, NodeState.Down, NodeLoss.Silent, at - missed) { At = at },
+            { } term => new(node, NodeState.Down, NodeLoss.Unheard, at - (term > missed ? term : missed)) { At = at },
+        };
 
         try
         {

@@ -34,6 +34,9 @@ internal sealed class Heartbeats
     /// <summary>The same nodes, also after their deadline.</summary>
     private readonly HashSet<NodeId> unheard = [];
 
+    /// <summary>The unheard nodes that are late, until the entry that marks them as down is applied.</summary>
+    private readonly HashSet<NodeId> beingMarked = [];
+
     private TimeSpan graceEnd;
     private TimeSpan extension;
 
@@ -77,6 +80,7 @@ internal sealed class Heartbeats
         awaited.UnionWith(nodes);
         unheard.Clear();
         unheard.UnionWith(awaited);
+        beingMarked.Clear();
         (graceEnd, extension) = (until, TimeSpan.Zero);
     }
 
@@ -93,6 +97,12 @@ internal sealed class Heartbeats
     }
 
     internal bool IsUnheard(NodeId node) => unheard.Contains(node);
+
+    /// <summary>An entry that calls the node unheard may still be applied, even if the node has been heard since.</summary>
+    internal bool IsBeingMarkedUnheard(NodeId node) => beingMarked.Contains(node);
+
+    /// <summary>The entry that marks these nodes as down is applied.</summary>
+    internal void MarkedDown(IEnumerable<NodeId> nodes) => beingMarked.ExceptWith(nodes);
 
     /// <summary>Gives a node that has no session yet until then to open one.</summary>
     internal void Expect(NodeId node, TimeSpan until)
@@ -118,6 +128,7 @@ internal sealed class Heartbeats
             late.Add(first.Node);
         }
 
+        beingMarked.UnionWith(late.FindAll(unheard.Contains));
         late.Sort();
         return late;
     }

@@ -213,11 +213,25 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         }
     }
 
-    /// <summary>The node was up when the term began, and has had no session in it.</summary>
-    internal bool IsUnheard(NodeId node)
+    /// <summary>The age of the term, if the node was up when it began and has had no session in it; otherwise null.</summary>
+    internal TimeSpan? UnheardFor(NodeId node)
     {
         lock (guard)
-            return heartbeats.IsUnheard(node);
+            return heartbeats.IsUnheard(node) ? Now - termBegan : null;
+    }
+
+    /// <inheritdoc cref="Heartbeats.IsBeingMarkedUnheard"/>
+    internal bool IsBeingMarkedUnheard(NodeId node)
+    {
+        lock (guard)
+            return heartbeats.IsBeingMarkedUnheard(node);
+    }
+
+    /// <inheritdoc cref="Heartbeats.MarkedDown"/>
+    internal void MarkedDown(IEnumerable<NodeId> nodes)
+    {
+        lock (guard)
+            heartbeats.MarkedDown(nodes);
     }
 
     /// <summary>Gives nodes that have no session yet until then to open one.</summary>

@@ -43,10 +43,15 @@ internal static class FailoverPlan
     internal static DateTimeOffset? FencedAt(ClusterState state, OwnedVolume volume) =>
         volume switch
         {
+            { Loss: not null } when HadNoLeaseInTerm(state, volume) => state.LeadsSince + LeasePlan.Wait(volume),
             { Loss: { } loss } => state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume),
             { LeaseRevokedAt: not null } => null,
             _ => volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null : DateTimeOffset.MinValue,
         };
+
+    /// <summary>The primary has not reached this leader, so its last lease began before the election.</summary>
+    private static bool HadNoLeaseInTerm(ClusterState state, OwnedVolume volume) =>
+        state.Nodes.GetValueOrDefault(volume.Primary)?.Status is { State: NodeState.Down, Message: NodeLoss.Unheard };
 
     private static DateTimeOffset? NotedFrom(ClusterState state, OwnedVolume volume) =>
         volume is { LeaseRevokedAt: { } revoked, Loss: null } ? state.CountedFrom(revoked) + RevocationDelay : null;

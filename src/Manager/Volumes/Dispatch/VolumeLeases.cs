@@ -50,8 +50,9 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
         }
     }
 
+    /// <param name="clusterPeriod">The time between two heartbeats of a node without volumes.</param>
     /// <returns>The node's lease, and the longest time until its next heartbeat.</returns>
-    internal (TimeSpan Lease, TimeSpan MaxPeriod) Grant(NodeId node)
+    internal (TimeSpan Lease, TimeSpan MaxPeriod) Grant(NodeId node, TimeSpan clusterPeriod)
     {
         long? confirmed;
         lock (guard)
@@ -68,10 +69,12 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
         // A standby gets its first copy only after the primary has read of it in this session, so no failover can be under way.
         if (!volumes.Exists(volume => volume.Primary == node && volume.Standbys.Count > 0))
             return (length, volumes.Exists(volume => volume.Policy.Copies > 0) ? period : TimeSpan.MaxValue);
-        wanted.Set();
-        var left = confirmed is { } since && state.Nodes.GetValueOrDefault(node) is { Status.State: not NodeState.Down }
-            ? length - time.GetElapsedTime(since)
-            : TimeSpan.Zero;
+
+        // A confirmation is a round of messages between the managers, so it serves as many heartbeats as fit into the longest period.
+        var age = confirmed is { } since ? time.GetElapsedTime(since) : length;
+        if (age + clusterPeriod > period)
+            wanted.Set();
+        var left = state.Nodes.GetValueOrDefault(node) is { Status.State: not NodeState.Down } ? length - age : TimeSpan.Zero;
         return (left > TimeSpan.Zero ? left : TimeSpan.Zero, period);
     }
 }

@@ -78,6 +78,19 @@ public sealed class HeartbeatTests
     }
 
     [Fact]
+    public void A_node_that_arrives_just_after_the_grace_period_is_being_marked_until_the_entry_is_applied()
+    {
+        NodeId late = new("late"), silent = new("silent");
+        heartbeats.Begin([late, silent], Second * 6);
+        heartbeats.Heard(silent, Second, Second);
+        var down = heartbeats.TakeLate(Second * 6);
+        heartbeats.Heard(late, Second * 6.1, Second);
+        Assert.Equal([late], down.Where(heartbeats.IsBeingMarkedUnheard));
+        heartbeats.MarkedDown(down);
+        Assert.False(heartbeats.IsBeingMarkedUnheard(late));
+    }
+
+    [Fact]
     public void Only_a_large_cluster_spreads_its_search_for_a_leader_and_has_time_for_it()
     {
         Assert.Equal((TimeSpan.Zero, Second * 6), (Heartbeats.Spread(100), Heartbeats.Grace(Second, 100)));

@@ -10,6 +10,8 @@ namespace Orchestrator.Tests.Unit.Manager.Volumes;
 
 public sealed class VolumeLeaseTests : VolumeScene
 {
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
     private readonly FakeTimeProvider clock = new();
     private readonly FakeNode cluster = new();
     private readonly VolumeLeases leases;
@@ -58,7 +60,7 @@ public sealed class VolumeLeaseTests : VolumeScene
     {
         Begin(VolumeDataMode.Follow, copies);
         cluster.Current = Scene.State;
-        Assert.Equal(isFrequent ? TimeSpan.FromSeconds(3) : TimeSpan.MaxValue, leases.Grant(First).MaxPeriod);
+        Assert.Equal(isFrequent ? TimeSpan.FromSeconds(3) : TimeSpan.MaxValue, leases.Grant(First, Period).MaxPeriod);
     }
 
     private Task ConfirmAsync() => leases.ConfirmAsync(TestContext.Current.CancellationToken);
@@ -66,6 +68,6 @@ public sealed class VolumeLeaseTests : VolumeScene
     private double Seconds(NodeId node)
     {
         cluster.Current = Scene.State;
-        return leases.Grant(node).Lease.TotalSeconds;
+        return leases.Grant(node, Period).Lease.TotalSeconds;
     }
 }
