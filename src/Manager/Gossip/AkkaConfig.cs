@@ -33,7 +33,10 @@ internal static class AkkaConfig
             retry-gate-closed-for = 1s
             system-message-ack-piggyback-timeout = 4s # checked twice as often for each manager; heartbeats carry these anyway
             resend-interval = 10s
-            transport-failure-detector.acceptable-heartbeat-pause = 20s
+            transport-failure-detector {
+              heartbeat-interval = 15s                # the cluster's own heartbeats count too
+              acceptable-heartbeat-pause = 10s
+            }
             log-remote-lifecycle-events = off
           }
           cluster {

@@ -11,9 +11,14 @@ internal sealed class FrameConnection(
     Incarnation peer, Func<CancellationToken, IAsyncEnumerator<ReadOnlyMemory<byte>>> read, CancellationToken stop)
     : IAsyncDisposable
 {
-    private readonly Channel<ReadOnlyMemory<byte>> outgoing = Channel.CreateBounded<ReadOnlyMemory<byte>>(1024);
+    internal const int MaxQueued = 1024;
+
+    private readonly Lock guard = new();
+    private readonly Channel<ReadOnlyMemory<byte>> outgoing = Channel.CreateBounded<ReadOnlyMemory<byte>>(MaxQueued);
     private readonly CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
     private IAsyncEnumerator<ReadOnlyMemory<byte>>? incoming;
+    private FrameCompression? compression;
+    private bool isDisposed;
 
     internal Incarnation Peer { get; set; } = peer;
 
@@ -23,18 +28,29 @@ internal sealed class FrameConnection(
     /// <summary>Cancelled when the connection ends.</summary>
     internal CancellationToken Ending => ending.Token;
 
+    /// <summary>Compresses all later frames of both directions. Called after the handshake, before any other frame.</summary>
+    internal void StartCompression() => compression = new();
+
     /// <summary>The next frame; null after the last one.</summary>
     /// <exception cref="OperationCanceledException">The connection was ended here.</exception>
     internal async Task<ReadOnlyMemory<byte>?> ReadAsync()
     {
         // Not one conditional expression: its null would be converted, as an array, to an empty frame.
         if (await (incoming ??= read(ending.Token)).MoveNextAsync())
-            return incoming.Current;
+            return compression?.Decompress(incoming.Current.Span) ?? incoming.Current;
         return null;
     }
 
     /// <summary>False if the queue is full, or the connection has ended.</summary>
-    internal bool TryWrite(ReadOnlyMemory<byte> frame) => outgoing.Writer.TryWrite(frame);
+    internal bool TryWrite(ReadOnlyMemory<byte> frame)
+    {
+        lock (guard)
+        {
+            // A frame that is compressed must be sent, because later ones refer to it.
+            var hasRoom = !isDisposed && outgoing.Reader.Count < MaxQueued;
+            return hasRoom && outgoing.Writer.TryWrite(compression?.Compress(frame.Span) ?? frame);
+        }
+    }
 
     /// <summary>Ends the connection after this time, or not at all if it is infinite.</summary>
     internal void Limit(TimeSpan timeout) => ending.CancelAfter(timeout);
@@ -49,6 +65,12 @@ internal sealed class FrameConnection(
     /// <summary>To be called by the reader, after its last read.</summary>
     public async ValueTask DisposeAsync()
     {
+        lock (guard)
+        {
+            isDisposed = true;
+            compression?.Dispose();
+        }
+
         outgoing.Writer.TryComplete();
         await ending.CancelAsync();
         if (incoming is { } reader)

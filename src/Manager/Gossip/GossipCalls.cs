@@ -39,12 +39,15 @@ public sealed class GossipCalls(Func<NodeId, RpcChannelOptions?> channelOptions)
     /// <exception cref="RpcException">The incarnation does not answer, or has ended.</exception>
     internal async Task<FrameConnection> DialAsync(Incarnation self, Incarnation incarnation, CancellationToken stop)
     {
-        var wire = Open(incarnation, new() { From = self.ToString(), To = incarnation.ToString() }, stop);
+        var wire = Open(incarnation, new() { From = self.ToString(), To = incarnation.ToString(), Compresses = true }, stop);
         try
         {
             wire.Limit(HelloTimeout);
-            if ((await ReadHelloAsync(wire, stop)).From is var actual && actual != incarnation.ToString())
-                throw new RpcException(RpcStatus.NotFound, $"{incarnation} is over: {actual} answers instead");
+            var hello = await ReadHelloAsync(wire, stop);
+            if (hello.From != incarnation.ToString())
+                throw new RpcException(RpcStatus.NotFound, $"{incarnation} is over: {hello.From} answers instead");
+            if (hello.Compresses)
+                wire.StartCompression();
             wire.Limit(Timeout.InfiniteTimeSpan);
             return wire;
         }
@@ -85,6 +88,8 @@ public sealed class GossipCalls(Func<NodeId, RpcChannelOptions?> channelOptions)
             yield return GossipMethods.Write(incarnation.Hello(wire.Peer));
             if (hello.To.Length == 0)
                 yield break;
+            if (hello.Compresses)
+                wire.StartCompression();
             serving = incarnation.Setup.AcceptAsync(wire);
             await foreach (var frame in wire.Outgoing.ReadAllAsync(stop))
                 yield return frame;
@@ -135,7 +140,7 @@ public sealed class GossipCalls(Func<NodeId, RpcChannelOptions?> channelOptions)
             return new()
             {
                 From = Setup.Self.ToString(), To = caller.ToString(), Joined = members.Any(l => l.Incarnation == Setup.Self),
-                Sees = members.Any(l => l.Incarnation == caller),
+                Sees = members.Any(l => l.Incarnation == caller), Compresses = true,
             };
         }
     }

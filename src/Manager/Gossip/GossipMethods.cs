@@ -46,6 +46,9 @@ internal sealed record GossipHello
     /// <summary>Whether the sender's gossip cluster contains the receiver's incarnation.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Sees { get; init; }
+
+    /// <summary>Frames are compressed if both sides say so. Releases before 0.14.0 do not.</summary>
+    public bool Compresses { get; init; }
 }
 
 [JsonTypes(typeof(GossipHello))]
