@@ -53,6 +53,7 @@ return args switch
     ["registry", .. var rest] => await RegistryBench.RunAsync(rest),
     ["transfers", .. var rest] => await TransferBench.RunAsync(rest),
     ["idle", .. var rest] => await IdleBench.RunAsync(rest),
+    ["idle-bytes", var former, .. var rest] => await IdleBytesBench.RunAsync(former, rest),
     ["serving", .. var rest] => await ServingBench.RunAsync(rest),
     ["builds", .. var rest] => await BuildBench.RunAsync(rest),
     ["journal", .. var rest] => await JournalBench.RunAsync(rest),
@@ -97,9 +98,11 @@ static int Usage()
           registry [ROUNDS [MEGABYTES]]  push and pull 8 layers of so many megabytes, beside docker-registry (packages: docker-registry openssl)
           transfers [ROUNDS [MEGABYTES]]  push, and pull with unpacking, beside Docker (packages: docker.io docker-registry iproute2)
           idle [SECONDS]      processor time and memory of three idle managers and a worker
+          idle-bytes FORMER-BINARY [SECONDS]  the bytes that three idle managers write and send; beside another release
           serving [ROUNDS]    pulls by 1, 8 and 32 clients that only read: rate of a registry with one processor, and its time; beside docker-registry (packages: docker-registry openssl util-linux)
           builds [ROUNDS [FILES [0|1]]]  docker build of five kinds, beside Docker with BuildKit off (0) and on (1, needs buildx) (packages: docker.io iproute2)
           volumes [ROW [SIZE]]  first-large, first-small, next-large, next-small: copies of a volume beside rsync over ssh; folder: the deploy of a mounted folder beside it; freeze: the freeze and the reads of a copy; drain, standby, standby-memory: PostgreSQL under pgbench; failover: its outage after a power cut, with SIZE as failover.after in seconds; memory-large, memory-small. SIZE is in megabytes, or in files for folder and *-small (packages: openssh-server rsync postgresql-15 time)
+          volumes failover-leader [SECONDS]  the same outage if the database's node is the leader
           journal [SECONDS [postgres://… | mysql://…]]   entries of 256 bytes through one journal, beside a plain fsync loop; with scripts/slow-sync 5 before it: on a slow disk
         """);
     return 1;

@@ -16,6 +16,7 @@ internal static class VolumeBench
         ("idle", 50, IdleVolumeBench.MeasureAsync),
         ("drain", 1000, DatabaseBench.MeasureDrainAsync),
         ("failover", 10, FailoverBench.MeasureAsync),
+        ("failover-leader", 10, FailoverBench.MeasureLeaderAsync),
         ("standby", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Disk)),
         ("standby-memory", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Memory)),
         ("memory-large", 4000, megabytes => CopyBench.MeasureMemoryAsync(FileSet.Large(megabytes / 10), FileSet.Large(megabytes))),
