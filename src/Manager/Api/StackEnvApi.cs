@@ -20,8 +20,12 @@ internal sealed class StackEnvApi(ClusterAccess access)
         var stack = StackApi.Name(request);
         var stored = access.State.StackEnvs.GetValueOrDefault(stack) ?? new() { Stack = stack };
         var others = stored.Authors?.Where(author => author.Value != request.User?.Spec.Name).ToDictionary();
-        return request.ReplyAsync(
-            stored with { Authors = others?.Count > 0 ? others : null, Inputs = InputRecordPlan.ReadPresent(access.State, stack) });
+        var lifetime = access.State.Lifetimes.GetValueOrDefault(stack);
+        return request.ReplyAsync(stored with
+        {
+            Authors = others?.Count > 0 ? others : null, Inputs = InputRecordPlan.ReadPresent(access.State, stack),
+            ExpireAfter = lifetime?.ExpireAfter, ExpiresAt = lifetime?.ExpiresAt,
+        });
     }
 
     private async Task ChangeAsync(ApiRequest request)

@@ -116,6 +116,9 @@ public sealed record ClusterState
     /// <summary>By the names of their stacks.</summary>
     internal BTreeMap<string, StoredMounts> Mounts { get; init; } = BTreeMap<string, StoredMounts>.Empty;
 
+    /// <summary>The stacks that are previews, by name.</summary>
+    internal BTreeMap<string, StackLifetime> Lifetimes { get; init; } = BTreeMap<string, StackLifetime>.Empty;
+
     /// <summary>The stacks that are in maintenance, by name.</summary>
     internal BTreeMap<string, StackMaintenance> Maintenances { get; init; } = BTreeMap<string, StackMaintenance>.Empty;
 

@@ -34,6 +34,7 @@ internal sealed record SnapshotRecord
     public OneOffPermit? OneOffPermit { get; init; }
     public StackEnv? StackEnv { get; init; }
     public StoredMounts? StoredMounts { get; init; }
+    public StackLifetime? StackLifetime { get; init; }
     public StackMaintenance? StackMaintenance { get; init; }
     public Secret? Secret { get; init; }
     public Config? Config { get; init; }

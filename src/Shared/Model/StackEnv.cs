@@ -24,6 +24,12 @@ public sealed record StackEnv
 
     /// <summary>Only in a response: the inputs of the stack's present version. Null unless the cluster records inputs.</summary>
     public StackInputs? Inputs { get; init; }
+
+    /// <summary>Only in a response. Null unless the stack is a preview.</summary>
+    public TimeSpan? ExpireAfter { get; init; }
+
+    /// <summary>Only in a response: the time at which a preview is removed, unless it is deployed again.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
 }
 
 /// <summary>Body of <c>POST /orch/stacks/{name}/env</c>. Variables that it does not name stay as they are.</summary>

@@ -113,4 +113,10 @@ public sealed record StackSummary
 
     /// <summary>The state of the stack's newest deploy; null if the cluster has recorded none.</summary>
     public DeployState? DeployState { get; init; }
+
+    /// <summary>Null unless the stack is a preview.</summary>
+    public TimeSpan? ExpireAfter { get; init; }
+
+    /// <summary>The time at which a preview is removed, unless it is deployed again.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
 }

@@ -44,6 +44,8 @@ internal sealed class StackApi(ClusterAccess access)
             Secrets = secrets.GetValueOrDefault(name),
             Configs = configs.GetValueOrDefault(name),
             DeployState = state.Deploys.GetValueOrDefault(name)?.Status.State,
+            ExpireAfter = state.Lifetimes.GetValueOrDefault(name)?.ExpireAfter,
+            ExpiresAt = state.Lifetimes.GetValueOrDefault(name)?.ExpiresAt,
         })];
     }
 

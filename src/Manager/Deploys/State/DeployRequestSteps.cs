@@ -15,6 +15,7 @@ internal static class DeployRequestSteps
     /// <summary>A dry run applies all steps at once, so previews and the checks of rights judge the deploy's whole effect.</summary>
     internal static StackReply? Begin(Draft draft, DeployStack command)
     {
+        LifetimeSteps.Renew(draft, command.Name, command.Spec.ExpireAfter);
         if (command.IsDryRun || !draft.Has(ClusterCapabilities.Deploys))
             return StackSteps.Deploy(draft, command);
         var before = draft.Finish();

@@ -212,6 +212,8 @@ internal static class Preflight
             problems.AddRange(ClusterCapabilities.Deploys.Check(state.NodeIndex.Outdated.Values, "OnFailure"));
         if (deploy.Spec.IsProtected is not null)
             problems.AddRange(ClusterCapabilities.ChangePlans.Check(state.NodeIndex.Outdated.Values, "IsProtected"));
+        if (deploy.Spec.ExpireAfter is not null)
+            problems.AddRange(ClusterCapabilities.Previews.Check(state.NodeIndex.Outdated.Values, "ExpireAfter"));
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));

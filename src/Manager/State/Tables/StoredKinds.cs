@@ -75,6 +75,12 @@ internal static class StoredKinds
         ToRecord = e => new() { StackEnv = e }, FromRecord = record => record.StackEnv,
     };
 
+    internal static readonly StoredKind<string, StackLifetime> Lifetimes = new()
+    {
+        Key = l => l.Stack, Get = state => state.Lifetimes, Set = (state, table) => state with { Lifetimes = table },
+        ToRecord = l => new() { StackLifetime = l }, FromRecord = record => record.StackLifetime, Part = StateParts.Deploys,
+    };
+
     internal static readonly StoredKind<string, StackMaintenance> Maintenances = new()
     {
         Key = m => m.Stack, Get = state => state.Maintenances, Set = (state, table) => state with { Maintenances = table },
@@ -243,6 +249,6 @@ internal static class StoredKinds
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
         Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances, Owners,
-        UserUses, AddressRecords, Mounts, MeasuredNodes, MeasuredServices,
+        UserUses, AddressRecords, Mounts, MeasuredNodes, MeasuredServices, Lifetimes,
     ];
 }

@@ -134,6 +134,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Spec.Inputs", "Effects.Inputs", "StackHistory.Inputs", "StackEnv.Inputs", "KeptValues"],
     });
 
+    /// <summary>An older manager would drop the lifetime, and keep the stack for good.</summary>
+    public static ClusterCapability Previews { get; } = Add(new("a stack that expires", Release14, Managers)
+    {
+        StoredProperties = ["Spec.ExpireAfter", "snapshot.StackLifetime", "StackEnv.ExpireAfter", "StackEnv.ExpiresAt"],
+    });
+
     /// <summary>A node of an older release reports no measurement, and is taken to have memory for every task.</summary>
     public static ClusterCapability Measurements { get; } = Add(new("placement by measured memory and disk space", Release14, Managers)
     {
