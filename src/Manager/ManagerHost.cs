@@ -148,6 +148,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 ("canaries", canaries.RunAsync), ("deploys", new DeployLoop(For<DeployLoop>(), Finder, ids).RunAsync),
                 ("failing requests", requests.RunAsync), ("measurements", measurements.RunAsync),
                 ("verdicts of releases", new ReleaseLoop(For<DeployLoop>(), Finder, requests.Errors).RunAsync),
+                ("expiry of previews", new ExpiryLoop(For<DeployLoop>(), options.NodeVolumes).RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),

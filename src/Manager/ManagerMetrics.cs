@@ -17,7 +17,7 @@ namespace Orchestrator.Manager;
 /// <summary>Writes a manager's metrics. Those that a Docker Swarm has, too, have its names, so that its dashboards work.</summary>
 internal static class ManagerMetrics
 {
-    /// <summary>Every manager writes the same numbers.</summary>
+    /// <summary>Every manager writes the same numbers. Alerts use those of single services, so previews have none.</summary>
     internal static void Cluster(MetricList to, ClusterState state, TaskFailures failures)
     {
         to.Gauges("swarm_manager_nodes", "The number of nodes", "state", ByState<NodeState>(state.NodeIndex.ByState));
@@ -34,7 +34,8 @@ internal static class ManagerMetrics
         to.Gauge("swarm_manager_secrets_total", "The number of secrets in the cluster object store", state.Secrets.Count);
         to.Gauge("swarm_manager_configs_total", "The number of configs in the cluster object store", state.Configs.Count);
         var statuses = new ServiceStatuses(state);
-        var services = state.ServiceIndex.ByName.Values.Select(s => (s.Spec.Name, s.Id, Status: statuses.For(s))).ToList();
+        var services = state.ServiceIndex.ByName.Values.Where(s => !StackLifetime.IsOfPreview(state, s.Spec.Labels))
+            .Select(s => (s.Spec.Name, s.Id, Status: statuses.For(s))).ToList();
         to.Gauges("orch_service_tasks_desired", "The tasks that a service should run", "service",
             services.Select(s => (s.Name, (double)s.Status.DesiredTasks)));
         to.Gauges("orch_service_tasks_running", "The tasks of a service that run", "service",
@@ -47,7 +48,7 @@ internal static class ManagerMetrics
 
     internal static void Problems(MetricList to, IReadOnlyList<ClusterProblem> problems) => to.Gauges(
         "orch_problems", "The problems that \"orch problems --all\" lists",
-        problems.GroupBy(problem => $"{problem.Code}/{problem.Severity}/{problem.Subject}", StringComparer.Ordinal).Select(same =>
+        problems.GroupBy(one => $"{one.Code}/{one.Severity}/{one.IsOfPreview}/{one.Subject}", StringComparer.Ordinal).Select(same =>
         {
             var first = same.First();
             return new MetricPoint(

@@ -5,6 +5,7 @@ using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -84,6 +85,9 @@ public sealed record ManagerOptions
 
     /// <summary>Connects to the images of a node or of this one, by a kept channel if there is one. Null: no copies are made.</summary>
     public Func<ClusterState, NodeId, RpcChannel?, INodeImages>? Images { get; init; }
+
+    /// <summary>Null: the nodes have no disks (the simulation).</summary>
+    public INodeVolumes? NodeVolumes { get; init; }
 
     public required ILoggerFactory Logs { get; init; }
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -38,8 +39,14 @@ internal sealed class StorageApi(ISwarmNode node, Func<RemoteEngineClient?> engi
     {
         if (node.Manager is not { Cluster.Current: var state } || engines() is not { } proxy)
             throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
-        return new NodeFanOut(timeout, time).AskAsync(
-            state.Nodes.Values,
+        return AskAsync(proxy, new(timeout, time), state, state.Nodes.Values, query, stop);
+    }
+
+    internal static Task<IReadOnlyList<NodeStorage>> AskAsync(
+        RemoteEngineClient proxy, NodeFanOut calls, ClusterState state, IEnumerable<Node> nodes, string query, CancellationToken stop)
+    {
+        return calls.AskAsync(
+            nodes,
             async (asked, ends) =>
                 Read(Name(asked), await proxy.AskAsync(state, asked.Id, HttpMethod.Get, $"/system/df?{query}", body: null, ends)),
             (asked, problem) => Name(asked) with { Problem = problem }, stop);

@@ -54,7 +54,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         Credentials = new(credentials);
         Engines = new(new(Credentials, parts.Time), leaving.Token);
         Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time);
-        Manager = new(parts, Identity, Managers, Engines.Links, stop => renewal!.RenewAsync(stop))
+        Manager = new(parts, Identity, Managers, Engines, stop => renewal!.RenewAsync(stop))
         {
             Started = host =>
             {

@@ -19,14 +19,16 @@ namespace Orchestrator.Daemon.Roles;
 /// <summary>
 /// The manager that runs on a member, if the node is one. Started and stopped by one change at a time, and read by everybody.
 /// </summary>
-/// <param name="nodes">Connections to the nodes whose tasks' logs the manager reads.</param>
+/// <param name="engines">Reaches the nodes, whose logs, images and volumes the manager uses.</param>
 /// <param name="renew">Gets this node a new certificate.</param>
 internal sealed class LocalManager(
-    SwarmParts parts, IdentityHolder identity, ManagerLinks managers, NodeLinks nodes, Func<CancellationToken, Task> renew)
+    SwarmParts parts, IdentityHolder identity, ManagerLinks managers, RemoteEngineClient engines, Func<CancellationToken, Task> renew)
 {
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ILogger log = parts.Log;
+    private readonly NodeLinks nodes = engines.Links;
+    private readonly NodeVolumeClient volumes = new(engines, parts.Time);
     private readonly DiskProbe journalDisk =
         DiskProbe.List(parts.Options.DataRoot).First(disk => disk.Uses.Contains(DiskUses.Journal, StringComparison.Ordinal));
     private volatile ManagerHost? host;
@@ -161,6 +163,7 @@ internal sealed class LocalManager(
             AwaitImageCopies = (services, token) => manager.AwaitImageCopiesAsync(services, Images, token),
             PullImages = manager.PullImagesAsync,
             FindLostImages = manager.FindLostImagesAsync,
+            NodeVolumes = volumes,
         };
         Use(manager);
         (locked, outage, damage, keptKey) = (false, null, null, null);
@@ -231,6 +234,7 @@ internal sealed class LocalManager(
             Release = Release.Version,
             Csi = parts.Worker.CsiController,
             Images = (state, node, kept) => node == own.NodeId ? Images : NodeImagesRpc.Client(() => nodes.Open(() => state, node), kept),
+            NodeVolumes = volumes,
             Logs = parts.Logs,
             Time = parts.Time,
         };

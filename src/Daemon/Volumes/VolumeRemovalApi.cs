@@ -31,6 +31,13 @@ internal sealed class VolumeRemovalApi(
     private async Task RemoveByNameAsync(ApiRequest request, ApiHandler local)
     {
         var name = request.Argument("name");
+        if (request.Deployer is not null)
+        {
+            await cluster.RemoveOfPreviewAsync(name, request);
+            await request.ReplyAsync(StatusCodes.Status204NoContent);
+            return;
+        }
+
         if (await services.HasDataOfServiceAsync(name, request.Stop))
         {
             throw new ApiException(409, $"remove {name}: volume is in use by a service that has no container here at present: remove that "

@@ -7,10 +7,14 @@ namespace Orchestrator.Manager.Acme;
 /// <summary>Writes the metrics of the routes' certificates. Every manager writes the same numbers.</summary>
 internal static class CertificateMetrics
 {
-    /// <summary>It passes over all host names, each of which has its samples.</summary>
+    /// <summary>It passes over all host names, each of which has its samples unless only previews use it.</summary>
     internal static void Write(MetricList to, ClusterState state, DateTimeOffset now)
     {
-        var names = state.RouteIndex.ByHost.Keys.Select(host => CertificateNeed.Find(state, host)).OfType<CertificateNeed>()
+        var ofPreviews = state.Lifetimes.Values.SelectMany(lifetime => lifetime.Hosts)
+            .Where(host => state.RouteIndex.ByHost.GetValueOrDefault(host)?.Keys
+                .All(service => StackLifetime.IsPreview(state, state.RouteIndex.ByService.GetValueOrDefault(service)?.Stack)) == true);
+        var names = state.RouteIndex.ByHost.Keys.Except(ofPreviews, StringComparer.Ordinal)
+            .Select(host => CertificateNeed.Find(state, host)).OfType<CertificateNeed>()
             .Select(need => (need.Route.Host, Overview: CertificateOverviews.Build(state, need.Route, now)!)).ToList();
         if (names.Count == 0)
             return;

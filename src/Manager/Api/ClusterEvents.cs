@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.Volumes.Api;
@@ -107,6 +108,7 @@ public static class ClusterEvents
             (ChangeKind.Updated, _, StoredPayload p) => Message(p.Noun, "update", p.Id, p.Content.Name),
             (ChangeKind.Removed, StoredPayload p, _) => Message(p.Noun, "remove", p.Id, p.Content.Name),
             (_, _, CertificateEvent happened) => Certificate(happened),
+            (_, _, ExpiryEvent happened) => Message("stack", happened.Action, happened.Stack, happened.Stack, DescribeKept(happened)),
             (_, _, Alert firing) => FromAlert(firing, "fire"),
             (_, Alert resolved, _) => FromAlert(resolved, "resolve"),
             _ => null,
@@ -115,6 +117,9 @@ public static class ClusterEvents
 
     private static EventMessage FromAlert(Alert alert, string action) => Message(
         "alert", action, alert.Key, alert.Name, new(StringComparer.Ordinal) { ["severity"] = alert.Severity, ["summary"] = alert.Summary });
+
+    private static Dictionary<string, string>? DescribeKept(ExpiryEvent happened) =>
+        happened.Kept.Count == 0 ? null : new(StringComparer.Ordinal) { ["volumes.kept"] = string.Join(',', happened.Kept) };
 
     private static EventMessage Certificate(CertificateEvent happened)
     {

@@ -19,7 +19,7 @@ public sealed class HealthApi
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", Permission.Basic, request =>
     {
         var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(access.State));
-        var volumes = ProblemApi.OfVolumes(access.Manager, request)
+        var volumes = ProblemApi.OfVolumes(access.Manager, request).Where(own => !own.First().IsOfPreview)
             .Select(own => new VolumeHealth { Name = own.Key, Problems = [.. own.Select(problem => problem.Line)] })
             .OrderBy(volume => volume.Name, StringComparer.Ordinal);
         var health = Build(access.Manager) with { Backups = node.Backups, Nodes = nodes, Volumes = [.. volumes] };

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
@@ -78,6 +79,9 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
 
     /// <summary>Null if the journal is on a database server and not on this host's disk.</summary>
     public JournalSpaceGuard? SpaceGuard { get; init; }
+
+    /// <summary>Null: the nodes have no disks.</summary>
+    public INodeVolumes? NodeVolumes { get; init; }
 
     /// <summary>Returns why writes wait for the journal's server; null: they do not.</summary>
     public Func<string?> JournalProblem { get; init; } = () => null;

@@ -83,8 +83,11 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
         if (incomplete is null && report is { MayHideOld: true })
             incomplete = "this manager has just started, and lists some problems only when it has seen them last";
         var visible = Visible(found, request);
-        var listed = request.Flag("all") ? visible : visible.FindAll(problem => problem.NeedsPerson);
-        var omitted = request.Flag("all") ? 0 : visible.Count(problem => problem is { NeedsPerson: false, CausedBy: null });
+
+        // A released client would take a preview's problem for one that needs a person, so only a client that asks gets it.
+        var (all, previews) = (request.Flag("all"), request.Flag("previews"));
+        var listed = visible.FindAll(problem => all || (previews ? problem.NeedsRepair : problem.NeedsPerson));
+        var omitted = visible.Count(problem => problem.CausedBy is null) - listed.Count(problem => problem.CausedBy is null);
         await request.ReplyAsync(new ProblemOverview
         {
             Problems = listed.ConvertAll(problem => problem.Rendered()), Omitted = omitted, Incomplete = incomplete,

@@ -20,11 +20,11 @@ internal sealed class StackEnvApi(ClusterAccess access)
         var stack = StackApi.Name(request);
         var stored = access.State.StackEnvs.GetValueOrDefault(stack) ?? new() { Stack = stack };
         var others = stored.Authors?.Where(author => author.Value != request.User?.Spec.Name).ToDictionary();
-        var lifetime = access.State.Lifetimes.GetValueOrDefault(stack);
+        var lifetime = access.State.Lifetimes.GetValueOrDefault(stack) is { } own && own.IsDeployed(access.State) ? own : null;
         return request.ReplyAsync(stored with
         {
             Authors = others?.Count > 0 ? others : null, Inputs = InputRecordPlan.ReadPresent(access.State, stack),
-            ExpireAfter = lifetime?.ExpireAfter, ExpiresAt = lifetime?.ExpiresAt,
+            ExpireAfter = lifetime?.ExpireAfter, ExpiresAt = lifetime?.Deadline, IsUnused = null,
         });
     }
 

@@ -55,7 +55,8 @@ internal static class FailoverProblems
         return state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Any(volume => IsLeaving(state, volume, node));
     }
 
-    private static bool IsLoss(ClusterProblem problem) => problem.Type == VolumeWritesLost && problem.SilencedUntil is null;
+    private static bool IsLoss(ClusterProblem problem) =>
+        problem.Type == VolumeWritesLost && problem is { SilencedUntil: null, IsOfPreview: false };
 
     private static bool IsLeaving(ClusterState state, OwnedVolume volume, NodeId node)
     {
@@ -129,6 +130,7 @@ internal static class FailoverProblems
         [
             .. users.Concat(displaced.Select(task => task.ServiceId)).Distinct().Select(state.Services.GetValueOrDefault).OfType<Service>()
                 .Where(service => service is { PendingDelete: false, Spec.Mode: { IsJob: false, IsGlobal: false } })
+                .Where(service => !StackLifetime.IsOfPreview(state, service.Spec.Labels))
                 .Select(service => service with { ServiceStatus = statuses.For(service) }),
         ];
     }

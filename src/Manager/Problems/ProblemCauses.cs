@@ -57,6 +57,8 @@ internal sealed class ProblemCauses
     /// <summary>A past problem is the effect only of a cause that began before it, and is not hidden by one that needs nobody.</summary>
     private static bool MayCause(ClusterProblem cause, ClusterProblem effect, Resources resource)
     {
+        if (cause.IsOfPreview && !effect.IsOfPreview)
+            return false;
         if (resource == Resources.Deploy)
             return !(effect.Since < cause.Since);
         if (!effect.IsPast || cause.IsPast)

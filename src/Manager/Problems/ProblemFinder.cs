@@ -110,6 +110,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             .. volumes.Evaluate(
                 state.Volumes, onChangedNodes.Concat(deadlines.ListOpen(state)), volume => deadlines.ListProblems(state, volume, now)),
             .. deploys.Evaluate(state.Deploys, [], deploy => DeployProblems.List(state, deploy, now)),
+            .. state.Lifetimes.Values.SelectMany(ExpiryProblems.List),
             .. Services.List(state, now, unknown),
             .. routes.Evaluate(state.RouteIndex.ByService, [], service => RouteProblems.List(state, service, now)),
         ];
@@ -137,7 +138,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
     private List<ClusterProblem> ListOpen(ClusterState state, DateTimeOffset now)
     {
         var open = new List<ClusterProblem>();
-        foreach (var problem in known.Values)
+        foreach (var problem in known.Values.Select(problem => ExpiryProblems.Mark(state, problem)))
         {
             if (state.ProblemRecords.GetValueOrDefault(problem.Key) is not { IsAcknowledged: true } record || !record.IsAbout(problem))
                 open.Add(Silenced(state, problem, now));

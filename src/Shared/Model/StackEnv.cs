@@ -22,10 +22,13 @@ public sealed record StackEnv
     /// </summary>
     public IReadOnlyDictionary<string, string>? Authors { get; init; }
 
+    /// <summary>Never in a response. True: no stack has run with these variables, so a new preview may take them.</summary>
+    public bool? IsUnused { get; init; }
+
     /// <summary>Only in a response: the inputs of the stack's present version. Null unless the cluster records inputs.</summary>
     public StackInputs? Inputs { get; init; }
 
-    /// <summary>Only in a response. Null unless the stack is a preview.</summary>
+    /// <summary>Only in a response. Null unless the stack is a preview that is deployed.</summary>
     public TimeSpan? ExpireAfter { get; init; }
 
     /// <summary>Only in a response: the time at which a preview is removed, unless it is deployed again.</summary>

@@ -117,6 +117,21 @@ public sealed record StackSummary
     /// <summary>Null unless the stack is a preview.</summary>
     public TimeSpan? ExpireAfter { get; init; }
 
-    /// <summary>The time at which a preview is removed, unless it is deployed again.</summary>
+    /// <summary>
+    /// The time at which a preview is removed, unless it is deployed again. Null during its removal, and after a restore of the cluster.
+    /// </summary>
     public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>Set while a preview is being removed with its data.</summary>
+    public PreviewRemoval? Removal { get; init; }
+}
+
+/// <summary>The state of a preview's removal.</summary>
+public sealed record PreviewRemoval
+{
+    /// <summary>The reason why it does not go on; null while it does.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>Only the data on nodes that are down is left.</summary>
+    public bool AwaitsNodes { get; init; }
 }

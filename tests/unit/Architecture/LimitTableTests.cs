@@ -29,6 +29,7 @@ public sealed partial class LimitTableTests
         ["FileManifest.MaxEntries", "FileManifest.MaxBytes"],
         ["StackDeployApi.MaxStackBytes"],
         ["StackEnv.MaxVariables", "StackEnv.MaxCharacters"],
+        ["StackLifetime.MaxExpireAfter"],
         ["ServiceEntry.TaskTimeout"],
         ["OneOffPermit.MaxCount", "OneOffRunner.Grace"],
         ["PayloadValidation.MaxSecretBytes"],

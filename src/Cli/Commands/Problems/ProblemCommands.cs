@@ -28,7 +28,7 @@ internal static class ProblemCommands
     {
         try
         {
-            return await client.GetAsync<ProblemOverview>(EngineClient.Query(Route, ("all", all ? "1" : null)), stop);
+            return await client.GetAsync<ProblemOverview>(EngineClient.Query(Route, (all ? "all" : "previews", "1")), stop);
         }
         catch (EngineException e) when (e.Status == 404)
         {
@@ -68,7 +68,7 @@ internal static class ProblemCommands
                 await output.WriteLineAsync($"  {DisplayText.Clean(line)}");
         }
 
-        if (list.Problems.Count == 0)
+        if (list.Problems.All(problem => problem.IsOfPreview))
             await output.WriteLineAsync($"Nothing needs a person.");
         if (list.Omitted > 0)
             await output.WriteLineAsync($"Notices and silenced problems: {list.Omitted}. See: orch problems --all");

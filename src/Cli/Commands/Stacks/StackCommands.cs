@@ -50,11 +50,10 @@ internal static class StackCommands
         {
             var filters = Flags.Filters(null, ("label", StackSpec.NamespaceLabel));
             var services = await call.ServicesAsync(filters, stop);
-            var found = services.Count == 0 || call.TableScreen(call.Get(format)) is null
-                ? null
-                : await ProblemCommands.ReadAsync(call.Client, all: false, stop);
+            var found = call.TableScreen(call.Get(format)) is null ? null : await ProblemCommands.ReadAsync(call.Client, all: false, stop);
             var stacks = found is null ? [] : await call.Client.GetAsync<IReadOnlyList<StackSummary>>("/orch/stacks", stop);
-            await call.WriteAsync(StackRow.Listing, StackRow.From(services, found?.Problems ?? [], stacks), call.Get(format));
+            var listing = stacks.Any(stack => stack.ExpireAfter is not null) ? StackRow.WithExpiry(call.Now) : StackRow.Listing;
+            await call.WriteAsync(listing, StackRow.From(services, found?.Problems ?? [], stacks), call.Get(format));
             await call.WarnAsync(call.Has(format) ? [] : StackStopCommands.DescribeStops(services));
             return 0;
         });

@@ -10,6 +10,8 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <summary><c>orch stack rm</c></summary>
 internal static class StackRemoveCommand
 {
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
     internal static Command Create(Shell shell)
     {
         var detach = new Option<bool>("--detach", "-d") { Description = "Do not wait for stack removal", DefaultValueFactory = _ => true };
@@ -60,6 +62,12 @@ internal static class StackRemoveCommand
     /// <summary>The data outlasts its stack, so the command also works after a plain removal, and after its own failure.</summary>
     private static async Task RemoveWithDataAsync(Invocation call, string name, bool isForced, CancellationToken stop)
     {
+        if (await FindPreviewAsync(call, name, stop) is not null)
+        {
+            await RemovePreviewAsync(call, name, isForced, stop);
+            return;
+        }
+
         var data = await StackData.ReadAsync(call, name, stop);
         var question = ControlCharacters.EscapeKeepingLines(string.Join('\n', data.Describe()));
         if (data.HasContent && !isForced && !await Confirmation.ConfirmAsync(call, question, stop))
@@ -79,6 +87,40 @@ internal static class StackRemoveCommand
 
         await data.DeleteAsync(stop);
     }
+
+    /// <summary>The leader deletes the data, as it does at the expiry, so the removal does not depend on this command's wait.</summary>
+    private static async Task RemovePreviewAsync(Invocation call, string name, bool isForced, CancellationToken stop)
+    {
+        var question = $"WARNING! This removes preview {ControlCharacters.Escape(name)}, and deletes its volumes and variables for good.";
+        if (!isForced && !await Confirmation.ConfirmAsync(call, question, stop))
+            throw new CommandException("nothing was changed. A script gives its consent with --force");
+        try
+        {
+            var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(name)}", ("preview", "1"));
+            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
+            await PlanText.WarnAsync(call, reply.Warnings);
+            await PrintAsync(call, reply.Changes, stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            await StackCommands.ReportMissingAsync(call, name, stop); // it has expired in the meantime
+            return;
+        }
+
+        PreviewRemoval? removal;
+        while ((removal = (await FindPreviewAsync(call, name, stop))?.Removal) is { Error: null })
+            await Task.Delay(PollInterval, call.Shell.Time, stop);
+        if (removal is null)
+            await call.Shell.Out.WriteLineAsync($"Removed preview {name} with its data");
+        else if (removal.AwaitsNodes)
+            await call.WarnAsync([$"WARNING: {removal.Error}"]);
+        else
+            throw new CommandException($"preview {name} is not completely removed: {removal.Error}. The cluster keeps trying");
+    }
+
+    private static async Task<StackSummary?> FindPreviewAsync(Invocation call, string name, CancellationToken stop) =>
+        (await call.Client.GetAsync<IReadOnlyList<StackSummary>>("/orch/stacks", stop))
+        .FirstOrDefault(stack => stack.Name == name && stack.ExpireAfter is not null);
 
     private static async Task PrintAsync(Invocation call, IEnumerable<StackChange> changes, CancellationToken stop)
     {

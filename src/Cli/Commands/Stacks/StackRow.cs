@@ -9,11 +9,21 @@ using Orchestrator.Shared.Model.Problems;
 namespace Orchestrator.Cli.Commands.Stacks;
 
 /// <summary>A row of <c>stack ls</c>. Scripts get Docker's two columns, and a terminal also gets the stack's state.</summary>
-/// <param name="Problems">Those that need a person, causes first.</param>
+/// <param name="Problems">Those that need a repair, causes first.</param>
 internal sealed record StackRow(string Name, IReadOnlyList<Service> Services, IReadOnlyList<ClusterProblem> Problems)
 {
     /// <summary>The state of the stack's newest deploy.</summary>
     internal DeployState? Deploy { get; init; }
+
+    /// <summary>Null unless the stack is a preview.</summary>
+    internal StackSummary? Preview { get; init; }
+
+    private (string Word, Severity Severity) ShownState => this switch
+    {
+        { Preview.Removal: not null } => ("removing", Severity.Faint),
+        { Services.Count: 0 } => ("removed", Severity.Faint),
+        _ => State,
+    };
 
     private (string Word, Severity Severity) State =>
         Problems.Any(p => !IsOfOldChange(p) && p.Type != ProblemTypes.AutoscalingBlocked) ? ("failing", Severity.Bad)
@@ -28,12 +38,16 @@ internal sealed record StackRow(string Name, IReadOnlyList<Service> Services, IR
 
     internal static IEnumerable<StackRow> From(
         IEnumerable<Service> services, IReadOnlyList<ClusterProblem> problems, IReadOnlyList<StackSummary> stacks) =>
-        services.GroupBy(s => s.Spec.Labels[StackSpec.NamespaceLabel], StringComparer.Ordinal)
-            .OrderBy(stack => stack.Key, StringComparer.Ordinal)
-            .Select(stack => new StackRow(stack.Key, [.. stack], [.. problems.Where(problem => problem.Stack == stack.Key)])
-            {
-                Deploy = stacks.FirstOrDefault(summary => summary.Name == stack.Key)?.DeployState,
-            });
+        ListRows(services.ToLookup(s => s.Spec.Labels[StackSpec.NamespaceLabel], StringComparer.Ordinal), problems, stacks);
+
+    /// <summary>Adds the column of the previews' deadlines for a terminal.</summary>
+    internal static Listing<StackRow> WithExpiry(DateTimeOffset now) => Listing with
+    {
+        Terminal = Listing.Terminal with
+        {
+            Extra = [.. Listing.Terminal.Extra.Take(2), new("Expires", "EXPIRES", s => s.Expiry(now)), .. Listing.Terminal.Extra.Skip(2)],
+        },
+    };
 
     internal static Listing<StackRow> Listing { get; } = new(
         [new("Name", "NAME", s => s.Name), new("Services", "SERVICES", s => $"{s.Services.Count}")], ["Name", "Services"])
@@ -43,12 +57,30 @@ internal sealed record StackRow(string Name, IReadOnlyList<Service> Services, IR
             Extra =
             [
                 new("Tasks", "TASKS", s => OverviewPlan.CountTasks(s.Services)),
-                new("State", "STATE", s => s.State.Word) { Severity = s => s.State.Severity },
+                new("State", "STATE", s => s.ShownState.Word) { Severity = s => s.ShownState.Severity },
                 new("Ports", "PORTS", s => CellFormat.IngressPorts(s.Services.SelectMany(service => service.Endpoint.Ports))),
                 new("Problem", "PROBLEM", s => s.Problem()),
             ],
             Optional = ["Ports"],
         },
+    };
+
+    /// <summary>A preview has a row until its data is gone.</summary>
+    private static IEnumerable<StackRow> ListRows(
+        ILookup<string, Service> services, IReadOnlyList<ClusterProblem> problems, IReadOnlyList<StackSummary> stacks) =>
+        services.Select(stack => stack.Key).Union(stacks.Where(stack => stack.ExpireAfter is not null).Select(stack => stack.Name))
+            .Order(StringComparer.Ordinal)
+            .Select(name => new StackRow(name, [.. services[name]], [.. problems.Where(problem => problem.Stack == name)])
+            {
+                Deploy = stacks.FirstOrDefault(summary => summary.Name == name)?.DeployState,
+                Preview = stacks.FirstOrDefault(summary => summary.Name == name && summary.ExpireAfter is not null),
+            });
+
+    private string Expiry(DateTimeOffset now) => Preview switch
+    {
+        null or { Removal: not null } => "",
+        { ExpiresAt: { } end } => end > now ? $"in {HumanDuration.Format(end - now).ToLowerInvariant()}" : "now",
+        _ => "suspended",
     };
 
     /// <summary>The change has failed, and the old version runs on.</summary>

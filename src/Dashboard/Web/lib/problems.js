@@ -2,9 +2,11 @@
 import { nodePath, routePath, servicePath, stackPath, volumePath } from './paths.js';
 import { capitalized } from './words.js';
 
-export const needsPerson = problem => problem.Severity !== 'notice' && !problem.SilencedUntil && !problem.CausedBy;
+const isQuiet = problem => problem.SilencedUntil || problem.CausedBy || problem.IsOfPreview;
 
-const rankOf = problem => problem.SilencedUntil || problem.CausedBy ? 3 : { critical: 0, warning: 1 }[problem.Severity] ?? 2;
+export const needsPerson = problem => problem.Severity !== 'notice' && !isQuiet(problem);
+
+const rankOf = problem => isQuiet(problem) ? 3 : { critical: 0, warning: 1 }[problem.Severity] ?? 2;
 
 /** The most harmful first. The sort is stable, so among equals the manager's order stays: a cause before its effects. */
 export const byHarm = problems => [...problems].sort((a, b) => rankOf(a) - rankOf(b));

@@ -15,6 +15,7 @@ import { count } from '../lib/words.js';
 import { addresses } from '../parts/addresses.js';
 import { followDeploys } from '../parts/deploys.js';
 import { ask } from '../parts/dialog.js';
+import { expiry, followPreviews } from '../parts/expiry.js';
 import { followHistory } from '../parts/history.js';
 import { button, dotted, head, tabs } from '../parts/layout.js';
 import { log } from '../parts/log.js';
@@ -36,20 +37,23 @@ export function open(view) {
     const [usage, deploys, file] = [followUsage(view), followDeploys(view, name), stackFile(view, name)];
     const [versions, variables] = [followVersions(view, 'stack', name, deploys), followVariables(view, name)];
     const history = followHistory(view, () => ({ service: stacks().get(name)?.map(service => service.Spec.Name).sort() }));
+    const previewOf = followPreviews(view);
     const hasVolumes = () => status.volumes.value?.some(row => stackOf(row.Volume.Options?.Labels) === name);
     const mounts = followMounts(view, name, () => stacks().has(name) ? view.query.get('show') === 'mounts' : hasVolumes());
     view.show(() => {
-        const services = stacks().get(name);
+        const [services, lifetime] = [stacks().get(name), expiry(previewOf(name))];
         if (!services)
             return waiting() ?? [
-                head({ parents, title: name, about: 'This stack has no services. It may have been removed.' }), hasVolumes() && mounts(),
+                head({ parents, title: name, about: dotted('This stack has no services. It may have been removed.', lifetime) }),
+                hasVolumes() && mounts(),
             ];
         const stateOf = serviceStates();
         const [running, wanted] = replicasOf(services);
         return [
             head({
                 parents, title: name, state: stackState(services.map(stateOf)),
-                about: dotted(count(services.length, 'service'), `${running} of ${count(wanted, 'task')} running`, addresses(services)),
+                about: dotted(
+                    count(services.length, 'service'), `${running} of ${count(wanted, 'task')} running`, addresses(services), lifetime),
                 actions: !mayDeploy(name) ? [] : [
                     h('a.button', { href: stackPath(name, 'file') }, 'Edit and deploy'), button('Roll back', () => rollBackStack(name)),
                     button('Remove', () => removeStack(name, services), 'risky'),

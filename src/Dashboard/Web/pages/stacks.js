@@ -6,7 +6,8 @@ import { serviceStates } from '../lib/status.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { addresses } from '../parts/addresses.js';
-import { head, stackLink, tag } from '../parts/layout.js';
+import { expiry, followPreviews } from '../parts/expiry.js';
+import { dotted, head, stackLink, tag } from '../parts/layout.js';
 import { table } from '../parts/table.js';
 import { replicas } from '../parts/tile.js';
 import { time } from '../parts/time.js';
@@ -17,16 +18,25 @@ export const title = 'Stacks';
 const updatedAt = ({ services }) => services.map(service => service.UpdatedAt).sort().at(-1);
 
 const columns = [
-    { name: 'Stack', by: row => row.name, show: row => [stackLink(row.name), h('small', count(row.services.length, 'service'))] },
+    {
+        name: 'Stack', by: row => row.name,
+        show: row => [stackLink(row.name), h('small', dotted(count(row.services.length, 'service'), expiry(row.preview)))],
+    },
     { name: 'State', by: row => rankOf(row.state), show: row => tag(row.state) },
     { name: 'Tasks', by: row => -replicasOf(row.services)[0], show: row => replicas(row.services) },
     { name: 'Addresses', show: row => addresses(row.services) },
     { name: 'Updated', by: row => -Date.parse(updatedAt(row)), show: row => time(updatedAt(row)) },
 ];
 
-export const open = view => view.show(() => {
+export function open(view) {
+    const previewOf = followPreviews(view);
+    view.show(() => list(previewOf));
+}
+
+function list(previewOf) {
     const stateOf = serviceStates();
-    const rows = [...stacks()].map(([name, services]) => ({ name, services, state: stackState(services.map(stateOf)) }));
+    const rows = [...stacks()]
+        .map(([name, services]) => ({ name, services, state: stackState(services.map(stateOf)), preview: previewOf(name) }));
     return waiting() ?? [
         head({
             title, about: `${count(rows.length, 'stack')}. A stack is a set of services that one file describes.`,
@@ -35,4 +45,4 @@ export const open = view => view.show(() => {
         table('stacks', rows, columns,
             { key: row => row.name, label: 'Stacks', empty: 'There are no stacks yet. Deploy one from a Compose file.' }),
     ];
-});
+}

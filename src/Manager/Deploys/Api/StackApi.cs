@@ -35,8 +35,8 @@ internal sealed class StackApi(ClusterAccess access)
         var networks = state.Networks.Values.Select(n => Stack(n.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
         var secrets = state.Secrets.Values.Select(s => Stack(s.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
         var configs = state.Configs.Values.Select(c => Stack(c.Spec.Labels)).OfType<string>().CountBy(n => n).ToDictionary();
-        return [.. services.Keys.Union(networks.Keys).Union(secrets.Keys).Union(configs.Keys).Order(StringComparer.Ordinal)
-            .Select(name => new StackSummary
+        return [.. services.Keys.Union(networks.Keys).Union(secrets.Keys).Union(configs.Keys).Union(state.Lifetimes.Keys)
+            .Order(StringComparer.Ordinal).Select(name => new StackSummary
         {
             Name = name,
             Services = services.GetValueOrDefault(name),
@@ -45,7 +45,8 @@ internal sealed class StackApi(ClusterAccess access)
             Configs = configs.GetValueOrDefault(name),
             DeployState = state.Deploys.GetValueOrDefault(name)?.Status.State,
             ExpireAfter = state.Lifetimes.GetValueOrDefault(name)?.ExpireAfter,
-            ExpiresAt = state.Lifetimes.GetValueOrDefault(name)?.ExpiresAt,
+            ExpiresAt = state.Lifetimes.GetValueOrDefault(name)?.Deadline,
+            Removal = state.Lifetimes.GetValueOrDefault(name)?.Removal?.Status,
         })];
     }
 
@@ -83,6 +84,8 @@ internal sealed class StackApi(ClusterAccess access)
             : null;
     }
 
+    private static string DescribeShared(string volume) => $"Volume {volume} stays, because a service of another stack has mounted it.";
+
     private static string? Stack(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 
     private static IEnumerable<Service> ServicesOf(ClusterState state, string name) => state.ServiceIndex.InStack(name);
@@ -109,7 +112,11 @@ internal sealed class StackApi(ClusterAccess access)
     private async Task RemoveAsync(ApiRequest request)
     {
         var (state, remove) = (access.State, new RemoveStack(Name(request)) { At = access.Now, UserId = request.User?.User.Id });
-        if (!state.Deploys.ContainsKey(remove.Name))
+        if (request.Flag("preview"))
+            remove = StackLifetime.IsPreview(state, remove.Name)
+                ? remove with { RemovesPreview = true }
+                : throw new ApiException(404, $"stack {remove.Name} is no preview");
+        else if (!state.Deploys.ContainsKey(remove.Name))
             _ = Inspect(state, remove.Name); // 404 without the stack
         if (ClusterCapabilities.StackRemoval.IsAvailable(state.NodeIndex.Outdated.Values))
         {
@@ -117,7 +124,9 @@ internal sealed class StackApi(ClusterAccess access)
             var planned = new PlannedRequest(access, request, remove with { At = access.Now });
             var reply = await planned.ProposeStackAsync();
             // With "volumes", the client goes on to delete what the notices would call kept.
-            var own = request.Flag("volumes") ? reply.Warnings.Except(planned.Plan.Notices) : reply.Warnings;
+            var own = request.Flag("volumes") || remove.RemovesPreview ? reply.Warnings.Except(planned.Plan.Notices) : reply.Warnings;
+            if (remove.RemovesPreview)
+                own = own.Concat(state.Lifetimes[remove.Name].SharedVolumes.Select(DescribeShared));
             await request.ReplyAsync(reply with { Warnings = [.. warnings, .. own] });
             return;
         }

@@ -40,8 +40,9 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         if (await new PullLogins(request).PullAsync(access, planned, deploy.Spec.Services, warnings))
             planned = new(access, request, deploy = deploy with { At = access.Now }) { Mounts = mounts };
         var present = planned.Before.Deploys.GetValueOrDefault(deploy.Name)?.Status;
+        var isPreview = StackLifetime.IsPreview(planned.Before, deploy.Name);
         var reply = Unchanging(planned, deploy) is { } same
-            ? await RepeatAsync(request, deploy with { Effects = planned.ListEffects() }, planned.Complete(same))
+            ? await RepeatAsync(request, deploy with { Effects = planned.ListEffects() }, planned.Complete(same), isPreview)
             : await adoption.ProposeAsync(planned, request.Stop);
         var follows = access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
             && (own.Id, overtaken.Id) == (reply.DeployId, present?.Id);
@@ -57,10 +58,14 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         await request.ReplyAsync(reply with { Warnings = [.. warnings, .. reply.Warnings] });
     }
 
-    private async Task<StackReply> RepeatAsync(ApiRequest request, DeployStack deploy, StackReply reply)
+    private async Task<StackReply> RepeatAsync(ApiRequest request, DeployStack deploy, StackReply reply, bool isPreview)
     {
-        if (deploy.Waited is { } waited && ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values))
-            await access.ProposeAsync(new RepeatDeploy(deploy.Name, waited) { At = deploy.At, Effects = deploy.Effects }, request);
+        var repeat = new RepeatDeploy(deploy.Name, deploy.Waited ?? TimeSpan.Zero)
+        {
+            At = deploy.At, Effects = deploy.Effects, RenewsPreview = isPreview, ExpireAfter = deploy.Spec.ExpireAfter,
+        };
+        if (isPreview || (deploy.Waited is not null && ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values)))
+            await access.ProposeAsync(repeat, request);
         return reply;
     }
 
@@ -127,6 +132,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
             UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, spec, spec.Paths?.ImpliedDependencies ?? []),
         };
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
+        await LeftoverCheck.RequireNoneAsync(access, deploy, request.Stop);
         var state = access.State;
         if (request.Deployer is { } deployer)
             deploy = new DeployerSpecPlan(state, deployer.Spec, warnings).Adjust(deploy);

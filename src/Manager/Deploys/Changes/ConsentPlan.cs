@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
@@ -81,7 +82,7 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
             Keys = ListKeys(), Events = events,
             Alerts =
             [
-                .. events.Where(loss => ProblemFinder.Silenced(state, loss, command.At).NeedsPerson)
+                .. events.Where(loss => ProblemFinder.Silenced(state, ExpiryProblems.Mark(state, loss), command.At).NeedsPerson)
                     .Select(loss => AlertText.From(loss, command.At) with { IsEvent = true }),
             ],
             Copies =

@@ -52,6 +52,7 @@ internal static class StackNotices
             (false, true) => "stored variables",
             _ => null,
         };
-        return kept is null ? [] : [$"the stack's {kept} stay. To delete them: orch stack rm --volumes {ShellQuoting.Quote(stack)}"];
+        var until = StackLifetime.IsPreview(state, stack) ? " until the preview expires" : "";
+        return kept is null ? [] : [$"the stack's {kept} stay{until}. To delete them: orch stack rm --volumes {ShellQuoting.Quote(stack)}"];
     }
 }

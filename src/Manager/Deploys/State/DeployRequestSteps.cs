@@ -63,6 +63,7 @@ internal static class DeployRequestSteps
 
     internal static void Repeat(Draft draft, RepeatDeploy command)
     {
+        LifetimeSteps.Repeat(draft, command);
         if (draft.State.Deploys.GetValueOrDefault(command.Stack) is { } deploy && deploy.RequestedAt < draft.At - command.Waited)
             DeploySteps.Put(draft, deploy with { RequestedAt = draft.At - command.Waited });
     }

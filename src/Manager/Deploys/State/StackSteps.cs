@@ -64,6 +64,8 @@ internal static class StackSteps
     internal static StackReply Remove(Draft draft, RemoveStack command)
     {
         var before = draft.State;
+        if (command.RemovesPreview)
+            ExpirySteps.Request(draft, command.Name);
         var changes = Prune(draft, command.Name, []).ToList();
         draft.Remove(StoredKinds.Deploys, command.Name);
         draft.Remove(StoredKinds.Maintenances, command.Name);

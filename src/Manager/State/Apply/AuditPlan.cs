@@ -25,6 +25,8 @@ internal static class AuditPlan
             SetStackStopped set => set.IsStopped ? "stop" : "start",
             _ => null,
         };
+        if (command is AdvanceRemoval)
+            changes = changes.Where(change => change.Before is not ProblemRecord);
         var actions = changes.Select(Describe).OfType<ClientAction>().Select(one => one with { Action = verb ?? one.Action }).ToList();
         if (isCurrent && actions.Count > MaxOfType)
             actions = [.. actions.GroupBy(one => $"{one.Type} {one.Action}", StringComparer.Ordinal).SelectMany(same => Merge([.. same]))];
@@ -49,6 +51,7 @@ internal static class AuditPlan
     {
         DeployStack deploy => new("stack", "deploy", deploy.Name, deploy.Name),
         RestoreStack restore => new("stack", "rollback", restore.Name, restore.Name),
+        RemoveStack { RemovesPreview: true } remove => new("stack", "remove", remove.Name, remove.Name),
         PutManifest put => new(
             "registry-image", "push", put.Manifest.Digest, put.Tags.Count > 0 ? $"{put.Repository}:{put.Tags[0]}" : put.Repository),
         _ => null,
@@ -68,6 +71,7 @@ internal static class AuditPlan
         RegistryChange a => new(a.Type, Action(change), a.Id, a.Name),
         RebalanceRun r => new("swarm", change.Before is RebalanceRun { IsActive: true } ? "rebalance-cancel" : "rebalance", r.Id, ""),
         VolumeAction v => new("volume", v.Action, v.Name, v.Name),
+        ExpiryEvent e => new("stack", e.Action, e.Stack, e.Stack),
         ClientAction a => a,
         ClusterUser u => new("user", Action(change), u.Id, u.Spec.Name),
         ProblemRecord { IsAcknowledged: false, Problem: { } loss } => new("problem", "create", loss.Key, loss.Subject),

@@ -76,6 +76,7 @@ internal static class CommandApplier
         DeployLock.RefuseUpdates(draft, state, command);
         if (draft.Refused is null)
             MigrationSteps.Record(draft, state, command);
+        LifetimeSteps.Record(draft, state, command);
         RouteSteps.RefuseConflicts(draft, state, command);
         UserSteps.RefuseDenied(draft, state, command);
         var refused = draft.Refused is not null;
@@ -214,6 +215,8 @@ internal static class CommandApplier
             case AdvanceDeploy advance: DeploySteps.Advance(draft, advance); break;
             case JudgeRelease judge: StackHistorySteps.SetVerdict(draft, judge); break;
             case RepeatDeploy repeat: DeployRequestSteps.Repeat(draft, repeat); break;
+            case ExpireStack expire: ExpirySteps.Expire(draft, expire); break;
+            case AdvanceRemoval advance: ExpirySteps.Advance(draft, advance); break;
             case StopMigration stop: MigrationRunSteps.Stop(draft, stop); break;
             case RepeatMigration repeat: MigrationRunSteps.Repeat(draft, repeat); break;
             case SetStackStopped set: return StackStopSteps.Set(draft, set);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
@@ -180,6 +181,8 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     internal void RecordChange(VolumeAction act) => changes.Add(act, act, act);
 
     internal void RecordChange(ClientAction act) => changes.Add(act, act, act);
+
+    internal void RecordChange(ExpiryEvent happened) => changes.Add(happened, happened, happened);
 
     internal void RecordChange(CertificateEvent happened) => changes.Add(happened, happened, happened);
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
@@ -158,6 +159,7 @@ internal static class NodeSteps
         // The state may be old, and tasks may have written since.
         foreach (var volume in draft.State.Volumes.Values.Where(volume => volume.IsUnwritten))
             VolumeSteps.Put(draft, volume with { Status = volume.Status with { IsWritten = null } });
+        LifetimeSteps.Suspend(draft);
 
         foreach (var node in draft.NodeIndex.Managers.Values)
         {

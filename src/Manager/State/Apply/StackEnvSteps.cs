@@ -31,11 +31,19 @@ internal static class StackEnvSteps
         var authors = ListAuthors(draft, command);
         if (authors?.Count > 2 * StackEnv.MaxVariables)
             draft.Refuse(RefusalKind.Invalid, $"deployers have set and removed more than {2 * StackEnv.MaxVariables} variables of stack {stack}");
+        var next = new StackEnv { Stack = stack, Env = [.. variables.Values], Authors = authors, IsUnused = FindUnused(draft, stack) };
         if (variables.Count == 0 && authors is null)
             draft.Remove(StoredKinds.StackEnvs, stack);
         else
-            draft.Put(StoredKinds.StackEnvs, new StackEnv { Stack = stack, Env = [.. variables.Values], Authors = authors });
+            draft.Put(StoredKinds.StackEnvs, next);
         draft.RecordChange(new ClientAction("stack", command.Change.Set.Count > 0 ? "env-set" : "env-remove", stack, stack));
+    }
+
+    private static bool? FindUnused(Draft draft, string stack)
+    {
+        if (draft.State.StackEnvs.GetValueOrDefault(stack) is { Env.Count: > 0 } stored)
+            return stored.IsUnused;
+        return draft.Has(ClusterCapabilities.Previews) && !draft.ServiceIndex.InStack(stack).Any() ? true : null;
     }
 
     /// <summary>A removal has an author too: the file then takes a default in place of an admin's value.</summary>

@@ -39,6 +39,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RepeatMigration), "migration-repeat")]
 [JsonDerivedType(typeof(SetStackStopped), "stack-stopped-set")]
 [JsonDerivedType(typeof(RemoveStack), "stack-remove")]
+[JsonDerivedType(typeof(ExpireStack), "stack-expire")]
+[JsonDerivedType(typeof(AdvanceRemoval), "stack-removal-advance")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
 [JsonDerivedType(typeof(ChangeStackEnv), "stack-env-change")]
 [JsonDerivedType(typeof(SetMaintenance), "stack-maintenance-set")]
@@ -254,7 +256,11 @@ public sealed record UpdateConfigLabels(string Id, ulong Version, ConfigSpec Spe
 internal sealed record RemoveConfig(string Id) : Command;
 
 /// <summary>Removes a stack's services, secrets, configs and networks in one step.</summary>
-internal sealed record RemoveStack(string Name) : Command;
+internal sealed record RemoveStack(string Name) : Command
+{
+    /// <summary>Also begins the removal of the stack's data. Refused unless the stack is a preview.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RemovesPreview { get; init; }
+}
 
 /// <summary>
 /// Begins the deploy of a whole stack. There is an id for each of the spec's objects, in their order; an object that exists keeps its own.

@@ -212,8 +212,10 @@ internal static class Preflight
             problems.AddRange(ClusterCapabilities.Deploys.Check(state.NodeIndex.Outdated.Values, "OnFailure"));
         if (deploy.Spec.IsProtected is not null)
             problems.AddRange(ClusterCapabilities.ChangePlans.Check(state.NodeIndex.Outdated.Values, "IsProtected"));
+        if (deploy.Spec.ExpireAfter < StackLifetime.MinExpireAfter || deploy.Spec.ExpireAfter > StackLifetime.MaxExpireAfter)
+            problems.Add(new("", $"a preview's lifetime must be from 1 second to {StackLifetime.MaxExpireAfter.Days} days"));
         if (deploy.Spec.ExpireAfter is not null)
-            problems.AddRange(ClusterCapabilities.Previews.Check(state.NodeIndex.Outdated.Values, "ExpireAfter"));
+            problems.AddRange(ClusterCapabilities.Previews.Check(state.NodeIndex.Outdated.Values));
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));

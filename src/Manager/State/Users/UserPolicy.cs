@@ -33,6 +33,8 @@ internal static class UserPolicy
         var stack = command switch { DeployStack deploy => deploy.Name, RestoreStack restore => restore.Name, _ => null };
         if (stack is not null && !user.HasStack(stack))
             return [new("", $"user {user.Name} may not use stack {stack}")];
+        if (command is RemoveStack { RemovesPreview: true } removal && !user.HasStack(removal.Name))
+            return [new("", $"user {user.Name} may not use stack {removal.Name}")];
         var isInApply = !RightsFence.IsInForce(command.Rules);
         var scope = new DeployerScope(before, user with { GetsReleasedTexts = isInApply })
         {

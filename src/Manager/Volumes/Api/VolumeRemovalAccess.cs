@@ -1,8 +1,10 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager.Volumes.Api;
 
@@ -25,6 +27,39 @@ public sealed class VolumeRemovalAccess(ISwarmNode node, TimeProvider time)
 
     /// <summary>Whether the volume's node has reported that it does not have the data.</summary>
     public bool HasLostData(string volume) => access.State.Volumes.GetValueOrDefault(volume) is { HasLostData: true };
+
+    /// <summary>
+    /// Deletes a volume or a copy for a deployer, on every node that has it. The data of an ordinary stack may be all that a team has, so
+    /// only that of the deployer's previews can be meant.
+    /// </summary>
+    /// <exception cref="ApiException">403 for any other name, and 409 while the volume is in use.</exception>
+    public async Task RemoveOfPreviewAsync(string name, ApiRequest request)
+    {
+        await access.FreshAsync(request.Stop);
+        var (state, user) = (access.State, request.Deployer!.Spec);
+        var previews = state.Lifetimes.Values.Where(one => user.HasStack(one.Stack)).Select(one => new ExpiringVolumes(one)).ToList();
+        var lists = previews.Count > 0 && access.Manager.NodeVolumes is { } nodes
+            ? await nodes.ListAsync(state, [.. state.Nodes.Values], request.Stop)
+            : [];
+        var holders = lists.Where(list => list.Usage?.Volumes.Any(IsMeant) == true).Select(list => state.Nodes[list.NodeId]).ToList();
+        if (holders.Count == 0)
+        {
+            throw previews.Exists(preview => preview.HasName(name))
+                ? new ApiException(404, $"get {name}: no node that responds has such a volume")
+                : new ApiException(403, $"volume {name} is not of a preview of user {user.Name}: only an admin can delete it");
+        }
+
+        if (holders.SelectMany(holder => MountedVolumeNames.ListUses(state, holder.Id, [name])).FirstOrDefault().Service is { } service)
+            throw new ApiException(409, $"remove {name}: volume is in use by service {service.Spec.Name}");
+        request.BeginChange();
+        foreach (var holder in holders)
+        {
+            if (await access.Manager.NodeVolumes!.RemoveAsync(state, holder, name, request.Stop) is { } error)
+                throw new ApiException(409, $"on node {VolumeReasons.Hostname(state, holder.Id)}: {error}");
+        }
+
+        bool IsMeant(Volume volume) => volume.Name == name && previews.Exists(preview => preview.Includes(volume));
+    }
 
     /// <summary>Ends the record of a volume whose node was removed, or has lost the data.</summary>
     public Task ForgetAsync(string volume, ApiRequest request) =>

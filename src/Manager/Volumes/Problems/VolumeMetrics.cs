@@ -1,17 +1,19 @@
 using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Problems;
 
-/// <summary>Writes the metrics of the owned volumes. A volume has no sample for a value that it lacks.</summary>
+/// <summary>Writes the metrics of the owned volumes. A volume has no sample for a value that it lacks, and a preview's has none.</summary>
 internal static class VolumeMetrics
 {
     internal static void Write(MetricList to, ProblemReport report)
     {
         var (state, now) = (report.State, report.At);
-        if (state.Volumes.Count == 0)
+        var volumes = state.Volumes.Values.Where(volume => !StackLifetime.IsOfPreview(state, volume.Options?.Labels)).ToList();
+        if (volumes.Count == 0)
             return;
         var problems = report.Problems.Where(problem => problem.Kind == ProblemSubject.Volume).ToLookup(problem => problem.Subject);
         Add("size_bytes", "The size of a volume, as its node last reported it", v => v.Status.SizeBytes);
@@ -28,7 +30,7 @@ internal static class VolumeMetrics
             v => v.Status.Verification?.SnapshotTime?.ToUnixTimeSeconds());
 
         void Add(string name, string help, Func<OwnedVolume, double?> read) => to.Gauges($"orch_volume_{name}", help, "volume",
-            state.Volumes.Values.Select(v => (v.Name, Value: read(v))).Where(s => s.Value is not null)
+            volumes.Select(v => (v.Name, Value: read(v))).Where(s => s.Value is not null)
                 .Select(s => (s.Name, s.Value!.Value)));
     }
 

@@ -43,6 +43,11 @@ internal static class NameTemplates
     internal static bool Covers(string a, string b) =>
         Numbers(a).Zip(Numbers(b), (x, y) => x == y || x.Contains(Varying, StringComparison.Ordinal)).All(isSame => isSame);
 
+    /// <summary>Whether the name is the expanded one, or begins with the text before its first placeholder.</summary>
+    internal static bool MayYield(string expanded, string name) => expanded.IndexOf(Varying, StringComparison.Ordinal) is >= 0 and var at
+        ? name.StartsWith(expanded[..at], StringComparison.Ordinal)
+        : name == expanded;
+
     private static string[] Numbers(string name) => string.Concat(name.Select(c => char.IsAsciiDigit(c) || c == Varying ? c : ' '))
         .Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

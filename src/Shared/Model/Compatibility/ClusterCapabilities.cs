@@ -137,7 +137,11 @@ public static partial class ClusterCapabilities
     /// <summary>An older manager would drop the lifetime, and keep the stack for good.</summary>
     public static ClusterCapability Previews { get; } = Add(new("a stack that expires", Release14, Managers)
     {
-        StoredProperties = ["Spec.ExpireAfter", "snapshot.StackLifetime", "StackEnv.ExpireAfter", "StackEnv.ExpiresAt"],
+        StoredProperties =
+        [
+            "(kind=stack-expire)", "(kind=stack-removal-advance)", "snapshot.StackLifetime", "ExpireAfter", "StackEnv.ExpiresAt",
+            "StackEnv.IsUnused", "RenewsPreview", "RemovesPreview", "IsOfPreview",
+        ],
     });
 
     /// <summary>A node of an older release reports no measurement, and is taken to have memory for every task.</summary>

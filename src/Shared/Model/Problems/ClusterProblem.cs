@@ -42,6 +42,9 @@ public sealed record ClusterProblem
 
     public DateTimeOffset? SilencedUntil { get; init; }
 
+    /// <summary>Its stack is a preview, so it wakes nobody, whatever its severity.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsOfPreview { get; init; }
+
     /// <summary>The key of the problem that has caused this one. That one is listed and announced for both. Never stored.</summary>
     public string? CausedBy { get; init; }
 
@@ -65,13 +68,17 @@ public sealed record ClusterProblem
     /// <summary>Those of the <see cref="Remedies"/> that give data up. Null instead of an empty list.</summary>
     public IReadOnlyList<string>? DestructiveRemedies { get; init; }
 
-    [JsonIgnore] public bool NeedsPerson => Severity != ProblemSeverity.Notice && SilencedUntil is null && CausedBy is null;
+    /// <summary>It is neither a notice, nor silenced, nor an effect.</summary>
+    [JsonIgnore] public bool NeedsRepair => Severity != ProblemSeverity.Notice && SilencedUntil is null && CausedBy is null;
+
+    [JsonIgnore] public bool NeedsPerson => NeedsRepair && !IsOfPreview;
 
     /// <summary>Its severity, or the reason why that does not count.</summary>
     [JsonIgnore] public string SeverityWord => this switch
     {
         { SilencedUntil: not null } => "silenced",
         { CausedBy: not null } => "effect",
+        { IsOfPreview: true, NeedsRepair: true } => "preview",
         _ => Severity.ToWireName(),
     };
 

@@ -162,6 +162,17 @@ public static partial class ProblemTypes
         Breaks = Resources.Deploy,
     });
 
+    public static ProblemType PreviewRemovalStuck { get; } = Add(new(Warning, "preview {name} is not completely removed", "{error}")
+    {
+        Advice = "[down?bring the node back, or remove it from the cluster][down!remove the cause], and the removal goes on by itself",
+    });
+
+    public static ProblemType PreviewSuspended { get; } = Add(new(
+        Warning, "preview {name} does not expire", "the cluster has gone on from an earlier state, so its data may be another stack's")
+    {
+        Advice = "deploy it again with --expire, or remove it with --volumes",
+    });
+
     public static ProblemType UpdateRolledBack { get; } = Add(new(
         Warning, "the update of service {name} has failed", "it was rolled back: {error}")
     {

@@ -15,6 +15,7 @@ internal sealed class EventApi(EngineDependencies parts)
     {
         "service" => deployer.OwnsService(message.Actor.Id),
         "container" => deployer.OwnsService(message.Actor.Attributes.GetValueOrDefault(TaskLabels.ServiceId, "")),
+        "stack" => deployer.Spec.HasStack(message.Actor.Id),
         _ => false,
     };
 

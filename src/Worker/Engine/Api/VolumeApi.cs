@@ -21,7 +21,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
         router.Map("POST", "/volumes/create", Permission.Admin, CreateAsync);
         router.Map("POST", "/volumes/prune", Permission.Admin, PruneAsync);
         router.Map("GET", "/volumes/{name}", Permission.ReadStack, InspectAsync);
-        router.Map("DELETE", "/volumes/{name}", Permission.Admin, RemoveAsync);
+        router.Map("DELETE", "/volumes/{name}", Permission.Deploy, RemoveAsync);
         router.Map("PUT", "/volumes/{name}", Permission.Admin, UpdateAsync);
     }
 
@@ -96,8 +96,11 @@ internal sealed class VolumeApi(EngineDependencies parts)
         await request.ReplyAsync(volume is not null && IsVisible(request, volume) ? volume : throw VolumeException.NotFound(name));
     }
 
+    /// <summary>The daemon serves deployers before this, because only the cluster knows which volumes are theirs.</summary>
     private async Task RemoveAsync(ApiRequest request)
     {
+        if (request.Deployer is not null)
+            throw new ApiException(403, $"only an admin can delete volume {request.Argument("name")}");
         if (parts.Volumes.InternalCopies.Find(request.Argument("name")) is { } copy)
             await parts.Volumes.InternalCopies.RemoveAsync(copy);
         else

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
@@ -70,6 +71,14 @@ internal static class Faults
             scene.Obey();
             scene.Do(new SetFailingRequests(Web, new(scene.Scene.Now, 100, null)) { At = scene.Scene.Now });
             return () => scene.Do(new SetFailingRequests(Web, null) { At = scene.Scene.Now });
+        }),
+        ["a preview that cannot be removed"] = new(["PreviewRemovalStuck pr"], null, scene =>
+        {
+            scene.Do(new DeployStack("pr", new() { ExpireAfter = TimeSpan.FromHours(1) }, [], []) { At = scene.Scene.Now });
+            scene.Do(new RemoveStack("pr") { At = scene.Scene.Now, RemovesPreview = true });
+            var step = new AdvanceRemoval("pr", scene.Scene.State.Lifetimes["pr"].Revision) { At = scene.Scene.Now };
+            scene.Do(step with { Status = new() { Error = "on node host-2: volume is in use" } });
+            return () => scene.Do(step with { NodesAreEmpty = true });
         }),
         ["a lost node"] = new(["NodeDown host-3"], null, scene =>
         {
