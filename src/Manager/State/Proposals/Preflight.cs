@@ -94,12 +94,13 @@ internal static class Preflight
             problems =
             [
                 .. RouteCertificateChecks.Check(state, command), .. ProxySettingChecks.CheckSecrets(state, command),
-                .. OwnPortChecks.Check(state, command),
+                .. OwnPortChecks.Check(state, command), .. PreviewAdmission.Check(state, command),
             ];
         }
 
         if (problems.Count == 0)
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
+        problems = [.. PreviewAdmission.Explain(state, command), .. problems];
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal;
         return new(also?.Kind == RefusalKind.Denied ? RefusalKind.Denied : RefusalKind.Invalid, [.. problems, .. also?.Problems ?? []]);
     }

@@ -30,6 +30,11 @@ public sealed class TraefikLabels
     public static IReadOnlyList<TraefikSection> MiddlewaresOf(ServiceSpec spec) =>
         AreUsedBy(spec) ? [.. Read(spec).Sections("middlewares").Where(section => section.Name[0] != TraefikV1Labels.Mark)] : [];
 
+    /// <summary>The label of each router's rule with each host name in it, served or not. A rule without one has <c>*</c>.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> ListHosts(ServiceSpec spec) =>
+        (AreUsedBy(spec) ? Read(spec).Sections("routers") : []).Select(router => router.Find("rule")).OfType<TraefikLabel>()
+            .SelectMany(rule => TraefikRule.Parse(rule.Value, isExtended: true).Select(one => KeyValuePair.Create(rule.Key, one.Host)));
+
     /// <summary>Traefik reads a service's labels in a swarm, and a container's on one host. Here both count, the service's first.</summary>
     internal static TraefikLabels Read(ServiceSpec spec)
     {
