@@ -18,6 +18,12 @@ internal sealed record ComposeFile
 
     public bool IsProtected { get; init; }
 
+    /// <summary>Null unless the file was read as a preview.</summary>
+    public TimeSpan? ExpireAfter { get; init; }
+
+    /// <summary>Each says how the preview differs from what the file states.</summary>
+    public IReadOnlyList<string> PreviewChanges { get; init; } = [];
+
     /// <summary>The file has <c>x-orch: {images: pinned}</c>.</summary>
     public bool PinsImages { get; init; }
 

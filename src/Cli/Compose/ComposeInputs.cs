@@ -28,6 +28,9 @@ internal sealed record ComposeInputs
     /// <summary>Null if the files are not read for a deploy.</summary>
     public DeployedStack? Deployed { get; init; }
 
+    /// <summary>The lifetime of <see cref="Deployed"/>, if the files are read as a preview.</summary>
+    public TimeSpan? ExpireAfter { get; init; }
+
     /// <summary>The name of the stack, if the files are not read for a deploy.</summary>
     public string? Name { get; init; }
 

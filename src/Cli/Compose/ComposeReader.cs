@@ -3,6 +3,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Loading;
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing;
+using Orchestrator.Cli.Compose.Previews;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -108,13 +109,17 @@ internal static class ComposeReader
         var problems = new ProblemList();
         var file = Load(inputs, project, problems, (source, context) =>
         {
-            source = BoundVolumes.Apply(source, problems, context.Budget);
-            var read = new ComposeFileParser(context).Read(MountExpansion.Apply(source, problems, context.Budget));
+            source = MountExpansion.Apply(BoundVolumes.Apply(source, problems, context.Budget), problems, context.Budget);
+            var preview = inputs is { ExpireAfter: { } lifetime, Deployed: { } stack } ? new PreviewPlan(new(stack.Name), lifetime) : null;
+            var read = new ComposeFileParser(context).Read(preview?.RemoveSettings(source) ?? source);
+            read = preview?.Plan(read) ?? read;
             if (inputs.SkipsChecks)
                 return SpecChecks.WithDeclared(read);
             VolumeChecks.Check(read, problems);
             RouteFileChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
+            if (preview is not null)
+                PreviewChecks.Check(read, inputs.Deployed!.Name, problems);
             return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)) };
         });
         return new ComposeResult(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings);

@@ -73,6 +73,9 @@ public sealed record StackReply
 
     /// <summary>The version to which a rollback goes. Only in a response.</summary>
     public int? RestoredVersion { get; init; }
+
+    /// <summary>Only in the response to the deploy of a preview that has a route.</summary>
+    [System.Text.Json.Serialization.JsonPropertyName("PreviewURL")] public string? PreviewUrl { get; init; }
 }
 
 /// <summary>Response of <c>POST /orch/stacks/{name}/preview</c>: what a deploy would do, and the stack before and after it.</summary>

@@ -48,6 +48,7 @@ internal static class StackDeploy
         var files = new StackFileFlags();
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, and change nothing");
+        var expire = PreviewDeploy.ExpireFlag();
         var force = LossPrompt.ForceFlag();
         var only = Flags.List("--only", "Deploy only this service of the file, with the migration that it needs", "list");
         var prune = Flags.Switch("--prune", "Prune services, secrets and configs that are no longer referenced");
@@ -61,7 +62,8 @@ internal static class StackDeploy
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
-            shell, [files.Files, detach, dryRun, files.EnvFiles, force, only, files.Profiles, prune, pull, quiet, resolve, auth, name],
+            shell,
+            [files.Files, detach, dryRun, files.EnvFiles, expire, force, only, files.Profiles, prune, pull, quiet, resolve, auth, name],
             async (call, stop) =>
         {
             var began = shell.Time.GetTimestamp();
@@ -73,7 +75,8 @@ internal static class StackDeploy
             };
             if (images is { Pulls: true, AsksRegistries: false })
                 throw new CommandException("conflicting options: --pull cannot be used with --resolve-image never");
-            var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), call.Get(name), stop);
+            var lifetime = PreviewDeploy.ReadLifetime(call, expire, call.Get(name));
+            var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), call.Get(name), lifetime, stop);
             var stack = Name(call.Get(name) ?? file.Name);
             file = file with { Commit = await StackCommit.FindAsync(call, folder, stop) };
             var options = new DeployOptions
@@ -82,6 +85,7 @@ internal static class StackDeploy
                 Project = new(shell, folder), Began = began,
                 Skipped = call.Get(only) is { Length: > 0 } names ? ServiceSelection.ListSkipped(file, stack, names) : [],
             };
+            await PreviewDeploy.WriteChangesAsync(call, file, options);
             return await (call.Get(dryRun)
                 ? StackDryRun.RunAsync(call, file, stack, images, options, stop)
                 : RunAsync(call, file, stack, images, options, stop));
@@ -111,7 +115,10 @@ internal static class StackDeploy
         var reply = await WithLocationsAsync(file, stack, prompt.SendAsync(
             path, query => DeployQueue.SendAsync(call, stack, options.Detach, () => SendAsync(query), stop), stop));
         await PlanText.WriteAsync(call, reply, output, stop);
-        return options.Detach ? 0 : await wait.WaitAsync(reply, stop);
+        var code = options.Detach ? 0 : await wait.WaitAsync(reply, stop);
+        if (code == 0)
+            await PreviewDeploy.WriteUrlAsync(call, file, stack, reply);
+        return code;
 
         async Task<StackReply> SendAsync(string query)
         {

@@ -18,9 +18,10 @@ internal static class StackFiles
     /// Reads the files for a deploy: with the variables that the cluster keeps for the stack, and by the rules that its services have.
     /// </summary>
     /// <param name="stack">Null: the name in the files.</param>
+    /// <param name="lifetime">That of <c>--expire</c>. Without it, a preview keeps its own.</param>
     /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
     internal static async Task<(ComposeFile File, string Folder)> ReadAsync(
-        Invocation call, StackFileFinder files, string? stack, CancellationToken stop)
+        Invocation call, StackFileFinder files, string? stack, TimeSpan? lifetime, CancellationToken stop)
     {
         var inputs = files.Open();
         var name = stack ?? ComposeReader.ReadName(inputs);
@@ -31,7 +32,12 @@ internal static class StackFiles
         if (final != name)
             deployed = await FetchAsync(call, final, inputs, stop);
         var variables = new StoredVariables(call.Client, final, stop);
-        inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs) };
+        if (lifetime is not null && variables.Stored.ExpireAfter is null)
+            await PreviewDeploy.RequireNewAsync(call.Client, deployed!, stop);
+        inputs = variables.AddTo(inputs) with
+        {
+            Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime ?? variables.Stored.ExpireAfter,
+        };
         var file = await ReadAsync(call.Shell, inputs);
         if (variables.ListUnused() is [_, ..] unused)
         {

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
@@ -183,8 +184,9 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         _ => null,
     };
 
-    private bool IsItem(ComposeNode node, string item) =>
-        RouteParser.Address(node) == item || (node is ScalarNode { Text: var text } && (IsItem(text, item) || text.Split('=')[0] == item));
+    /// <summary>A mount is named by its target.</summary>
+    private bool IsItem(ComposeNode node, string item) => RouteParser.Address(node) == item || ComposeMerge.VolumeIdentity(node) == item
+        || (node is ScalarNode { Text: var text } && (IsItem(text, item) || text.Split('=')[0] == item));
 
     private bool IsItem(string text, string item) => text == item || networks.GetValueOrDefault(text) == item;
 }

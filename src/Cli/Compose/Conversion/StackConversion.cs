@@ -42,6 +42,7 @@ internal static class StackConversion
             Prune = prune,
             OnFailure = file.OnFailure,
             IsProtected = file.IsProtected ? true : null,
+            ExpireAfter = file.ExpireAfter,
             VariableUses = file.VariableUses,
             Inputs = file.Inputs,
         };

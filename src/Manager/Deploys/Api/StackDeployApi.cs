@@ -54,6 +54,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
         warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
         warnings.AddRange(await access.Manager.AwaitImageCopies(deploy.Spec.Services.Select(service => service.Name), request.Stop));
+        reply = reply with { PreviewUrl = PreviewUrlPlan.Choose(access.State, deploy) };
         await request.ReplyAsync(reply with { Warnings = [.. warnings, .. reply.Warnings] });
     }
 

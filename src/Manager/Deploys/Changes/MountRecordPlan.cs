@@ -43,9 +43,12 @@ internal static class MountRecordPlan
     /// <param name="deployer">It learns only of its own stacks.</param>
     internal static IEnumerable<string> WarnOfOtherStacks(ClusterState state, string stack, MountResolution resolved, UserSpec? deployer)
     {
+        if (resolved.Spec.ExpireAfter is not null)
+            return []; // a preview is meant to have its own copy
         var known = (state.Mounts.GetValueOrDefault(stack)?.Records ?? []).Select(record => record.Key);
         return from own in resolved.Records.ExceptBy(known, record => record.Key, StringComparer.Ordinal)
                let other = state.Mounts.Values.Where(mounts => mounts.Stack != stack && deployer?.HasStack(mounts.Stack) != false)
+                   .Where(mounts => !StackLifetime.IsPreview(state, mounts.Stack))
                    .FirstOrDefault(mounts => StackNames.HasServices(state, mounts.Stack) && mounts.Records.Any(one => IsSplit(own, one)))
                where other is not null
                select $"WARNING: stack {other.Stack} mounts {own.Source} too, and the two do not share it: each has its own copy. To share "

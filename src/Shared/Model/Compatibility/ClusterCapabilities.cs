@@ -137,7 +137,7 @@ public static partial class ClusterCapabilities
     /// <summary>An older manager would drop the lifetime, and keep the stack for good.</summary>
     public static ClusterCapability Previews { get; } = Add(new("a stack that expires", Release14, Managers)
     {
-        StoredProperties = ["Spec.ExpireAfter", "snapshot.StackLifetime", "StackEnv.ExpireAfter", "StackEnv.ExpiresAt"],
+        StoredProperties = ["Spec.ExpireAfter", "snapshot.StackLifetime", "StackEnv.ExpireAfter", "StackEnv.ExpiresAt", "PreviewURL"],
     });
 
     /// <summary>A node of an older release reports no measurement, and is taken to have memory for every task.</summary>

@@ -1,0 +1,57 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Previews;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>The parts of <c>orch stack deploy</c> that only a preview has: <c>--expire</c>, its changes and its URL.</summary>
+internal static class PreviewDeploy
+{
+    internal static Option<string?> ExpireFlag() => Flags.Text(
+        "--expire", "Deploy a preview with its own host names, which is removed with its data this long after its last deploy, such as 7d",
+        "duration");
+
+    /// <param name="stack">The argument. The name in the files is production's.</param>
+    /// <exception cref="CommandException">The duration or the stack's name is not one for a preview.</exception>
+    internal static TimeSpan? ReadLifetime(Invocation call, Option<string?> flag, string? stack)
+    {
+        if (FlagValues.Parse(call, flag, GoDurations.Parse) is not { } lifetime)
+            return null;
+        if (lifetime <= TimeSpan.Zero)
+            throw new CommandException("--expire needs a duration above zero, such as 12h or 7d");
+        if (string.IsNullOrEmpty(stack))
+            throw new CommandException("--expire needs the preview's own name, as in: orch stack deploy --expire 7d pr-17");
+        return new PreviewNames(stack).FindMistake() is { } mistake ? throw new CommandException(mistake) : lifetime;
+    }
+
+    /// <summary>Checks a stack that gets <c>--expire</c> and is no preview so far.</summary>
+    /// <exception cref="CommandException">It exists, or the manager would keep it for good.</exception>
+    internal static async Task RequireNewAsync(EngineClient client, DeployedStack stack, CancellationToken stop)
+    {
+        if (stack.Services.Count > 0)
+            throw new CommandException($"stack {stack.Name} was made without --expire, so it cannot get an expiry: use another name");
+        var needed = ClusterCapabilities.Previews.Release;
+        if (await client.ReadReleaseAsync(stop) < needed)
+            throw new CommandException($"--expire needs orch {needed} on every manager: upgrade the managers first");
+    }
+
+    /// <summary>A quiet deploy names them too, on standard error.</summary>
+    internal static async Task WriteChangesAsync(Invocation call, ComposeFile file, DeployOptions options)
+    {
+        foreach (var line in file.PreviewChanges)
+            await (options.Quiet ? call.Shell.Error : call.Shell.Out).WriteLineAsync($"{line}");
+    }
+
+    /// <summary>Scripts read the URL as the last line of standard output.</summary>
+    internal static async Task WriteUrlAsync(Invocation call, ComposeFile file, string stack, StackReply reply)
+    {
+        if (reply.PreviewUrl is { } url)
+            await call.Shell.Out.WriteLineAsync($"{url}");
+        else if (file.ExpireAfter is not null)
+            await call.WarnAsync([$"Preview {stack} has no route, and so no URL. To reach it, run: orch forward {stack}_SERVICE:PORT"]);
+    }
+}

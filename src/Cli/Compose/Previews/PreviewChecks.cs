@@ -1,0 +1,29 @@
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Previews;
+
+namespace Orchestrator.Cli.Compose.Previews;
+
+/// <summary>Checks a planned preview with the managers' own rules, and reports each problem at its location in the file.</summary>
+internal static class PreviewChecks
+{
+    internal static void Check(ComposeFile file, string stack, ProblemList problems)
+    {
+        file = SpecChecks.WithDeclared(file with { Services = [.. file.Services.Select(WithoutVolumePaths)] });
+        var locations = new SpecLocator(file, stack);
+        foreach (var problem in new PreviewRules(new(stack)).Check(StackConversion.Convert(file, stack, prune: false)))
+        {
+            var location = locations.Find(problem);
+            problems.Add(location?.At ?? file.Source.At, $"{location?.Subject ?? problem.Where}: {problem.Message}");
+        }
+
+        // The manager makes volumes of these paths before it checks them.
+        ComposeService WithoutVolumePaths(ComposeService service) =>
+            service with { Container = service.Container with { Mounts = [.. service.Container.Mounts.Where(StaysAsItIs)] } };
+
+        bool StaysAsItIs(Mount mount) => mount.Type != "bind" || NodePaths.IsEngineSocket(mount.Source)
+            || file.Paths.GetValueOrDefault(mount.Source ?? "") is not { AsksForVolume: true };
+    }
+}

@@ -1,0 +1,108 @@
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Tests.Support;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks;
+
+public sealed class PreviewDeployTests : IAsyncLifetime
+{
+    private const string Url = "https://pr-17.shop.example";
+
+    private readonly TemporaryDirectory folder = new();
+    private FakeEngine engine = null!;
+    private StackSpec? sent;
+    private StackSpec deployed = new();
+    private StackEnv stored = new();
+    private string release = "0.14.0";
+    private string? url = Url;
+
+    public async ValueTask InitializeAsync()
+    {
+        await File.WriteAllTextAsync(
+            folder["compose.yml"], "name: shop\nservices: {web: {image: web, ports: ['80:80'], x-orch: {routes: [shop.example]}}}");
+        engine = await FakeEngine.StartAsync();
+        engine.On("GET /orch/stacks/pr-17", (http, _) => ReplyAsync(http, deployed))
+            .On("GET /orch/stacks/pr-17/env", (http, _) => ReplyAsync(http, stored))
+            .On("GET /version", (http, _) => http.Response.WriteAsync($$"""{"Version":"{{release}}"}"""))
+            .On("GET /services", "[]").On("GET /orch/routes", "[]")
+            .On("PUT /orch/stacks/pr-17", (http, body) =>
+            {
+                sent = ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(body));
+                return ReplyAsync(http, new StackReply { PreviewUrl = url });
+            });
+        engine.Otherwise = http =>
+        {
+            http.Response.StatusCode = 404;
+            return http.Response.WriteAsync("""{"message":"page not found"}""");
+        };
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await engine.DisposeAsync();
+        folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_quiet_deploy_prints_only_the_URL_and_names_its_changes_on_standard_error()
+    {
+        var ran = await DeployAsync("-q", "--expire", "7d", "pr-17");
+        Assert.Equal((0, $"{Url}\n", TimeSpan.FromDays(7)), (ran.Code, ran.Out, sent?.ExpireAfter));
+        Assert.Contains("Preview pr-17 has no published ports", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_deploy_without_the_flag_keeps_the_stored_lifetime_and_ends_with_the_URL()
+    {
+        stored = new() { ExpireAfter = TimeSpan.FromHours(3) };
+        var ran = await DeployAsync("pr-17");
+        Assert.EndsWith($"\n{Url}\n", ran.Out, StringComparison.Ordinal);
+        Assert.Equal((TimeSpan.FromHours(3), "pr-17.shop.example"), (sent!.ExpireAfter, sent.Services[0].Orch!.Routes[0].Host));
+    }
+
+    [Fact]
+    public async Task A_preview_without_a_URL_says_how_to_reach_it()
+    {
+        url = null;
+        var ran = await DeployAsync("-q", "--expire", "7d", "pr-17");
+        Assert.Equal((0, ""), (ran.Code, ran.Out));
+        Assert.Contains("orch forward pr-17_SERVICE:PORT", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stack_that_was_made_without_the_flag_cannot_get_it()
+    {
+        deployed = new() { Services = [new() { Name = "pr-17_web" }] };
+        await AssertRefusedAsync("was made without --expire", "--expire", "7d", "pr-17");
+    }
+
+    [Fact]
+    public async Task A_manager_of_an_older_release_gets_no_preview()
+    {
+        release = "0.13.0";
+        await AssertRefusedAsync("--expire needs orch 0.14.0", "--expire", "7d", "pr-17");
+    }
+
+    [Theory]
+    [InlineData("needs the preview's own name", "--expire", "7d")]
+    [InlineData("cannot name a preview", "--expire", "7d", "PR_17")]
+    [InlineData("above zero", "--expire", "0", "pr-17")]
+    [InlineData("has no unit", "--expire", "7", "pr-17")]
+    public Task Wrong_arguments_are_refused(string reason, params string[] arguments) => AssertRefusedAsync(reason, arguments);
+
+    private static async Task ReplyAsync<T>(HttpContext http, T value) => await http.Response.Body.WriteAsync(ModelJson.Write(value));
+
+    private async Task AssertRefusedAsync(string reason, params string[] arguments)
+    {
+        var ran = await DeployAsync(arguments);
+        Assert.Contains(reason, ran.Error, StringComparison.Ordinal);
+        Assert.NotEqual(0, ran.Code);
+        Assert.All(engine.Calls, call => Assert.StartsWith("GET ", call.Call, StringComparison.Ordinal));
+    }
+
+    private Task<CliResult> DeployAsync(params string[] arguments) => Run.OrchAsync(
+        ["-H", $"unix://{engine.Socket}", "stack", "deploy", "--detach", "--resolve-image", "never", .. arguments], folder.Path, "",
+        [("PATH", Environment.GetEnvironmentVariable("PATH")!)]);
+}
