@@ -151,9 +151,11 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
 
     private IReadOnlyDictionary<string, string> WithoutProtections(IReadOnlyDictionary<string, string> labels)
     {
-        foreach (var label in labels.Keys.Where(PreviewRules.IsProtection))
+        foreach (var label in labels.Keys.Where(IsProtection))
             changes.DropSetting(label[VolumeLabels.Prefix.Length..]);
-        return Without(labels, PreviewRules.IsProtection);
+        return Without(labels, IsProtection);
+
+        static bool IsProtection(string label) => VolumeLabels.IsPolicy(label) && label != VolumeLabels.Data;
     }
 
     private static Dictionary<string, string> Without(IReadOnlyDictionary<string, string> pairs, Func<string, bool> isRemoved) =>

@@ -57,17 +57,11 @@ internal static class PreviewAdmission
     }
 
     /// <summary>A deploy with a migration stores only some of its specs at once, and Apply may refuse it with a vaguer reason.</summary>
-    private static List<Problem> CheckRequest(ClusterState state, DeployStack deploy)
-    {
-        var names = new PreviewNames(deploy.Name);
-        if (names.FindMistake() is { } mistake)
-            return [new("", mistake)];
-        return
-        [
-            .. new PreviewRules(names).Check(deploy.Spec with { Services = [] }),
-            .. deploy.Spec.Services.SelectMany(spec => Check(state, deploy.Name, spec), At),
-        ];
-    }
+    private static List<Problem> CheckRequest(ClusterState state, DeployStack deploy) =>
+    [
+        .. new PreviewRules(new(deploy.Name)).Check(deploy.Spec with { Services = [] }),
+        .. deploy.Spec.Services.SelectMany(spec => Check(state, deploy.Name, spec), At),
+    ];
 
     private static IEnumerable<Problem> Check(ClusterState state, string stack, ServiceSpec spec)
     {

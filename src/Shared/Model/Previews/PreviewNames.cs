@@ -13,8 +13,7 @@ public sealed class PreviewNames(string stack)
     /// <summary>Begins the names of its routers, services and middlewares in Traefik's labels.</summary>
     public string TraefikPrefix { get; } = $"{stack}-";
 
-    /// <summary>The reason why no preview can have the name; null if one can.</summary>
-    /// <remarks>Without an underscore, its prefix is also not that of another stack's objects.</remarks>
+    /// <summary>The reason why the stack's name cannot begin host names; null if it can.</summary>
     public string? FindMistake() => !stack.AsSpan().ContainsAny('.', '_') && HostNames.IsValid($"{stack}.test") && stack != HostNames.Any
         ? null
         : $"'{stack}' cannot name a preview, because the name begins its host names: use up to 63 lower-case letters, digits and inner '-'";

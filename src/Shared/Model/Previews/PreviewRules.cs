@@ -17,9 +17,6 @@ public sealed class PreviewRules(PreviewNames names)
     private const string Container = "TaskTemplate.ContainerSpec";
     private const string Routes = "Orch.Routes";
 
-    /// <summary>Whether the volume's label asks for a backup, a standby copy or a failover.</summary>
-    public static bool IsProtection(string label) => VolumeLabels.IsPolicy(label) && label != VolumeLabels.Data;
-
     /// <summary>The host names of the service's routes from all sources, also from those that the cluster does not read now.</summary>
     public static IEnumerable<string> ListHosts(ServiceSpec service) =>
         ListOwnRoutes(service).Select(route => route.Host).Concat(TraefikLabels.ListHosts(service).Select(label => label.Value));
@@ -141,8 +138,8 @@ public sealed class PreviewRules(PreviewNames names)
     {
         if (mount.Source is { Length: > 0 } name && !names.Owns(name))
             return $"a preview cannot mount the external volume {name}, because production may have its data there";
-        if (VolumeMounts.Labels(mount).Keys.FirstOrDefault(IsProtection) is { } label)
-            return $"a preview's volumes have no backups, standby copies or failover: remove {label} from the volume at {mount.Target}";
+        if (VolumeMounts.Labels(mount).Keys.Any(label => label.StartsWith(VolumeLabels.BackupPrefix, StringComparison.Ordinal)))
+            return $"a preview has no backups, because the repository may be production's: remove those of the volume at {mount.Target}";
         var options = mount.VolumeOptions?.DriverConfig?.Options ?? Empty.Map;
         return options.Count == 0 || options.GetValueOrDefault("type") == "tmpfs"
             ? null

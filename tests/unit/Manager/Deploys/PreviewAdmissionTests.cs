@@ -57,7 +57,8 @@ public sealed class PreviewAdmissionTests
     [InlineData("Traefik's name zip", "'Labels':{'traefik.http.middlewares.zip.compress':'true'},", "", "")]
     [InlineData(
         "no backups",
-        "'Mounts':[{'Type':'volume','Source':'pr-1_a','Target':'/a','VolumeOptions':{'Labels':{'orch.copies':'1'}}}],", "", "")]
+        "'Mounts':[{'Type':'volume','Source':'pr-1_a','Target':'/a','VolumeOptions':"
+        + "{'Labels':{'orch.backup.to':'/backups','orch.backup.password':'vault'}}}],", "", "")]
     public async Task An_admins_single_service_keeps_the_rules_too(string reason, string container, string task, string service)
     {
         await scene.RunAsync(FileScene.Read("services: {db: {image: web}}"));
