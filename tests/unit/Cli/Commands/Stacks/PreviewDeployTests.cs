@@ -57,6 +57,7 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     public async Task A_deploy_without_the_flag_keeps_the_stored_lifetime_and_ends_with_the_URL()
     {
         stored = new() { ExpireAfter = TimeSpan.FromHours(3) };
+        deployed = new() { Services = [new() { Name = "pr-17_db" }] };
         var ran = await DeployAsync("pr-17");
         Assert.EndsWith($"\n{Url}\n", ran.Out, StringComparison.Ordinal);
         Assert.Equal((TimeSpan.FromHours(3), "pr-17.shop.example"), (sent!.ExpireAfter, sent.Services[0].Orch!.Routes[0].Host));
