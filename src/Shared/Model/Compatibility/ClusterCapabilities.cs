@@ -140,7 +140,7 @@ public static partial class ClusterCapabilities
         StoredProperties =
         [
             "(kind=stack-expire)", "(kind=stack-removal-advance)", "snapshot.StackLifetime", "ExpireAfter", "StackEnv.ExpiresAt",
-            "StackEnv.IsUnused", "RenewsPreview", "RemovesPreview", "IsOfPreview",
+            "StackEnv.IsUnused", "RenewsPreview", "RemovesPreview", "IsOfPreview", "PreviewURL",
         ],
     });
 

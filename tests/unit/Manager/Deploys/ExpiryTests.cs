@@ -42,14 +42,14 @@ public sealed class ExpiryTests
         var scene = await CreateAsync();
         await scene.Users.SucceedAsync("ci", "POST", "/orch/stacks/shop/env", "{'Set':['KEY=1']}");
         var spec = Stack("shop", Hour);
-        var labels = new Dictionary<string, string>(Label("shop")) { ["orch.routes"] = "pr.example" };
+        var labels = new Dictionary<string, string>(Label("shop")) { ["orch.routes"] = "shop.pr.example" };
         await scene.DeployAsync("shop", spec with
         {
             Networks = [new() { Name = "shop_net", Labels = Label("shop") }],
             Secrets = [new() { Name = "shop_key", Data = [1], Labels = Label("shop") }],
             Services = [spec.Services[0] with { Labels = labels }],
         }, "ci");
-        scene.Users.Do(new EditCertificates { At = Scene.Start, Certificates = [new() { Host = "pr.example", UnusedSince = Now }] });
+        scene.Users.Do(new EditCertificates { At = Scene.Start, Certificates = [new() { Host = "shop.pr.example", UnusedSince = Now }] });
         Assert.Equal((1, 1), (scene.State.SiteCertificates.Count, scene.State.Volumes.Keys.Count(name => name == "shop_data")));
         var events = new List<string>();
         scene.Users.Scene.Observe = applied => events.AddRange(
