@@ -132,13 +132,13 @@ public sealed partial class ManagerHost : IAsyncDisposable
         control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
         clusterVolumes = options.Csi is { } csi ? new(For<ClusterVolumeLoop>(), csi) : null;
         images = options.Images is { } open ? new(For<ImageReplicaLoop>(), node => open(cluster.Current, node, peers.Channel(node))) : null;
-        var (webhooks, alertLog) = (new WebhookSender(options.Time), options.Logs.CreateLogger<AlertLoop>());
+        var webhooks = new WebhookSender(options.Time) { FindSecret = name => cluster.Current.SecretData(name) };
         deliveries = new(For<AlertLoop>(), webhooks);
         heartbeat = new(For<AlertLoop>(), webhooks);
         Finder = new(() => cluster.Current, () => managers.View, options.Time);
-        leaderLoss = new(Finder, () => managers.View, webhooks, options.Time, alertLog)
+        leaderLoss = new(Finder, () => managers.View, webhooks, options.Time, For<AlertLoop>().Log)
         {
-            Announced = new(JournalDirectory(options.DataRoot), alertLog),
+            Announced = new(JournalDirectory(options.DataRoot), For<AlertLoop>().Log),
         };
         var acme = AcmeServices.Create(options.OwnClient, options.Time);
         leaderLoops = new(

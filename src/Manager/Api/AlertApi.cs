@@ -30,7 +30,7 @@ internal sealed class AlertApi(ClusterAccess access, WebhookSender sender)
                    select new ReceiverStatus
                    {
                        Host = receiver.Host, Format = receiver.Format, Pending = state.Notifications.Values.Count(n => n.IsFor(id)),
-                       Error = failing.Find(condition => condition.Subject == id)?.Message,
+                       MailTo = receiver.Mail?.To, Error = failing.Find(condition => condition.Subject == id)?.Message,
                    },
             ],
         });
@@ -43,10 +43,7 @@ internal sealed class AlertApi(ClusterAccess access, WebhookSender sender)
         var config = state.Swarm?.Spec.Notifications
             ?? throw new ApiException(409, "the cluster has no receiver of alerts: name one with \"orch swarm update --notify URL\"");
         var message = WebhookMessage.Create(state, $"test-{ClusterAccess.NewId()}", new(0, access.Now));
-        var results = await Task.WhenAll(config.ListWebhooks().Select(async receiver => new ReceiverStatus
-        {
-            Host = receiver.Host, Format = receiver.Format, Error = (await sender.SendOnceAsync(receiver, message, request.Stop))?.Reason,
-        }));
+        var results = await Task.WhenAll(config.ListWebhooks().Select(receiver => sender.TestAsync(receiver, message, request.Stop)));
         await request.ReplyAsync(new AlertOverview { Receivers = results });
     }
 }

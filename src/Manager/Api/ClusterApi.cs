@@ -55,7 +55,7 @@ public static class ClusterApi
         new RebalanceApi(access, plans).Map(routes);
         new WhatIfApi(access, plans, time).Map(routes);
         new RouteApi(access).Map(routes);
-        new AlertApi(access, new(time)).Map(routes);
+        new AlertApi(access, new(time) { FindSecret = name => access.State.SecretData(name) }).Map(routes);
         new ProblemApi(node, access, time).Map(router, routes);
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);

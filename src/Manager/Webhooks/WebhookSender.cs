@@ -6,14 +6,17 @@ using Polly;
 
 namespace Orchestrator.Manager.Webhooks;
 
-/// <summary>The reason why a receiver has not taken a message. It never contains the URL's path or the response's text.</summary>
+/// <summary>The reason why a receiver has not taken a message. It never contains a webhook's path or its response's text.</summary>
 /// <param name="IsPermanent">The receiver refuses this message, and may take the next one.</param>
 internal sealed record WebhookFailure(string Reason, bool IsPermanent = false, TimeSpan? RetryAfter = null);
 
-/// <summary>Posts messages to receivers.</summary>
+/// <summary>Posts messages to webhooks, and hands them to mail servers.</summary>
 internal sealed class WebhookSender(TimeProvider time)
 {
     internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A mail takes several round trips, and servers delay their greeting against spam.</summary>
+    internal static readonly TimeSpan MailTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
@@ -24,6 +27,12 @@ internal sealed class WebhookSender(TimeProvider time)
     {
         AllowAutoRedirect = false, UseCookies = false, Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
     };
+
+    /// <inheritdoc cref="MailSender.SendAsync"/>
+    internal Func<Mail, CancellationToken, Task<string>> SendMail { get; init; } = MailSender.SendAsync;
+
+    /// <summary>Returns the content of a secret. Each attempt reads it, so a corrected password counts at once.</summary>
+    internal required Func<string, byte[]?> FindSecret { get; init; }
 
     /// <summary>Repeats the request with growing delays. Returns null when the receiver has taken the message.</summary>
     /// <param name="onRetry">Receives each failure after which the request is repeated.</param>
@@ -58,8 +67,17 @@ internal sealed class WebhookSender(TimeProvider time)
         }
     }
 
+    /// <summary>Makes one attempt, and returns its outcome with a mail server's reply.</summary>
+    internal async Task<ReceiverStatus> TestAsync(WebhookReceiver receiver, WebhookMessage message, CancellationToken stop) =>
+        receiver.Mail is null
+            ? new() { Host = receiver.Host, Format = receiver.Format, Error = (await SendOnceAsync(receiver, message, stop))?.Reason }
+            : await MailAsync(receiver, message, stop);
+
     internal async Task<WebhookFailure?> SendOnceAsync(WebhookReceiver receiver, WebhookMessage? message, CancellationToken stop)
     {
+        // No refusal of a mail is permanent: servers also reply with 5xx to a wrong login, a full mailbox or an exceeded quota.
+        if (receiver.Mail is not null)
+            return (await MailAsync(receiver, message!, stop)).Error is { } reason ? new(reason) : null;
         using var deadline = new Deadline(Timeout, time, stop);
         using var http = new HttpMessageInvoker(Connect());
         using var request = WebhookRequests.Build(receiver, message);
@@ -75,6 +93,29 @@ internal sealed class WebhookSender(TimeProvider time)
         catch (HttpRequestException failure)
         {
             return new($"it cannot be reached: {failure.GetBaseException().Message}");
+        }
+    }
+
+    private async Task<ReceiverStatus> MailAsync(WebhookReceiver receiver, WebhookMessage message, CancellationToken stop)
+    {
+        var url = receiver.Mail!;
+        var status = new ReceiverStatus { Host = url.Server, MailTo = url.To };
+        var mail = Mail.Create(receiver, message, url.Secret is { } secret ? FindSecret(secret) : null);
+        if (url.Secret is not null && mail.Password is null)
+            return status with { Error = $"its password is missing: store it with \"orch secret create {url.Secret} -\"" };
+        using var deadline = new Deadline(MailTimeout, time, stop);
+        try
+        {
+            return status with { Reply = await SendMail(mail, deadline.Token) };
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            var advice = "check its port, which some hosting providers block. Port 465 needs smtps://";
+            return status with { Error = $"it has not responded within {MailTimeout.TotalSeconds:0} s: {advice}" };
+        }
+        catch (MailException failure)
+        {
+            return status with { Error = failure.Message };
         }
     }
 

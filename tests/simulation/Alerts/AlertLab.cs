@@ -118,7 +118,10 @@ internal sealed class AlertLab
         var cluster = new Cluster((ulong)number);
         var seat = log.Join(new((ulong)number), cluster);
         cluster.ProposeThrough(seat);
-        var sender = new WebhookSender(world.Time) { Connect = () => new Handler(this) };
+        var sender = new WebhookSender(world.Time)
+        {
+            Connect = () => new Handler(this), FindSecret = name => cluster.Current.SecretData(name),
+        };
         var deliveries = new DeliveryLoop(new(cluster, world.Time, NullLogger.Instance), sender);
         managers.Add((seat, deliveries));
         var finder = new ProblemFinder(() => cluster.Current, () => View(number), world.Time);

@@ -13,14 +13,22 @@ internal static class AlertCommands
     private const string Route = "/orch/alerts";
 
     internal static Command Create(Shell shell) =>
-        Flags.Group("alert", "Show the problems that the cluster has sent to webhooks", List(shell), Receivers(shell), Test(shell));
+        Flags.Group("alert", "Show the problems that the cluster has sent as alerts", List(shell), Receivers(shell), Test(shell));
 
     /// <summary>Has the manager send a test message, and returns the result for each receiver.</summary>
     internal static async Task<IReadOnlyList<ReceiverStatus>> TestAsync(Invocation call, CancellationToken stop) =>
         await call.Client.SendRawAsync(HttpMethod.Post, $"{Route}/test", null, json => ModelJson.Read<AlertOverview>(json).Receivers, stop);
 
-    internal static string Describe(ReceiverStatus result) => ControlCharacters.Escape(
-        result.Error is null ? $"{result.Host} has taken a test message." : $"{result.Host} has not taken a test message: {result.Error}");
+    internal static string Describe(ReceiverStatus result)
+    {
+        var message = result.MailTo is { } recipient ? $"a test message for {recipient}" : "a test message";
+        return ControlCharacters.Escape(result switch
+        {
+            { Error: { } error } => $"{result.Host} has not taken {message}: {error}",
+            { Reply: { Length: > 0 } reply } => $"{result.Host} has taken {message}: {reply}",
+            _ => $"{result.Host} has taken {message}.",
+        });
+    }
 
     private static Command List(Shell shell)
     {
@@ -53,13 +61,17 @@ internal static class AlertCommands
     private static Command Receivers(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("receivers", "List the webhooks, and the notifications that wait for them")
+        return new Command("receivers", "List the receivers, and the notifications that wait for them")
             .WithAction(shell, [format], async (call, stop) =>
         {
             var listing = new Listing<ReceiverStatus>(
                 [
                     new("Host", "HOST", receiver => receiver.Host),
-                    new("Format", "FORMAT", receiver => receiver.Format.ToWireName()),
+                    new("Format", "FORMAT", receiver => receiver.MailTo is null ? receiver.Format.ToWireName() : "mail")
+                    {
+                        InTable = receiver => receiver.MailTo is { } recipient ? $"mail to {recipient}" : receiver.Format.ToWireName(),
+                    },
+                    new("MailTo", "MAIL TO", receiver => receiver.MailTo ?? ""),
                     new("Pending", "PENDING", receiver => $"{receiver.Pending}"),
                     new("Error", "ERROR", receiver => receiver.Error ?? ""),
                 ],

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Commands.Alerts;
 
@@ -10,7 +11,10 @@ internal sealed class NotifyFlags
     private const string Off = "none";
 
     private readonly Option<string[]> urls = Flags.List(
-        "--notify", $"Send alerts to these webhooks, as json, slack, discord or ntfy ({Off}: stop)", "[format=]url");
+        "--notify",
+        "Send alerts to these webhooks, as json, slack, discord or ntfy, or by mail to "
+        + $"'smtp://USER@HOST?from=ADDRESS&to=ADDRESS&secret=NAME' ({Off}: stop)",
+        "[format=]url");
     private readonly Option<string?> after = Flags.Text(
         "--notify-after", "Time that a problem lasts before its alert fires (default 30s)", "duration");
     private readonly Option<string?> name = Flags.Text("--notify-name", "Name of the cluster in notifications (default orch)");
@@ -39,6 +43,13 @@ internal sealed class NotifyFlags
         return new() { Url = text, Format = format };
     }
 
+    /// <summary>Each recipient of a mail URL is a receiver of its own.</summary>
+    internal static IEnumerable<WebhookReceiver> ParseReceivers(string text) =>
+        (MailUrl.HasScheme(text) ? MailUrl.SplitRecipients(text) : [text]).Select(ParseReceiver).Select(receiver =>
+            NotificationValidation.CheckReceiver(receiver.Url) is { } problem
+                ? throw new CommandException($"--notify: {problem}")
+                : receiver);
+
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec)
     {
         if (!All.Any(call.Has))
@@ -54,7 +65,7 @@ internal sealed class NotifyFlags
         var old = spec.Notifications ?? new();
         var config = new NotificationConfig
         {
-            Receivers = call.Has(urls) ? [.. call.Get(urls)!.Select(ParseReceiver)] : old.Receivers,
+            Receivers = call.Has(urls) ? [.. call.Get(urls)!.SelectMany(ParseReceivers)] : old.Receivers,
             After = FlagValues.Parse(call, after, Compose.Values.GoDurations.Parse) switch
             {
                 { Ticks: 0 } => throw new CommandException("--notify-after must be from 1s to 1h"),

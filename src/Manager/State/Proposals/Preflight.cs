@@ -124,6 +124,8 @@ internal static class Preflight
 
     private static IReadOnlyList<Problem> Receivers(ClusterState state, SwarmSpec spec) => spec.Notifications switch
     {
+        { Receivers: var all } when all.Any(receiver => receiver?.Mail is not null) =>
+            ClusterCapabilities.MailAlerts.Check(state.NodeIndex.Outdated.Values),
         { Heartbeat: not null } => ClusterCapabilities.AlertHeartbeat.Check(state.NodeIndex.Outdated.Values, "Notifications.Heartbeat"),
         { Receivers.Count: > 0 } when state.Swarm?.Spec.Notifications is null =>
             ClusterCapabilities.Notifications.Check(state.NodeIndex.Outdated.Values, "Notifications"),

@@ -71,6 +71,9 @@ internal static class ProxySettingChecks
             yield return new("Acme.DnsEnv", login);
         if (Judge(acme?.EabKey, data => AcmeLogins.ReadBindingKey(data)) is { } binding)
             yield return new("Acme.EabKey", binding);
+        var passwords = (state.Swarm?.Spec.Notifications?.Receivers ?? []).Select(receiver => receiver.Mail?.Secret).OfType<string>();
+        if (passwords.Any(secret => state.SecretData(secret) is null))
+            yield return new("", "--notify: secret= names no secret: store the password with \"orch secret create NAME -\"");
 
         string? Judge(string? secret, Action<byte[]> read)
         {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Manager.State.Routes;
 
-/// <summary>The secrets that the cluster's settings for its proxies and for ACME name.</summary>
+/// <summary>The secrets that the cluster's settings for its proxies, for ACME and for mail name.</summary>
 internal static class ProxySecrets
 {
     /// <summary>Each user completes the words "in use by".</summary>
@@ -10,6 +10,8 @@ internal static class ProxySecrets
             yield return "the proxies' default certificate";
         if (state.Swarm?.Spec.Acme is { } acme && (acme.DnsEnv == secret || acme.EabKey == secret))
             yield return "the orders of certificates";
+        if (state.Swarm?.Spec.Notifications?.Receivers.Any(receiver => receiver.Mail?.Secret == secret) == true)
+            yield return "the alerts by mail";
     }
 
     /// <summary>The index of the last change of the settings or secrets that every order depends on.</summary>

@@ -61,5 +61,11 @@ public sealed record ReceiverStatus
     /// <summary>The number of notifications that it has not taken yet.</summary>
     public int Pending { get; init; }
 
+    /// <summary>The recipient of its mails. Null for a webhook.</summary>
+    public string? MailTo { get; init; }
+
+    /// <summary>The reply with which a mail server has taken a test message.</summary>
+    public string? Reply { get; init; }
+
     public string? Error { get; init; }
 }

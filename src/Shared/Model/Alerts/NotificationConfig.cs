@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model.Alerts;
 
-/// <summary>The webhooks that receive the cluster's alerts.</summary>
+/// <summary>The webhooks and mail servers that receive the cluster's alerts.</summary>
 public sealed record NotificationConfig
 {
     public const int MaxReceivers = 10;
@@ -28,17 +28,21 @@ public sealed record NotificationConfig
     public IEnumerable<WebhookReceiver> ListWebhooks() => Heartbeat is { Url.Length: > 0 } monitor ? Receivers.Append(monitor) : Receivers;
 }
 
-/// <summary>A webhook. Its URL is a credential: only <see cref="Host"/> may be shown or logged.</summary>
+/// <summary>A webhook or a mail server. Its URL is a credential: only <see cref="Host"/> may be shown or logged.</summary>
 public sealed record WebhookReceiver
 {
     public string Url { get => field ?? ""; init; } = "";
 
+    /// <summary>It has no value for mail, because released clients could not read the cluster's settings with another one.</summary>
     public WebhookFormat Format { get; init; }
+
+    /// <summary>Null for a webhook.</summary>
+    [JsonIgnore] public MailUrl? Mail => MailUrl.Find(Url);
 
     /// <summary>Stands for the receiver in the state and in conditions.</summary>
     [JsonIgnore] public string Id => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Url)), 0, 6);
 
-    [JsonIgnore] public string Host => Uri.TryCreate(Url, UriKind.Absolute, out var url) ? url.Authority : "";
+    [JsonIgnore] public string Host => Mail?.Server ?? (Uri.TryCreate(Url, UriKind.Absolute, out var url) ? url.Authority : "");
 
     public override string ToString() => Host;
 }

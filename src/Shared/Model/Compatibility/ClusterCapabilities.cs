@@ -100,6 +100,9 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Origin.From", "Origin.LostNothing", "Status.Fingerprint", "HasEqualCopy", "DestructiveRemedies"],
     });
 
+    /// <summary>An older leader would take the receiver for a webhook.</summary>
+    public static ClusterCapability MailAlerts { get; } = Add(new("a receiver of alerts by mail", Release14, Managers));
+
     public static ClusterCapability CommitSubjects { get; } = Add(new("the message of a version's commit", Release14, Managers)
     {
         StoredProperties = ["Commit.Subject"],
