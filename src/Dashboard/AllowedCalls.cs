@@ -22,7 +22,7 @@ internal static class AllowedCalls
         "GET /api/containers/json", "GET /api/containers/{id}/json", "GET /api/containers/{id}/logs", "GET /api/containers/{id}/stats",
         "GET /api/networks", "GET /api/networks/{id}",
         "GET /api/orch/routes", "GET /api/orch/routes/traffic", "GET /api/orch/routes/logs",
-        "GET /api/images/json",
+        "GET /api/images/json", "GET /api/orch/outdated",
         "GET /api/volumes", "GET /api/volumes/{name}", "GET /api/orch/volumes",
         "GET /api/secrets", "GET /api/secrets/{id}", "GET /api/configs", "GET /api/configs/{id}",
         "GET /own/session", "GET /own/stacks/{name}/file",

@@ -152,7 +152,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("alerts", new AlertLoop(For<AlertLoop>(), Finder).RunAsync), ("notifications", deliveries.RunAsync),
-                ("heartbeat", heartbeat.RunAsync),
+                ("heartbeat", heartbeat.RunAsync), ("check of images", new ImageCheckLoop(For<AlertLoop>(), options.LookUpDigest).RunAsync),
                 ("encryption between nodes", new WireGuardLoop(For<WireGuardLoop>()).RunAsync),
                 ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
                 ("roles", new RoleLoop(new(cluster, options.Time, log), managers).RunAsync),

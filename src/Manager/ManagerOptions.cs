@@ -5,6 +5,7 @@ using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -84,6 +85,8 @@ public sealed record ManagerOptions
 
     /// <summary>Connects to the images of a node or of this one, by a kept channel if there is one. Null: no copies are made.</summary>
     public Func<ClusterState, NodeId, RpcChannel?, INodeImages>? Images { get; init; }
+
+    public LookUpDigest LookUpDigest { get; init; } = OutdatedFinder.LookUpNothingAsync;
 
     public required ILoggerFactory Logs { get; init; }
 

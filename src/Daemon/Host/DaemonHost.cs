@@ -344,7 +344,8 @@ public sealed class DaemonHost
             },
             membership);
         var paths = new StackPathApi(node, () => membership.Engines, worker.Images.Files, time);
-        ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync) { AskNodes = paths.AskNodesAsync }, time, logs);
+        var host = new ClusterApiHost(networks, worker.Images.PinAsync) { LookUpDigest = worker.Images.LookUpDigestAsync };
+        ClusterApi.Map(router, node, host with { AskNodes = paths.AskNodesAsync }, time, logs);
         (clusterVolumes = new(node, time)).Map(router);
         var forwarder = new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log);
         forwarder.Wrap(router);

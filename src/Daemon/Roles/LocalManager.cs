@@ -231,6 +231,7 @@ internal sealed class LocalManager(
             Release = Release.Version,
             Csi = parts.Worker.CsiController,
             Images = (state, node, kept) => node == own.NodeId ? Images : NodeImagesRpc.Client(() => nodes.Open(() => state, node), kept),
+            LookUpDigest = parts.Worker.Images.LookUpDigestAsync,
             Logs = parts.Logs,
             Time = parts.Time,
         };

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -20,6 +21,8 @@ public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin)
 {
     /// <summary>Null: plans go by the records alone.</summary>
     public AskNodes? AskNodes { get; init; }
+
+    public LookUpDigest LookUpDigest { get; init; } = OutdatedFinder.LookUpNothingAsync;
 }
 
 /// <summary>The Engine API's routes for the cluster, as opposed to those for one host.</summary>
@@ -56,6 +59,7 @@ public static class ClusterApi
         new WhatIfApi(access, plans, time).Map(routes);
         new RouteApi(access).Map(routes);
         new AlertApi(access, new(time) { FindSecret = name => access.State.SecretData(name) }).Map(routes);
+        new OutdatedApi(access, new(at.LookUpDigest, time)).Map(routes);
         new ProblemApi(node, access, time).Map(router, routes);
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);

@@ -232,6 +232,9 @@ public sealed record ClusterState
     /// <summary>Past problems and silences, by key.</summary>
     internal BTreeMap<string, ProblemRecord> ProblemRecords { get; init; } = BTreeMap<string, ProblemRecord>.Empty;
 
+    /// <summary>The last daily check of images, with the key 0.</summary>
+    internal BTreeMap<int, ImageCheck> ImageChecks { get; init; } = BTreeMap<int, ImageCheck>.Empty;
+
     /// <summary>The notifications that a receiver has yet to take, by number.</summary>
     internal BTreeMap<ulong, Notification> Notifications { get; init; } = BTreeMap<ulong, Notification>.Empty;
 

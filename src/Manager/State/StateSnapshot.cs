@@ -56,6 +56,7 @@ internal sealed record SnapshotRecord
     public Alert? Alert { get; init; }
     public ProblemRecord? ProblemRecord { get; init; }
     public Notification? Notification { get; init; }
+    public ImageCheck? ImageCheck { get; init; }
     public ReplicatedImage? ReplicatedImage { get; init; }
     public Ownership? Ownership { get; init; }
     public UserUse? UserUse { get; init; }

@@ -50,7 +50,7 @@ internal static class WebhookText
         return string.Join('\n', shown);
     }
 
-    private static string Label(Alert alert) => alert.IsCritical ? "Critical" : "Warning";
+    private static string Label(Alert alert) => $"{char.ToUpperInvariant(alert.Severity[0])}{alert.Severity[1..]}";
 
     private static string Duration(Alert alert) => HumanDuration.Format((alert.Until ?? alert.Since) - alert.Since).ToLowerInvariant();
 }

@@ -136,6 +136,9 @@ public sealed record SwarmOrchestrationOptions
 
     /// <summary>For volumes that do not set it. Absent in an update: unchanged; absent here: <c>local</c>. Not in the Engine API.</summary>
     public Volumes.VolumeDataMode? VolumeData { get; init; }
+
+    /// <summary>The daily check for newer images. Absent in an update: unchanged; absent here: off. Not in the Engine API.</summary>
+    public bool? ChecksImages { get; init; }
 }
 
 /// <summary>The <c>Raft</c> of the swarm's spec: Docker's settings for snapshots and elections.</summary>

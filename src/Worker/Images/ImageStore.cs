@@ -210,6 +210,10 @@ public sealed class ImageStore : IImageLayers, IDisposable
     public Task<ImageLookup> LookUpAsync(string reference, RegistryAuth credentials, string? known, CancellationToken stop) =>
         Registries.Lookups.LookUpAsync(reference, credentials, known, ImageLookups.DefaultTimeout, stop);
 
+    /// <inheritdoc cref="ImageLookups.LookUpDigestAsync"/>
+    public Task<ImageLookup> LookUpDigestAsync(string reference, RegistryAuth credentials, CancellationToken stop) =>
+        Registries.Lookups.LookUpDigestAsync(reference, credentials, stop);
+
     /// <summary>A lookup that asks no registry.</summary>
     public ImageLookup LookUpLocally(string reference) =>
         Registries.Lookups.FindLocal(reference) ?? new() { Outcome = ImageLookupOutcome.NotFound };

@@ -81,6 +81,7 @@ internal static class ResponseList
         ["GET /orch/usage"] = typeof(UsageReport),
         ["GET /orch/usage/node"] = typeof(UsageReport),
         ["GET /orch/problems"] = typeof(ProblemOverview),
+        ["GET /orch/outdated"] = typeof(IReadOnlyList<OutdatedService>),
         ["GET /orch/alerts"] = typeof(AlertOverview),
         ["POST /orch/alerts/test"] = typeof(AlertOverview),
         ["GET /orch/users"] = typeof(IReadOnlyList<ClusterUser>),

@@ -20,8 +20,10 @@ internal sealed class NotifyFlags
     private readonly Option<string?> name = Flags.Text("--notify-name", "Name of the cluster in notifications (default orch)");
     private readonly Option<string?> heartbeat = Flags.Text(
         "--notify-heartbeat", $"Call this monitor each minute, and its /fail while an alert fires ({Off}: stop)", "url");
+    private readonly Option<string?> outdated = Flags.Text(
+        "--notify-outdated", "Whether a daily check sends a notice when a service's tag has moved (daily, off)");
 
-    internal IEnumerable<Option> All => [urls, after, name, heartbeat];
+    internal IEnumerable<Option> All => [urls, after, name, heartbeat, outdated];
 
     /// <summary>Without a format, the URL's host decides. No message repeats the URL, because it is a credential.</summary>
     internal static WebhookReceiver ParseReceiver(string text)
@@ -52,7 +54,14 @@ internal sealed class NotifyFlags
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec)
     {
-        if (!All.Any(call.Has))
+        if (FlagValues.OneOf(call, outdated, "daily", "off") is { } choice)
+        {
+            if (choice == "daily" && !call.Has(urls) && spec.Notifications is not { Receivers.Count: > 0 })
+                throw new CommandException("--notify-outdated needs a receiver for its notice: name one with --notify URL");
+            spec = spec with { Orchestration = spec.Orchestration with { ChecksImages = choice == "daily" } };
+        }
+
+        if (!All.Except([outdated]).Any(call.Has))
             return spec;
         var monitor = call.Get(heartbeat) switch
         {
@@ -83,6 +92,8 @@ internal sealed class NotifyFlags
     /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
     internal async Task VerifyAsync(Invocation call, CancellationToken stop)
     {
+        if (call.Get(outdated) == "daily" && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.ChecksImages != true)
+            throw new CommandException("--notify-outdated had no effect: it needs orch 0.14.0 on every manager");
         var addsMonitor = call.Get(heartbeat) is not (null or Off);
         if (!addsMonitor && (!call.Has(urls) || call.Get(urls) is [Off]))
             return;

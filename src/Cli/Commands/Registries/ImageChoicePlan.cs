@@ -50,7 +50,7 @@ internal sealed record ImageChoice(ServiceImage Image)
 /// <summary>Chooses a service's image by the lookup of its name. A failed lookup never selects another image.</summary>
 internal static class ImageChoicePlan
 {
-    /// <param name="equivalent">The running digest, if <see cref="HasSameImages"/> holds for it.</param>
+    /// <param name="equivalent">The running digest, if <see cref="ImageLookup.HasSameImages"/> holds for it.</param>
     internal static ImageChoice Plan(WantedImage wanted, ImageLookup lookup, string? equivalent = null)
     {
         if (!lookup.IsFound)
@@ -66,19 +66,6 @@ internal static class ImageChoicePlan
         // Other platforms would restart the tasks. A single one may come from a key "platform" that has left the file.
         var lacksPlatforms = running.Platforms.Count <= 1 && platforms.Count > running.Platforms.Count;
         return new(lacksPlatforms ? running with { Platforms = platforms } : running);
-    }
-
-    /// <summary>Whether two indexes give each of the nodes' architectures the same image.</summary>
-    internal static bool HasSameImages(ImageLookup first, ImageLookup second, IReadOnlyCollection<string> architectures)
-    {
-        var images = ListImages(first);
-        return images.Count > 0 && images.SetEquals(ListImages(second));
-
-        HashSet<string> ListImages(ImageLookup lookup) =>
-        [
-            .. lookup.Manifests.Where(manifest => manifest.Platform is not { } platform
-                || (platform.Os == HostPlatform.Os && architectures.Contains(platform.Architecture))).Select(manifest => manifest.Digest),
-        ];
     }
 
     /// <summary>Says why a lookup has failed, and what helps against that cause.</summary>

@@ -119,7 +119,7 @@ internal sealed class ImageChooser(Invocation call, string? stack = null)
             .. (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop))
                 .Select(node => HostPlatform.ImageArchitecture(node.Description?.Platform.Architecture ?? "")),
         ];
-        return ImageChoicePlan.HasSameImages(former, lookup, architectures) ? wanted.RunningDigest : null;
+        return former.HasSameImages(lookup, architectures) ? wanted.RunningDigest : null;
     }
 
     /// <summary>Nodes pull by digest and lack the tag, so only a rollback reaches the image of an earlier version.</summary>

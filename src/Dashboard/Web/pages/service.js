@@ -22,6 +22,7 @@ import { facts } from '../parts/facts.js';
 import { followHistory } from '../parts/history.js';
 import { button, card, dotted, head, nodeLink, tabs, tag } from '../parts/layout.js';
 import { log } from '../parts/log.js';
+import { followOutdated } from '../parts/outdated.js';
 import { problemList } from '../parts/problems.js';
 import { followTraffic, routeTable } from '../parts/routes.js';
 import { runCards, runLog } from '../parts/runs.js';
@@ -46,6 +47,7 @@ export function open(view) {
     const networkName = id => networks.value?.find(network => network.Id === id)?.Name ?? short(id);
     const [usage, versions] = [followUsage(view), followVersions(view, 'service', name)];
     const traffic = followTraffic(view, () => Boolean(findService(name)) && routesOf(findService(name)).length > 0);
+    const outdated = followOutdated(view);
     const charts = followHistory(view, () => ({ service: [name] }));
     view.show(() => {
         const service = findService(name);
@@ -55,7 +57,7 @@ export function open(view) {
             });
         const hosts = routesOf(service).map(row => row.Route.Host);
         return [
-            top(service, serviceStates()(service)),
+            top(service, serviceStates()(service), outdated(service)),
             problemList(problems().filter(one => one.SubjectID === service.ID || (one.Kind === 'route' && hosts.includes(one.Subject)))),
             progress(service),
             tabs(view, [
@@ -72,14 +74,14 @@ export function open(view) {
     });
 }
 
-function top(service, state) {
+function top(service, state, mark) {
     const { Name: name, Mode: mode, Labels: labels } = service.Spec;
     const stack = stackOf(labels);
     // After a rollback the previous version is the one that failed. The tab "Versions" still leads to it.
     const hasPrevious = service.PreviousSpec && !service.UpdateStatus?.State?.startsWith('rollback');
     return head({
         parents: stack ? [['Stacks', '/stacks'], [stack, stackPath(stack)]] : [['Services', '/services']], title: name, state,
-        about: dotted(imageOf(service), ['updated ', time(service.UpdatedAt)], addresses([service], 2)),
+        about: dotted(imageOf(service), mark, ['updated ', time(service.UpdatedAt)], addresses([service], 2)),
         actions: !mayChange(service) ? [] : [
             mode.Replicated && !service.AutoscaleStatus && button('Scale', () => scale(service)),
             button('Change image', () => setImage(service)),

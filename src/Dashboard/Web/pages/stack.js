@@ -19,6 +19,7 @@ import { followHistory } from '../parts/history.js';
 import { button, dotted, head, tabs } from '../parts/layout.js';
 import { log } from '../parts/log.js';
 import { followMounts } from '../parts/mounts.js';
+import { followOutdated } from '../parts/outdated.js';
 import { problemList } from '../parts/problems.js';
 import { serviceTable } from '../parts/services.js';
 import { stackFile } from '../parts/stackfile.js';
@@ -36,6 +37,7 @@ export function open(view) {
     const [usage, deploys, file] = [followUsage(view), followDeploys(view, name), stackFile(view, name)];
     const [versions, variables] = [followVersions(view, 'stack', name, deploys), followVariables(view, name)];
     const history = followHistory(view, () => ({ service: stacks().get(name)?.map(service => service.Spec.Name).sort() }));
+    const outdated = followOutdated(view);
     const hasVolumes = () => status.volumes.value?.some(row => stackOf(row.Volume.Options?.Labels) === name);
     const mounts = followMounts(view, name, () => stacks().has(name) ? view.query.get('show') === 'mounts' : hasVolumes());
     view.show(() => {
@@ -59,7 +61,7 @@ export function open(view) {
                 ['services', 'Services', () => [
                     problemList(problems().filter(one => one.Stack === name || services.some(({ ID: id }) => id === one.SubjectID))),
                     deploys.current(),
-                    serviceTable(`stack ${name}`, services, { stateOf, usage, stack: name }), usageNote(usage),
+                    serviceTable(`stack ${name}`, services, { stateOf, usage, outdated, stack: name }), usageNote(usage),
                 ]],
                 ['mounts', 'Mounts', mounts],
                 ['history', 'History', history],

@@ -17,17 +17,17 @@ export const briefHeadings = usage => h('table.compact', { 'aria-hidden': 'true'
     serviceUsageColumns(usage).map(column => column && h('th.usage.less', column.name)))));
 
 /**
- * `stateOf` is from serviceStates(). With `stack` the names are those of its file. A table that `isBrief` keeps the order of its rows,
- * and has only state, replicas and usage.
+ * `stateOf` is from serviceStates(), and `outdated` from followOutdated(). With `stack` the names are those of its file. A table that
+ * `isBrief` keeps the order of its rows, and has only state, replicas and usage.
  */
-export function serviceTable(id, services, { stateOf, usage, stack, isBrief = false, empty = '' }) {
+export function serviceTable(id, services, { stateOf, usage, stack, outdated, isBrief = false, empty = '' }) {
     const sorted = by => !isBrief && by;
     return table(id, services, [
         {
             name: 'Service', by: sorted(service => service.Spec.Name),
             show: service => [
                 serviceLink(service.Spec.Name, stack ? shortName(service.Spec.Name, stack) : undefined),
-                !isBrief && h('small', imageOf(service)),
+                !isBrief && h('small', imageOf(service), ' ', outdated?.(service)),
             ],
         },
         !isBrief && !stack && {

@@ -63,6 +63,12 @@ internal static class AlertSteps
             draft.Put(StoredKinds.ProblemRecords, record);
     }
 
+    internal static void Record(Draft draft, RecordImageCheck command)
+    {
+        draft.Put(StoredKinds.ImageChecks, command.Check);
+        Enqueue(draft, command.Notice is { } notice ? [notice] : [], [], ReceiverIds(draft.Swarm!.Spec.Notifications));
+    }
+
     internal static void Confirm(Draft draft, ConfirmNotification command)
     {
         if (draft.State.Notifications.TryGetValue(command.Number, out var stored))

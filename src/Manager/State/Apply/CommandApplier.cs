@@ -206,6 +206,7 @@ internal static class CommandApplier
             case EditProblems edit: AlertSteps.Edit(draft, edit); break;
             case MarkProblems mark: AlertSteps.Mark(draft, mark); break;
             case ConfirmNotification confirm: AlertSteps.Confirm(draft, confirm); break;
+            case RecordImageCheck check: AlertSteps.Record(draft, check); break;
             case RecordImages record: ImageSteps.Record(draft, record); break;
             case RecordCalls record: AuditSteps.Record(draft, record); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;

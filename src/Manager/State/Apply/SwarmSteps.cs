@@ -44,6 +44,7 @@ internal static class SwarmSteps
         // Stock clients and older managers post the settings back without the member.
         var (old, wanted) = (swarm.Spec.Orchestration, command.Spec.Orchestration);
         wanted = wanted with { Rebalance = draft.Has(ClusterCapabilities.Rebalancing) ? wanted.Rebalance ?? old.Rebalance : old.Rebalance };
+        wanted = wanted with { ChecksImages = draft.Has(ClusterCapabilities.ImageChecks) ? wanted.ChecksImages ?? old.ChecksImages : null };
         var volumeData = draft.Has(ClusterCapabilities.OwnedVolumes) ? wanted.VolumeData ?? old.VolumeData : old.VolumeData;
         command = command with { Spec = command.Spec with { Orchestration = wanted with { VolumeData = volumeData } } };
         command = command with { Spec = RouteSteps.KeepSettings(draft, command.Spec, swarm.Spec) };

@@ -15,6 +15,12 @@ internal sealed record EditAlerts : LeaderCommand
 /// <summary>A receiver has taken a notification, or has refused it for good.</summary>
 internal sealed record ConfirmNotification(ulong Number, string Receiver) : LeaderCommand;
 
+/// <summary>Stores a daily check of images together with its notice, so that neither exists alone.</summary>
+internal sealed record RecordImageCheck(ImageCheck Check) : LeaderCommand
+{
+    public Alert? Notice { get; init; }
+}
+
 /// <summary>Keeps and forgets past problems, and stores one notification about the events among the new ones.</summary>
 internal sealed record EditProblems : LeaderCommand
 {

@@ -85,6 +85,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(EditProblems), "problems-edit")]
 [JsonDerivedType(typeof(MarkProblems), "problems-mark")]
 [JsonDerivedType(typeof(ConfirmNotification), "notification-confirm")]
+[JsonDerivedType(typeof(RecordImageCheck), "image-check-record")]
 [JsonDerivedType(typeof(RecordImages), "images-record")]
 [JsonDerivedType(typeof(RecordCalls), "calls-record")]
 [JsonDerivedType(typeof(AddPart), "part-add")]

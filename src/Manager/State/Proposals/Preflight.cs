@@ -30,6 +30,9 @@ internal static class Preflight
             [
                 .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec), .. Rebalance(state, update.Spec),
                 .. ProxySettingChecks.CheckCapabilities(state, update.Spec), .. Receivers(state, update.Spec),
+                .. update.Spec.Orchestration.ChecksImages == true
+                    ? ClusterCapabilities.ImageChecks.Check(state.NodeIndex.Outdated.Values)
+                    : [],
             ],
             CreateService create =>
                 [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],

@@ -207,6 +207,12 @@ internal static class StoredKinds
         ToRecord = n => new() { Notification = n }, FromRecord = record => record.Notification, Part = StateParts.Notifications,
     };
 
+    internal static readonly StoredKind<int, ImageCheck> ImageChecks = new()
+    {
+        Key = _ => 0, Get = state => state.ImageChecks, Set = (state, table) => state with { ImageChecks = table },
+        ToRecord = c => new() { ImageCheck = c }, FromRecord = record => record.ImageCheck,
+    };
+
     internal static readonly StoredKind<int, CommandPart> CommandParts = new()
     {
         Key = p => p.Number, Get = state => state.CommandParts, Set = (state, table) => state with { CommandParts = table },
@@ -249,6 +255,6 @@ internal static class StoredKinds
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
         Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances, Owners,
-        UserUses, AddressRecords, Mounts, MeasuredNodes, MeasuredServices, Lifetimes,
+        UserUses, AddressRecords, Mounts, MeasuredNodes, MeasuredServices, Lifetimes, ImageChecks,
     ];
 }

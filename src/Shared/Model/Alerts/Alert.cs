@@ -32,6 +32,9 @@ public sealed record Alert
     /// <summary>It announces a past event. It is only in one notification: it does not fire, and is not resolved.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsEvent { get; init; }
 
+    /// <summary>An event that is no problem, such as a newer image.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsNotice { get; init; }
+
     public DateTimeOffset Since { get; init; }
 
     /// <summary>Set in notifications about its end.</summary>
@@ -39,7 +42,8 @@ public sealed record Alert
 
     [JsonIgnore] public string Kind => Key.Split('/')[0];
 
-    [JsonIgnore] public string Severity => IsCritical ? "critical" : "warning";
+    [JsonIgnore]
+    public string Severity => this switch { { IsCritical: true } => "critical", { IsNotice: true } => "notice", _ => "warning" };
 }
 
 /// <summary>Response of <c>GET /orch/alerts</c>.</summary>

@@ -103,6 +103,11 @@ public static partial class ClusterCapabilities
     /// <summary>An older leader would take the receiver for a webhook.</summary>
     public static ClusterCapability MailAlerts { get; } = Add(new("a receiver of alerts by mail", Release14, Managers));
 
+    public static ClusterCapability ImageChecks { get; } = Add(new("a daily check of images", Release14, Managers)
+    {
+        StoredProperties = ["Orchestration.ChecksImages", "(kind=image-check-record)", "snapshot.ImageCheck", "IsNotice"],
+    });
+
     public static ClusterCapability CommitSubjects { get; } = Add(new("the message of a version's commit", Release14, Managers)
     {
         StoredProperties = ["Commit.Subject"],

@@ -51,4 +51,17 @@ public sealed record ImageLookup
     public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
 
     [JsonIgnore] public bool IsFound => Outcome == ImageLookupOutcome.Found;
+
+    /// <summary>Whether two indexes give each of the nodes' architectures the same image.</summary>
+    public bool HasSameImages(ImageLookup other, IReadOnlyCollection<string> architectures)
+    {
+        var images = ListImages(this);
+        return images.Count > 0 && images.SetEquals(ListImages(other));
+
+        HashSet<string> ListImages(ImageLookup lookup) =>
+        [
+            .. lookup.Manifests.Where(manifest => manifest.Platform is not { } platform
+                || (platform.Os == HostPlatform.Os && architectures.Contains(platform.Architecture))).Select(manifest => manifest.Digest),
+        ];
+    }
 }

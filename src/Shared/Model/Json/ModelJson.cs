@@ -27,7 +27,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(IReadOnlyList<FilesystemChange>), typeof(IReadOnlyList<InstalledPlugin>), typeof(IReadOnlyList<PluginPrivilege>),
     typeof(Volume), typeof(VolumeCreateRequest), typeof(Volumes.Csi.VolumeUpdateRequest), typeof(VolumeListReply), typeof(VolumePruneReply),
     typeof(VolumeOverview), typeof(IReadOnlyList<VolumeOverview>), typeof(VolumeMoveRequest), typeof(VolumePromoteRequest),
-    typeof(IReadOnlyList<Paths.MountOverview>),
+    typeof(IReadOnlyList<Paths.MountOverview>), typeof(IReadOnlyList<OutdatedService>),
     typeof(VolumeRestoreRequest), typeof(IReadOnlyList<Routes.RouteOverview>), typeof(IReadOnlyList<Routes.RouteTraffic>),
     typeof(Routes.AccessLogEntry), typeof(ContainerPruneReply), typeof(ImagePruneReply), typeof(BuildPruneReply),
     typeof(IReadOnlyList<NodePruneReport>), typeof(Protocol.OnlyCopyQuery), typeof(Protocol.OnlyCopyList),

@@ -38,8 +38,19 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
     private readonly ConcurrentDictionary<string, ImageDescription> descriptions = new(StringComparer.Ordinal);
 
     /// <param name="known">A digest whose content the caller does not need.</param>
-    internal async Task<ImageLookup> LookUpAsync(
-        string reference, RegistryAuth credentials, string? known, TimeSpan timeout, CancellationToken stop)
+    internal Task<ImageLookup> LookUpAsync(
+        string reference, RegistryAuth credentials, string? known, TimeSpan timeout, CancellationToken stop) =>
+        RunAsync(reference, credentials, (manifests, name, ends) => AskAsync(manifests, name, known, ends), timeout, stop);
+
+    /// <summary>Sends only HEAD, also for a tag that has moved. It asks nobody about a name with a digest.</summary>
+    internal Task<ImageLookup> LookUpDigestAsync(string reference, RegistryAuth credentials, CancellationToken stop) =>
+        reference.Contains('@', StringComparison.Ordinal)
+            ? Task.FromResult(FindLocal(reference) ?? new() { Outcome = ImageLookupOutcome.NotFound })
+            : RunAsync(reference, credentials, AskForDigestAsync, DefaultTimeout, stop);
+
+    private async Task<ImageLookup> RunAsync(
+        string reference, RegistryAuth credentials, Func<Manifests, ImageReference, CancellationToken, Task<ImageLookup>> ask,
+        TimeSpan timeout, CancellationToken stop)
     {
         using var deadline = new Deadline(timeout, registries.Host.Time, stop);
         try
@@ -47,8 +58,7 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
             if (FindLocal(reference) is { } local)
                 return local;
             var name = ImageReference.Parse(reference);
-            return await Call(name, credentials)
-                .RunAsync(session => AskAsync(new(session, name), name, known, deadline.Token), deadline.Token);
+            return await Call(name, credentials).RunAsync(session => ask(new(session, name), name, deadline.Token), deadline.Token);
         }
         catch (ImageException failure)
         {
@@ -97,6 +107,13 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
         if (Recall(name, digest) is { } read)
             return Found(read);
         return digest is not null && digest == known ? new() { Digest = digest } : Found(await ReadAsync(manifests, name, stop));
+    }
+
+    private async Task<ImageLookup> AskForDigestAsync(Manifests manifests, ImageReference name, CancellationToken stop)
+    {
+        if (await manifests.DemandDigestAsync(stop) is not { } digest)
+            return new() { Outcome = ImageLookupOutcome.Unavailable, Error = $"registry {name.Domain} names a digest only in a pull" };
+        return Recall(name, digest) is { } read ? Found(read) : new() { Digest = digest };
     }
 
     private ImageDescription? Recall(ImageReference name, string? digest) =>

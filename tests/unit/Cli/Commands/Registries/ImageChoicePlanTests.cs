@@ -75,7 +75,7 @@ public sealed class ImageChoicePlanTests
     [InlineData("amd64,arm64", false)]
     [InlineData("s390x", false)]
     public void Two_indexes_are_the_same_if_no_node_would_get_another_image(string nodes, bool isSame) => Assert.Equal(
-        isSame, ImageChoicePlan.HasSameImages(Index(Old, "amd64=a", "arm64=b"), Index(New, "amd64=a", "arm64=c"), nodes.Split(',')));
+        isSame, Index(Old, "amd64=a", "arm64=b").HasSameImages(Index(New, "amd64=a", "arm64=c"), nodes.Split(',')));
 
     internal static ImageLookup Index(string digest, params string[] images)
     {
