@@ -64,6 +64,19 @@ public sealed class LookupTests
         Assert.Equal(["HEAD", "GET", "HEAD"], methods);
     }
 
+    [Fact]
+    public async Task The_check_of_a_tag_that_has_moved_sends_only_HEAD()
+    {
+        await using var registry = new FaultyRegistry();
+        using var host = await StoreFixture.StartAsync();
+        var methods = RecordMethods(registry);
+
+        await host.Store.LookUpDigestAsync($"{registry.Image}@sha256:{new string('1', 64)}", RegistryAuth.Anonymous, default);
+        var lookup = await host.Store.LookUpDigestAsync(registry.Image, RegistryAuth.Anonymous, default);
+
+        Assert.Equal((DigestOf(registry), "HEAD"), (lookup.Digest, Assert.Single(methods)));
+    }
+
     private static string DigestOf(FaultyRegistry registry) => Digests.Compute(SHA256.HashData(registry.Manifest));
 
     /// <summary>Has the registry respond to HEAD, and returns the methods of its requests for manifests.</summary>

@@ -9,6 +9,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Webhooks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Tests.Simulation.Liveness;
 
@@ -58,6 +59,17 @@ internal sealed class AlertLab
 
     /// <summary>The response of a host; null: it hangs.</summary>
     internal Func<string, HttpResponseMessage?> Respond { get; set; } = _ => new(HttpStatusCode.OK);
+
+    internal List<Mail> Mails { get; } = [];
+
+    /// <summary>The reason why the mail server takes nothing; null: it works.</summary>
+    internal string? MailFailure { get; set; }
+
+    /// <summary>The registry's response for every tag.</summary>
+    internal ImageLookup Tag { get; set; } = new();
+
+    /// <summary>The tags that the registry was asked about.</summary>
+    internal List<string> Lookups { get; } = [];
 
     /// <summary>The number of the three voters that are reachable. Without a majority they have no leader.</summary>
     internal int Reachable { get; set; } = 3;
@@ -120,18 +132,19 @@ internal sealed class AlertLab
         cluster.ProposeThrough(seat);
         var sender = new WebhookSender(world.Time)
         {
-            Connect = () => new Handler(this), FindSecret = name => cluster.Current.SecretData(name),
+            Connect = () => new Handler(this), SendMail = ReceiveAsync, FindSecret = name => cluster.Current.SecretData(name),
         };
         var deliveries = new DeliveryLoop(new(cluster, world.Time, NullLogger.Instance), sender);
         managers.Add((seat, deliveries));
         var finder = new ProblemFinder(() => cluster.Current, () => View(number), world.Time);
         var alerts = new AlertLoop(new(cluster, world.Time, NullLogger.Instance), finder);
         var heartbeat = new HeartbeatLoop(new(cluster, world.Time, NullLogger.Instance), sender);
+        var images = new ImageCheckLoop(new(cluster, world.Time, NullLogger.Instance), LookUpAsync);
         var loops = new LeaderLoops(
             seat,
             [
                 ("alerts", s => CheckedAsync(alerts.RunAsync, s)), ("notifications", s => CheckedAsync(deliveries.RunAsync, s)),
-                ("heartbeat", s => CheckedAsync(heartbeat.RunAsync, s)),
+                ("heartbeat", s => CheckedAsync(heartbeat.RunAsync, s)), ("check of images", s => CheckedAsync(images.RunAsync, s)),
             ],
             world.Time, NullLogger.Instance);
         world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);
@@ -179,6 +192,22 @@ internal sealed class AlertLab
 
         await Task.Delay(response is null ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(200), world.Time, stop);
         return response!;
+    }
+
+    private Task<string> ReceiveAsync(Mail mail, CancellationToken stop)
+    {
+        if (MailFailure is { } reason)
+            throw new MailException(reason);
+        Mails.Add(mail);
+        return Task.FromResult("OK");
+    }
+
+    private Task<ImageLookup> LookUpAsync(string image, RegistryAuth login, CancellationToken stop)
+    {
+        if (image.Contains('@'))
+            return Task.FromResult(new ImageLookup { Outcome = ImageLookupOutcome.NotFound });
+        Lookups.Add(image);
+        return Task.FromResult(Tag);
     }
 
     private sealed class Handler(AlertLab lab) : HttpMessageHandler

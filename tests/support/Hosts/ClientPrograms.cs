@@ -32,12 +32,12 @@ internal static class ClientPrograms
     /// <summary>
     /// Unpacks a Debian package without installing it, so that its service does not start, and returns the program's path.
     /// </summary>
-    internal static async Task<string> DebianAsync(string package, string program) =>
+    internal static async Task<string> DebianAsync(string package, string program, string folder = "usr/bin") =>
         await OnceAsync(
             package, "apt-get",
             $"set -e; cd \"$2\"; apt-get download {package} || (\"$1\" update && apt-get download {package}); dpkg -x ./*.deb .; rm ./*.deb",
             Checkout.At("scripts/apt-get"))
-            + $"/usr/bin/{program}";
+            + $"/{folder}/{program}";
 
     /// <summary>Runs a script that fills a new folder, its second argument, unless an earlier run did.</summary>
     private static async Task<string> OnceAsync(string name, string installer, string script, string argument)

@@ -132,6 +132,13 @@ step('a crash shows its last lines as text, and a button for each known remedy',
     assert.equal(await page.locator('figure').count(), 0); // none of its tasks was sampled
 }));
 
+step('only a service whose tag is known to have moved is marked', () => show({}, {}, async (page) => {
+    await visit(page, pages.services);
+    const marked = page.getByRole('row').filter({ hasText: 'newer image' });
+    await marked.waitFor();
+    assert.match(await marked.innerText(), /shop_api/);
+}));
+
 step('a past event is acknowledged, and a problem is silenced and counts again', () => show({}, {}, async (page) => {
     const counts = (number) => page.waitForFunction((start) => document.title.startsWith(start), `(${number})`);
     await visit(page, pages.volume);

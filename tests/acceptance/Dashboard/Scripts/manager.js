@@ -134,6 +134,10 @@ exports.play = (socket, options = {}) => {
             reply(cluster.nodes.map((node, i) => ({ NodeID: node.ID, Hostname: node.Description.Hostname, ...(i < 3 ? { Usage: stored(i) }
                 : { Problem: i === 3 ? 'its release is older than 0.10.0 and does not report this'
                 : `node ${node.Description.Hostname} at ${node.ClusterAddr}, which is down, does not answer within 3 seconds` }) })));
+        } else if (url.pathname === '/orch/outdated') {
+            const digest = `sha256:${'ab'.repeat(32)}`;
+            reply([{ Stack: 'shop', Name: 'shop_api', Image: 'registry.example/shop/api:1.1', RunningDigest: digest },
+                { Stack: 'shop', Name: 'shop_web', Image: 'registry.example/shop/web:1.0', RunningDigest: digest, Error: 'no response' }]);
         } else if (url.pathname === '/orch/routes') {
             reply(isHealthy ? healthyRoutes : routes);
         } else if (url.pathname === '/orch/routes/traffic') {

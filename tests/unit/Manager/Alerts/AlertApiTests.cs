@@ -1,3 +1,5 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Users;
 
 namespace Orchestrator.Tests.Unit.Manager.Alerts;
@@ -33,6 +35,34 @@ public sealed class AlertApiTests
             ["Receivers[0].Url", "Receivers[2].Url", "Receivers[3].Url", "Notifications.After", "Notifications.ClusterName"],
             field => Assert.Contains(field, call.Text, StringComparison.Ordinal));
         Assert.DoesNotContain("hunter2", call.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_mail_login_needs_its_secret_keeps_it_and_is_hidden_from_a_viewer()
+    {
+        const string Mail = "{'Notifications':{'Receivers':[{'Url':'smtp://ann@mail.example?from=a@b&to=c@d&secret=smtp'}]}}";
+        var users = await UserScene.CreateAsync();
+        var early = await users.SendAsync(null, "POST", Update(users), Mail);
+        Assert.Contains("secret= names no secret", early.Text, StringComparison.Ordinal);
+        await users.AdminAsync("POST", "/secrets/create", "{'Name':'smtp','Data':'aHVudGVyMg=='}");
+        await users.AdminAsync("POST", Update(users), Mail);
+
+        var removal = await users.SendAsync(null, "DELETE", "/secrets/smtp");
+        Assert.Contains("in use by the alerts by mail", removal.Text, StringComparison.Ordinal);
+        foreach (var path in new[] { "/swarm", "/orch/alerts" })
+            Assert.DoesNotContain("ann@", (await users.SucceedAsync("eve", "GET", path)).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{'Notifications':{'Receivers':[{'Url':'smtp://mail.example?from=a@b&to=c@d'}]}}", "a receiver of alerts by mail")]
+    [InlineData("{'Orchestration':{'ChecksImages':true}}", "a daily check of images")]
+    public async Task An_older_manager_gets_no_setting_that_it_lacks(string settings, string name)
+    {
+        var users = await UserScene.CreateAsync();
+        var older = Scene.NodeOf(9, NodeRole.Manager) with { Description = new() { Engine = new() { EngineVersion = "0.13.0" } } };
+        users.Do(new JoinNode(older) { At = users.Scene.Now });
+        var call = await users.SendAsync(null, "POST", Update(users), settings);
+        Assert.Contains($"{name} needs orch 0.14.0 on every manager", call.Text, StringComparison.Ordinal);
     }
 
     private static string Update(UserScene users) => $"/swarm/update?version={users.State.Swarm!.Version.Index}";

@@ -5,6 +5,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -25,6 +26,8 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     /// <summary>Resolves the tags of images; by default no tag is known.</summary>
     internal PinImage Pin { get; set; } = (_, _, _) => Task.FromResult<ResolvedTag?>(null);
+
+    internal LookUpDigest LookUpDigest { get; set; } = OutdatedFinder.LookUpNothingAsync;
 
     /// <summary>Applies each proposal; null: proposals only get <see cref="NextOutcome"/>.</summary>
     internal Func<Command, Outcome>? Apply { get; set; }
@@ -88,7 +91,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     internal ApiRouter Router()
     {
         var router = ApiCall.Router();
-        ClusterApi.Map(router, this, new(this, Pin), Time, NullLoggerFactory.Instance);
+        ClusterApi.Map(router, this, new(this, Pin) { LookUpDigest = LookUpDigest }, Time, NullLoggerFactory.Instance);
         return router;
     }
 

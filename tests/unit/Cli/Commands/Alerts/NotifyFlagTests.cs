@@ -17,6 +17,17 @@ public sealed class NotifyFlagTests
         Assert.Equal(new() { Url = url, Format = format }, NotifyFlags.ParseReceiver(prefix + url));
 
     [Fact]
+    public void Each_recipient_of_a_mail_URL_is_a_receiver() => Assert.Equal(
+        ["a@x", "b@x", "c@x"],
+        NotifyFlags.ParseReceivers("smtp://mail.example?to=a@x,b@x&from=orch@x&to=c@x").Select(receiver => receiver.Mail!.To));
+
+    [Fact]
+    public void A_wrong_address_is_refused_in_the_words_of_the_flag() => Assert.StartsWith(
+        "--notify: to= needs an address",
+        Assert.Throws<CommandException>(() => NotifyFlags.ParseReceivers("smtp://mail.example?from=orch@x&to=ops").ToList()).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void An_unknown_format_is_refused_without_the_URL() => Assert.Equal(
         "--notify: unknown format 'teams': use json, slack, discord or ntfy",
         Assert.Throws<CommandException>(() => NotifyFlags.ParseReceiver("teams=https://chat.example/key")).Message);
