@@ -5,6 +5,7 @@ using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
@@ -88,6 +89,8 @@ public sealed record ManagerOptions
 
     /// <summary>Null: the nodes have no disks (the simulation).</summary>
     public INodeVolumes? NodeVolumes { get; init; }
+
+    public LookUpDigest LookUpDigest { get; init; } = OutdatedFinder.LookUpNothingAsync;
 
     public required ILoggerFactory Logs { get; init; }
 

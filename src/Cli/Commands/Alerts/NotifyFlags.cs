@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Commands.Alerts;
 
@@ -10,14 +11,19 @@ internal sealed class NotifyFlags
     private const string Off = "none";
 
     private readonly Option<string[]> urls = Flags.List(
-        "--notify", $"Send alerts to these webhooks, as json, slack, discord or ntfy ({Off}: stop)", "[format=]url");
+        "--notify",
+        "Send alerts to these webhooks, as json, slack, discord or ntfy, or by mail to "
+        + $"'smtp://USER@HOST?from=ADDRESS&to=ADDRESS&secret=NAME' ({Off}: stop)",
+        "[format=]url");
     private readonly Option<string?> after = Flags.Text(
         "--notify-after", "Time that a problem lasts before its alert fires (default 30s)", "duration");
     private readonly Option<string?> name = Flags.Text("--notify-name", "Name of the cluster in notifications (default orch)");
     private readonly Option<string?> heartbeat = Flags.Text(
         "--notify-heartbeat", $"Call this monitor each minute, and its /fail while an alert fires ({Off}: stop)", "url");
+    private readonly Option<string?> outdated = Flags.Text(
+        "--notify-outdated", "Whether a daily check sends a notice when a service's tag has moved (daily, off)");
 
-    internal IEnumerable<Option> All => [urls, after, name, heartbeat];
+    internal IEnumerable<Option> All => [urls, after, name, heartbeat, outdated];
 
     /// <summary>Without a format, the URL's host decides. No message repeats the URL, because it is a credential.</summary>
     internal static WebhookReceiver ParseReceiver(string text)
@@ -39,9 +45,23 @@ internal sealed class NotifyFlags
         return new() { Url = text, Format = format };
     }
 
+    /// <summary>Each recipient of a mail URL is a receiver of its own.</summary>
+    internal static IEnumerable<WebhookReceiver> ParseReceivers(string text) =>
+        (MailUrl.HasScheme(text) ? MailUrl.SplitRecipients(text) : [text]).Select(ParseReceiver).Select(receiver =>
+            NotificationValidation.CheckReceiver(receiver.Url) is { } problem
+                ? throw new CommandException($"--notify: {problem}")
+                : receiver);
+
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec)
     {
-        if (!All.Any(call.Has))
+        if (FlagValues.OneOf(call, outdated, "daily", "off") is { } choice)
+        {
+            if (choice == "daily" && !call.Has(urls) && spec.Notifications is not { Receivers.Count: > 0 })
+                throw new CommandException("--notify-outdated needs a receiver for its notice: name one with --notify URL");
+            spec = spec with { Orchestration = spec.Orchestration with { ChecksImages = choice == "daily" } };
+        }
+
+        if (!All.Except([outdated]).Any(call.Has))
             return spec;
         var monitor = call.Get(heartbeat) switch
         {
@@ -54,7 +74,7 @@ internal sealed class NotifyFlags
         var old = spec.Notifications ?? new();
         var config = new NotificationConfig
         {
-            Receivers = call.Has(urls) ? [.. call.Get(urls)!.Select(ParseReceiver)] : old.Receivers,
+            Receivers = call.Has(urls) ? [.. call.Get(urls)!.SelectMany(ParseReceivers)] : old.Receivers,
             After = FlagValues.Parse(call, after, Compose.Values.GoDurations.Parse) switch
             {
                 { Ticks: 0 } => throw new CommandException("--notify-after must be from 1s to 1h"),
@@ -72,6 +92,8 @@ internal sealed class NotifyFlags
     /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
     internal async Task VerifyAsync(Invocation call, CancellationToken stop)
     {
+        if (call.Get(outdated) == "daily" && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.ChecksImages != true)
+            throw new CommandException("--notify-outdated had no effect: it needs orch 0.14.0 on every manager");
         var addsMonitor = call.Get(heartbeat) is not (null or Off);
         if (!addsMonitor && (!call.Has(urls) || call.Get(urls) is [Off]))
             return;

@@ -30,6 +30,9 @@ internal static class Preflight
             [
                 .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec), .. Rebalance(state, update.Spec),
                 .. ProxySettingChecks.CheckCapabilities(state, update.Spec), .. Receivers(state, update.Spec),
+                .. update.Spec.Orchestration.ChecksImages == true
+                    ? ClusterCapabilities.ImageChecks.Check(state.NodeIndex.Outdated.Values)
+                    : [],
             ],
             CreateService create =>
                 [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],
@@ -125,6 +128,8 @@ internal static class Preflight
 
     private static IReadOnlyList<Problem> Receivers(ClusterState state, SwarmSpec spec) => spec.Notifications switch
     {
+        { Receivers: var all } when all.Any(receiver => receiver?.Mail is not null) =>
+            ClusterCapabilities.MailAlerts.Check(state.NodeIndex.Outdated.Values),
         { Heartbeat: not null } => ClusterCapabilities.AlertHeartbeat.Check(state.NodeIndex.Outdated.Values, "Notifications.Heartbeat"),
         { Receivers.Count: > 0 } when state.Swarm?.Spec.Notifications is null =>
             ClusterCapabilities.Notifications.Check(state.NodeIndex.Outdated.Values, "Notifications"),
