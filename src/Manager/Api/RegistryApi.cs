@@ -91,7 +91,10 @@ internal sealed class RegistryApi(ClusterAccess access)
         if (wanted.ExpiresAt is not null)
             throw new ApiException(400, "ExpiresAt: a registry's token does not expire; a user does: orch user create --expires");
         var secret = RegistryTokens.Write(RandomNumberGenerator.GetBytes(24));
-        var token = wanted with { Id = ClusterAccess.NewId()[..12], Hash = RegistryTokens.Hash(secret) };
+        var token = wanted with
+        {
+            Id = ClusterAccess.NewId()[..12], Hash = RegistryTokens.Hash(secret), IsStackPattern = null, ExcludedStacks = null,
+        };
         await access.ProposeAsync(new CreateRegistryToken(token) { At = access.Now }, request);
         await request.ReplyAsync(new RegistryTokenReply { Id = token.Id, Token = secret }, 201);
     }

@@ -25,6 +25,8 @@ public static class UserAccess
     public static ApiUser Describe(ClusterUser user, Func<ClusterState> current, Func<string, IEnumerable<string>>? listImageNames = null)
     {
         DeployerScope? cached = null;
+        if (user.Spec.HasPatterns)
+            user = user with { Spec = PatternRights.WithUnusedNames(user.Spec, current) };
         return new(user)
         {
             OwnsService = id => Scope().OwnsService(new(id)),
@@ -64,10 +66,12 @@ public static class UserAccess
     /// <exception cref="ApiException">403: the volume is not one of the deployer's stacks.</exception>
     public static string DemandVolume(ClusterState state, UserSpec user, string name)
     {
-        var scope = new DeployerScope(state, user);
+        var scope = new DeployerScope(state, PatternRights.WithPreviews(user, state));
         if (!scope.HasVolume(name))
             throw new ApiException(403, scope.Foreign($"volume {name}").Message);
-        return scope.OwnsName(name) ? scope.StackOf(name)! : user.Stacks[0];
+        if (scope.OwnsName(name))
+            return scope.StackOf(name)!;
+        return Ownership.Find(state, Ownership.Volume, name) is [var owner, ..] ? owner.Stack : user.Stacks[0];
     }
 
     /// <summary>Whether the node meets the deployer's constraints.</summary>

@@ -17,6 +17,7 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private RegistrySetup? registry;
     private BTreeMap<string, StoredUser>? users;
     private bool knowsExpiry;
+    private string excludedStacks = "";
     private BTreeMap<NodeId, RegistryNode> registryNodes = BTreeMap<NodeId, RegistryNode>.Empty;
 
     /// <summary>Adds the changes since the last call to the message. Returns null if nothing has changed.</summary>
@@ -46,8 +47,9 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
             return null;
         var isCurrent = state.Nodes.TryGetValue(node, out var known) && ClusterCapabilities.Users.IsSupportedBy(known);
         if (ReferenceEquals(setup, registry) && users == state.Users && registryNodes == dispatch.Registry.Current
-            && knowsExpiry == isCurrent)
+            && knowsExpiry == isCurrent && excludedStacks == dispatch.ExcludedStacks)
             return null;
+        excludedStacks = dispatch.ExcludedStacks;
         var changes = dispatch.Registry.Current.ChangesSince(registryNodes).ToList();
         (registry, users, registryNodes, knowsExpiry) = (setup, state.Users, dispatch.Registry.Current, isCurrent);
         return new()

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -40,6 +41,9 @@ internal sealed class DispatchState
     internal AssignedSpecs Specs { get; } = new();
     internal IReadOnlyList<ManagerPeer> Managers { get; private set; } = [];
     internal string? TrustedRoots { get; private set; }
+
+    /// <summary>Changes with the folders of the registry that the users' patterns do not cover.</summary>
+    internal string ExcludedStacks { get; private set; } = "";
 
     /// <summary>The time at which <see cref="Advance"/> has work even if the state is the same.</summary>
     internal TimeSpan? WakeAt => new[] { Stops.NextDeadline, Delays.NextEnd, Registry.WakeAt }.Min();
@@ -168,6 +172,7 @@ internal sealed class DispatchState
             TrustedRoots = state.Security?.TrustedRootsPem;
         foreach (var node in before.Registry is null && state.Registry is not null ? state.Nodes.Values : [])
             Registry.Set(node.Id, node);
+        FollowPatterns(before, state);
         if (!ReferenceEquals(managers, Managers) || roots != TrustedRoots || !ReferenceEquals(state.Registry, before.Registry)
             || (state.Registry is not null && state.Users != before.Users)
             || state.Revocations.ChangesSince(before.Revocations).Any(change => change.After is { Removed: true }))
@@ -175,6 +180,18 @@ internal sealed class DispatchState
         if (state.Swarm?.DataPathPort != before.Swarm?.DataPathPort || state.Swarm?.WireGuard != before.Swarm?.WireGuard
             || WireGuardNodes.Relay(state) != WireGuardNodes.Relay(before))
             nodes.MarkAll(FeedParts.Peers);
+    }
+
+    private void FollowPatterns(ClusterState before, ClusterState state)
+    {
+        if (state.Registry is null || (before.Registry is not null && !PatternRights.HaveInputsChanged(before, state)))
+            return;
+        var excluded = string.Join(
+            '\n', state.Users.Values.Select(stored => string.Join(' ', PatternRights.ListExcluded(state, stored.User.Spec))));
+        if (excluded == ExcludedStacks)
+            return;
+        ExcludedStacks = excluded;
+        nodes.MarkAll(FeedParts.Cluster);
     }
 
     private void FollowServices(ClusterState before, ClusterState state)

@@ -11,6 +11,9 @@ internal sealed record Ownership(string Kind, string Name, string Stack)
 {
     internal const string Volume = "volume", Image = "image", Middleware = "middleware";
 
+    /// <summary>The folder of an ordinary stack in the cluster's registry. The record keeps it from the patterns of deployers.</summary>
+    internal const string RegistryFolder = "registry";
+
     /// <summary>Hosts have long removed the images of older deploys.</summary>
     internal const int MaxDigests = 50;
 

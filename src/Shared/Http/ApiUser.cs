@@ -39,7 +39,10 @@ public sealed class ApiUser(ClusterUser user)
     public void DemandStack(string name)
     {
         if (!Spec.HasStack(name))
-            throw new ApiException(403, $"user {Spec.Name} may not use stack {name}, only {string.Join(", ", Spec.Stacks)}");
+        {
+            var reason = Spec.ExplainPattern(name) is [_, ..] text ? text : $", only {string.Join(", ", Spec.Stacks)}";
+            throw new ApiException(403, $"user {Spec.Name} may not use stack {name}{reason}");
+        }
     }
 
     /// <exception cref="ApiException">403: one of the refusals is not null.</exception>

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Shared.Model;
 
@@ -75,13 +76,22 @@ public sealed record RegistryToken
     /// <summary>SHA-256 of the secret, hex. API responses do not contain it.</summary>
     public string Hash { get => field ?? ""; init; } = "";
 
+    /// <summary>Only for a user: <see cref="Repositories"/> is a <see cref="StackPattern"/> of top folders.</summary>
+    public bool? IsStackPattern { get; init; }
+
+    /// <summary>The folders that match that pattern, and are not the user's.</summary>
+    public IReadOnlyList<string>? ExcludedStacks { get; init; }
+
     public bool Allows(RegistryAccess access, string repository) => Access >= access
-        && (Repositories.Length == 0 || Repositories == repository
+        && (Repositories.Length == 0 || Repositories == repository || AllowsStack(repository.Split('/')[0])
             || (Repositories.EndsWith("/*", StringComparison.Ordinal)
                 && repository.StartsWith(Repositories[..^1], StringComparison.Ordinal)));
 
     /// <summary>Without the hash.</summary>
     public override string ToString() => $"token {Id}";
+
+    private bool AllowsStack(string stack) => IsStackPattern == true && StackPattern.Matches(Repositories, stack)
+        && ExcludedStacks?.Contains(stack, StringComparer.Ordinal) != true;
 }
 
 /// <summary>A new token with its secret, which is shown only once.</summary>

@@ -77,7 +77,7 @@ internal static class UserCommands
     private static Command Update(Shell shell)
     {
         var (role, expiry, name) = (RoleFlag(), ExpiryFlag(), Flags.One("USER"));
-        var addStacks = Flags.List("--stack-add", "Add a stack", "stack");
+        var addStacks = Flags.List("--stack-add", "Add a stack, or a pattern of previews such as 'pr-*'", "stack");
         var removeStacks = Flags.List("--stack-rm", "Remove a stack", "stack");
         var addGrants = Flags.List("--grant-add", UserCredentialCommands.GrantWords, "grant");
         var removeGrants = Flags.List("--grant-rm", "Remove a grant. Services that have used it keep running", "grant");

@@ -20,7 +20,7 @@ internal static class UserCredentialCommands
     internal static Command Create(Shell shell)
     {
         var (role, hosts, output, name) = (UserCommands.RoleFlag(), Hosts(), Output(), Flags.One("NAME"));
-        var stacks = Flags.List("--stack", "A stack of a deployer. It need not exist yet", "stack");
+        var stacks = Flags.List("--stack", "A stack of a deployer, or previews such as 'pr-*'. It need not exist yet", "stack");
         var grants = Flags.List("--grant", GrantWords, "grant");
         var (constraints, expiry) = (Flags.List("--constraint", ConstraintHelp, "constraint"), UserCommands.ExpiryFlag());
         return new Command("create", "Create a user and print its token. It is shown only once")

@@ -29,8 +29,11 @@ export const isRedacted = () => session.readOnly || session.role === 'viewer';
 /** Nodes, hosts' containers, images and all that belongs to no stack. */
 export const mayAdminister = () => !session.readOnly && session.role === 'admin';
 
+/** The cluster shows a deployer only those stacks of a pattern that it may change. */
+const hasStack = stack => session.stacks.some(own => own.endsWith('*') ? stack?.startsWith(own.slice(0, -1)) : own === stack);
+
 /** The objects of a stack. */
-export const mayDeploy = stack => mayAdminister() || (!session.readOnly && session.role === 'deployer' && session.stacks.includes(stack));
+export const mayDeploy = stack => mayAdminister() || (!session.readOnly && session.role === 'deployer' && hasStack(stack));
 
 export const mayDeployAny = () => !session.readOnly && (session.role === 'admin' || session.role === 'deployer');
 

@@ -30,7 +30,8 @@ internal sealed class SocketToolPlan(ClusterState state, string stack, UserSpec?
     internal bool ShareNetwork(ServiceSpec a, ServiceSpec b) => ListNetworks(a).Intersect(ListNetworks(b), StringComparer.Ordinal).Any();
 
     /// <summary>A tie that a deployer may not mount would refuse its next deploy, also if an admin had added it.</summary>
-    internal bool MayMount(Mount tie) => state.Users.Values.Select(stored => stored.User.Spec)
+    internal bool MayMount(Mount tie) => state.Users.Values
+        .Select(stored => PatternRights.WithPreviews(stored.User.Spec, state, deployer is null ? null : stack))
         .Where(user => user.Role == UserRole.Deployer && user.HasStack(stack))
         .SelectMany(user => MountPolicy.Refuse(new(state, user), state, new() { Name = stack }, tie)).All(refusal => refusal is null);
 

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -26,5 +28,8 @@ internal static class StackNames
 
     internal static bool HasServices(ClusterState state, string stack) => state.ServiceIndex.InStack(stack).Any();
 
-    internal static bool HasDeployer(ClusterState state, string stack) => state.Users.Values.Any(user => user.User.Spec.HasStack(stack));
+    internal static bool HasDeployer(ClusterState state, string stack) => ListDeployers(state, stack).Any();
+
+    internal static IEnumerable<UserSpec> ListDeployers(ClusterState state, string stack) =>
+        state.Users.Values.Select(stored => PatternRights.WithPreviews(stored.User.Spec, state)).Where(user => user.HasStack(stack));
 }

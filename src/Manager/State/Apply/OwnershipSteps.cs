@@ -23,6 +23,7 @@ internal static class OwnershipSteps
     {
         if (!draft.Has(ClusterCapabilities.Ownership))
             return;
+        KeepRegistryFolder(draft, before, command);
         IEnumerable<ServiceSpec> specs = command switch
         {
             CreateService create => [create.Spec],
@@ -139,6 +140,20 @@ internal static class OwnershipSteps
         if (draft.Has(ClusterCapabilities.ChangePlans) && ImageNames.For(spec.TaskTemplate).Split('@') is [_, var digest]
             && !known.Contains(digest, StringComparer.Ordinal))
             draft.Put(StoredKinds.Owners, record with { Digests = [.. known.TakeLast(Ownership.MaxDigests - 1), digest] });
+    }
+
+    private static void KeepRegistryFolder(Draft draft, ClusterState before, Command command)
+    {
+        var stack = command switch
+        {
+            RemoveStack remove => remove.Name,
+            RemoveService remove when before.Services.GetValueOrDefault(remove.Id) is { } old => StackNames.FromLabels(old.Spec.Labels),
+            _ => null,
+        };
+        if (stack is null || !draft.Has(ClusterCapabilities.StackPatterns) || StackLifetime.IsPreview(before, stack))
+            return;
+        if (StackNames.HasServices(before, stack) && PatternRights.ListRepositories(before, stack).Any())
+            Put(draft, new(Ownership.RegistryFolder, stack, stack));
     }
 
     private static void ClaimMiddlewares(Draft draft, ServiceSpec spec)

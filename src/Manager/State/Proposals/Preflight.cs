@@ -57,6 +57,8 @@ internal static class Preflight
             SetStackStopped => ClusterCapabilities.StoppedStacks.Check(state.NodeIndex.Outdated.Values),
             SetMaintenance => ClusterCapabilities.Maintenance.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
+            CreateUser { Spec.HasPatterns: true } or UpdateUser { Spec.HasPatterns: true } =>
+                ClusterCapabilities.StackPatterns.Check(state.NodeIndex.Outdated.Values, "Stacks"),
             CreateUser { Spec.Constraints: not null } or UpdateUser { Spec.Constraints: not null } =>
                 ClusterCapabilities.UserConstraints.Check(state.NodeIndex.Outdated.Values, "Constraints"),
             RecordCalls => ClusterCapabilities.CallAudit.Check(state.NodeIndex.Outdated.Values),

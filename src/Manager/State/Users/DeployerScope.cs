@@ -7,8 +7,11 @@ using Orchestrator.Shared.Model.Users;
 namespace Orchestrator.Manager.State.Users;
 
 /// <summary>The objects and names that belong to a deployer in one state.</summary>
-internal sealed class DeployerScope(ClusterState state, UserSpec user)
+/// <param name="deployer">Its patterns cover the previews, unless <see cref="PatternRights"/> has decided otherwise.</param>
+internal sealed class DeployerScope(ClusterState state, UserSpec deployer)
 {
+    private readonly UserSpec user = deployer.Covers is null ? PatternRights.WithPreviews(deployer, state) : deployer;
+
     internal ClusterState State => state;
 
     internal UserSpec User => user;
@@ -29,7 +32,9 @@ internal sealed class DeployerScope(ClusterState state, UserSpec user)
     /// <summary>Such a secret belongs to the backups, whichever stack's label it has.</summary>
     internal bool OpensBackups(StoredPayload payload) => !IsInApply && payload is Secret && BackupSecrets.Contains(payload.Content.Name);
 
-    internal string? StackOf(string name) => StackNames.FromName(state, name, user.Stacks);
+    /// <summary>A pattern comes last, so that it takes no name from a stack that exists.</summary>
+    internal string? StackOf(string name) => StackNames.FromName(state, name, user.Stacks)
+        ?? user.Stacks.Select(entry => StackPattern.FindStack(entry, name)).OfType<string>().MinBy(stack => stack.Length);
 
     internal bool OwnsName(string name) => StackOf(name) is { } stack && user.HasStack(stack);
 

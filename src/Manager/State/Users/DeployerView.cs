@@ -10,9 +10,12 @@ namespace Orchestrator.Manager.State.Users;
 /// </summary>
 internal static class DeployerView
 {
-    internal static ClusterState Build(ClusterState state, UserSpec user)
+    internal static ClusterState Build(ClusterState state, UserSpec deployer)
     {
-        var services = user.Stacks.SelectMany(state.ServiceIndex.InStack)
+        var scope = new DeployerScope(state, deployer);
+        var user = scope.User;
+        List<string> stacks = [.. PatternRights.ListStacks(state, user)];
+        var services = stacks.SelectMany(state.ServiceIndex.InStack)
             .Concat(state.ServiceIndex.Removing.Values.Where(service => user.Owns(service.Spec.Labels))).ToList();
         var view = ClusterState.Empty with
         {
@@ -25,13 +28,12 @@ internal static class DeployerView
         };
         Copy(StoredKinds.Services, services);
         Copy(StoredKinds.ServiceHistories, services.Select(service => state.ServiceHistories.GetValueOrDefault(service.Id)));
-        Copy(StoredKinds.StackHistories, user.Stacks.Select(stack => state.StackHistories.GetValueOrDefault(stack)));
+        Copy(StoredKinds.StackHistories, stacks.Select(stack => state.StackHistories.GetValueOrDefault(stack)));
         Copy(StoredKinds.Networks, state.Networks.Values.Where(network => network.Ingress || user.Owns(network.Labels)
             || UserGrants.Allow(user, $"{UserGrants.Network}:{network.Name}")));
         Copy(StoredKinds.Secrets, state.Secrets.Values.Where(IsVisible));
         Copy(StoredKinds.Configs, state.Configs.Values.Where(IsVisible));
         Copy(StoredKinds.RetiredPayloads, state.RetiredPayloads.Values.Where(retired => IsVisible(retired.Payload)));
-        var scope = new DeployerScope(state, user);
         Copy(StoredKinds.Volumes, state.Volumes.Values.Where(volume => scope.HasVolume(volume.Name)));
         return view;
 

@@ -72,12 +72,12 @@ internal static class SharedNamePolicy
     }
 
     /// <summary>Whether the stack has a deployer who may not change the routes of the service.</summary>
-    private static bool IsForeign(ClusterState state, RoutedService user, string? stack) => stack is not null && state.Users.Values.Any(
-        stored => stored.User.Spec is { Role: UserRole.Deployer } spec && spec.HasStack(stack) && !spec.HasStack(user.Stack ?? ""));
+    private static bool IsForeign(ClusterState state, RoutedService user, string? stack) =>
+        stack is not null && StackNames.ListDeployers(state, stack).Any(deployer => !deployer.HasStack(user.Stack ?? ""));
 
     private static bool MayUse(ClusterState state, RoutedService user, string middleware) =>
         IsGranted(state, user, $"{UserGrants.Middleware}:{middleware}") || IsGranted(state, user, UserGrants.Traefik);
 
     private static bool IsGranted(ClusterState state, RoutedService user, string grant) => user.Stack is { } stack
-        && state.Users.Values.Any(stored => stored.User.Spec.HasStack(stack) && UserGrants.Allow(stored.User.Spec, grant));
+        && StackNames.ListDeployers(state, stack).Any(deployer => UserGrants.Allow(deployer, grant));
 }

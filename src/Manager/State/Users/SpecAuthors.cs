@@ -25,6 +25,6 @@ internal static class SpecAuthors
 
     /// <param name="client">As <see cref="Commands.Command.By"/>.</param>
     internal static UserSpec? FindDeployer(ClusterState state, string? client) => client is null ? null
-        : state.Users.Values.FirstOrDefault(stored => stored.User.CallerName == client && stored.User.Spec.Role == UserRole.Deployer)
-            ?.User.Spec;
+        : state.Users.Values.Where(stored => stored.User.CallerName == client && stored.User.Spec.Role == UserRole.Deployer)
+            .Select(stored => PatternRights.WithPreviews(stored.User.Spec, state)).FirstOrDefault();
 }

@@ -84,7 +84,8 @@ internal sealed class UsedNames
         // Only a built image has an owner. An admin may have given the stack a foreign image, whose digest stays foreign.
         var built = state.Owners.Values.Where(owner => owner.Kind == Ownership.Image && scope.User.HasStack(owner.Stack)).ToList();
         own.UnionWith(built.SelectMany(owner => owner.Digests ?? []).Select(digest => $"digest {digest}"));
-        var deployed = scope.User.Stacks.SelectMany(stack => ImageNames.ForStack(state, stack)).Select(name => name.Split('@'));
+        var deployed = PatternRights.ListStacks(state, scope.User).SelectMany(stack => ImageNames.ForStack(state, stack))
+            .Select(name => name.Split('@'));
         own.UnionWith(deployed.Where(parts => parts.Length == 2 && ImageReference.TryParse(parts[0], out var image, out _)
             && (built.Exists(owner => owner.Name == image!.FamiliarRepository) || ImagePolicy.IsOwn(scope, image!)))
             .Select(parts => $"digest {parts[1]}"));

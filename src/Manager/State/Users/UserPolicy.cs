@@ -21,6 +21,33 @@ internal static class UserPolicy
         // The first client that asks for the private CA's certificate creates that CA, whatever its role.
         if (user.Role == UserRole.Admin || command is SetPrivateCa)
             return [];
+        return user.HasPatterns
+            ? CheckWithPatterns(user, command, before, after, changes)
+            : CheckCommand(user, command, before, after, changes);
+    }
+
+    /// <summary>Under an unused name a deployer stores settings, and starts nothing but a preview.</summary>
+    private static List<Problem> CheckWithPatterns(
+        UserSpec user, Command command, ClusterState before, ClusterState after, IEnumerable<ObjectChange> changes)
+    {
+        var preparing = PatternRights.WithUnusedNames(user, () => before);
+        if (command is ChangeStackEnv or CreateSecret or UpdateSecret or RemoveSecret or CreateConfig or UpdateConfigLabels or RemoveConfig
+            or ReplacePayload or RemoveStack)
+            return CheckCommand(preparing, command, before, after, changes);
+        user = PatternRights.WithPreviews(user, before);
+        if (command is not DeployStack { Name: var stack } deploy || user.HasStack(stack) || !preparing.HasStack(stack))
+            return CheckCommand(user, command, before, after, changes);
+        if (deploy.Spec.ExpireAfter is not { } lifetime)
+            return [new("", $"user {user.Name} may create stack {stack} only as a preview, which expires: add --expire 7d")];
+
+        // The rules about shared names have to see the new stack as the deployer's.
+        after = after with { Lifetimes = after.Lifetimes.SetItem(stack, new(stack, lifetime, command.At)) };
+        return CheckCommand(PatternRights.WithPreviews(user, before, stack), command, before, after, changes);
+    }
+
+    private static List<Problem> CheckCommand(
+        UserSpec user, Command command, ClusterState before, ClusterState after, IEnumerable<ObjectChange> changes)
+    {
         if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume
             && RightsFence.IsInForce(command.Rules))
             return [.. BackupRights.Refuse(before, user, (VolumeCommand)command).Select(refusal => new Problem("", refusal))];

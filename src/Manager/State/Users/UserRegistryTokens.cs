@@ -17,7 +17,7 @@ internal static class UserRegistryTokens
         from stored in state.Users.Values
         where knowsExpiry || stored.User.Spec.ExpiresAt is null
         from hash in Hashes(state, stored)
-        from right in Rights(state.Registry?.Spec, stored.User.Spec)
+        from right in Rights(state, stored.User.Spec)
         select right with { Id = stored.User.CallerName, Hash = hash, ExpiresAt = stored.User.Spec.ExpiresAt };
 
     /// <summary>The right that a grant gives at the cluster's registry; null for any other grant.</summary>
@@ -41,8 +41,13 @@ internal static class UserRegistryTokens
         ? [RegistryTokens.Hash(Derive(state, user))]
         : [RegistryTokens.Hash(Derive(state, user)), user.Login.TokenHash];
 
-    private static IEnumerable<RegistryToken> Rights(RegistrySpec? registry, UserSpec user) =>
-        (user.Role == UserRole.Admin ? [""] : user.Stacks.SelectMany(stack => (string[])[$"{stack}/*", stack]))
-            .Select(repositories => new RegistryToken { Access = RegistryAccess.Push, Repositories = repositories })
-            .Concat(user.Grants.Select(grant => ReadGrant(registry, grant)).OfType<RegistryToken>());
+    private static IEnumerable<RegistryToken> Rights(ClusterState state, UserSpec user) =>
+        (user.Role == UserRole.Admin ? [ForPush("")] : user.Stacks.SelectMany(entry => ForStack(state, user, entry)))
+            .Concat(user.Grants.Select(grant => ReadGrant(state.Registry?.Spec, grant)).OfType<RegistryToken>());
+
+    private static RegistryToken[] ForStack(ClusterState state, UserSpec user, string entry) => StackPattern.IsPattern(entry)
+        ? [ForPush(entry) with { IsStackPattern = true, ExcludedStacks = PatternRights.ListExcluded(state, user) }]
+        : [ForPush($"{entry}/*"), ForPush(entry)];
+
+    private static RegistryToken ForPush(string repositories) => new() { Access = RegistryAccess.Push, Repositories = repositories };
 }

@@ -157,6 +157,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=user-logout)", "Login.Logouts"],
     });
 
+    /// <summary>An older manager would take the pattern for a name. The registry of an older node refuses its token.</summary>
+    public static ClusterCapability StackPatterns { get; } = Add(new("a deployer of a pattern of stacks", Release14, Managers)
+    {
+        StoredProperties = ["IsStackPattern", "ExcludedStacks"],
+    });
+
     /// <summary>The leader leaves the host out of the proxies' table, so proxies of every release send that of the request.</summary>
     public static ClusterCapability PreservedAuthHost { get; } = Add(new("a route with forward_auth.preserve_host", Release14, Managers)
     {

@@ -31,7 +31,7 @@ public sealed record UserSpec
     public string Name { get => field ?? ""; init; } = "";
     public UserRole Role { get; init; }
 
-    /// <summary>The stacks of a deployer. They need not exist yet.</summary>
+    /// <summary>The stacks of a deployer, each a name or a <see cref="StackPattern"/>. They need not exist yet.</summary>
     public IReadOnlyList<string> Stacks { get; init => field = value ?? []; } = [];
 
     /// <summary>The exceptions that an admin has made for a deployer: see <see cref="UserGrants"/>.</summary>
@@ -46,11 +46,32 @@ public sealed record UserSpec
     /// <summary>Apply stores the refusals of an entry of release 0.11.0, so they need the words of that release.</summary>
     [JsonIgnore] public bool GetsReleasedTexts { get; init; }
 
+    /// <summary>Whether a stack that matches a pattern is the user's. Only the cluster's state can say that; null: none is.</summary>
+    [JsonIgnore] public Func<string, bool>? Covers { get; init; }
+
+    [JsonIgnore] public bool HasPatterns => Stacks.Any(StackPattern.IsPattern);
+
     /// <summary>Whether the labels put their object into one of the user's stacks.</summary>
     public bool Owns(IReadOnlyDictionary<string, string> labels) =>
         labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack && HasStack(stack);
 
-    public bool HasStack(string name) => Stacks.Contains(name, StringComparer.Ordinal);
+    /// <summary>The one test of a deployer's right to a stack.</summary>
+    public bool HasStack(string name) => (Stacks.Contains(name, StringComparer.Ordinal) && !StackPattern.IsPattern(name))
+        || (Covers is not null && MatchesPattern(name) && Covers(name));
+
+    public bool MatchesPattern(string stack) => Stacks.Any(entry => StackPattern.Matches(entry, stack));
+
+    /// <summary>The end of a refusal for a stack whose name begins like a pattern; empty for any other.</summary>
+    public string ExplainPattern(string stack)
+    {
+        var patterns = Stacks.Where(StackPattern.IsPattern).Where(entry => stack.StartsWith(entry[..^1], StringComparison.Ordinal));
+        if (patterns.FirstOrDefault() is not { } pattern)
+            return "";
+        return MatchesPattern(stack)
+            ? $": {pattern} covers only previews and unused names, and {stack} is an ordinary stack, or has data, images or settings "
+                + "of others. Choose another name"
+            : $": the * of {pattern} stands only for letters, digits, '.' and '-'";
+    }
 }
 
 /// <summary>The roles of users. A spec without one has the weakest.</summary>

@@ -28,8 +28,10 @@ public static class UserValidation
                 problems.Add(new("Constraints", problem));
         }
 
-        problems.AddRange(spec.Stacks.Where(stack => !IsName(stack, "._-"))
-            .Select(stack => new Problem("Stacks", $"'{stack}' is not a stack's name: use letters, digits, '.', '_' and '-'")));
+        problems.AddRange(spec.Stacks.Where(stack => !IsName(StackPattern.IsPattern(stack) ? stack[..^1] : stack, "._-"))
+            .Select(stack => new Problem("Stacks", stack.Contains('*', StringComparison.Ordinal)
+                ? $"'{stack}' is not a pattern of stacks: write the beginning of their names and one *, as in pr-*"
+                : $"'{stack}' is not a stack's name: use letters, digits, '.', '_' and '-'")));
         problems.AddRange(spec.Grants.Select(UserGrants.Check).OfType<string>().Select(problem => new Problem("Grants", problem)));
         return problems;
     }
