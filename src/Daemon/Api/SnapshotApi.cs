@@ -39,15 +39,35 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic)
         router.Map("GET", "/orch/volumes/{name}/snapshots/{id}/file", Permission.Deploy, ReadAsync);
     }
 
+    /// <inheritdoc cref="ListSnapshots"/>
+    internal async Task<IReadOnlyList<BackupSnapshot>> ListOnNodeAsync(ClusterState state, BackupQuery query, CancellationToken stop)
+    {
+        var (wanted, snapshots) = (Open(state, query), (IReadOnlyList<BackupSnapshot>)[]);
+        try
+        {
+            await OnNodeAsync(query, async () => snapshots = await ListHereAsync(wanted, stop),
+                async other => snapshots = await ListThereAsync(state, other, wanted, stop));
+            return snapshots;
+        }
+        catch (ResticException failure)
+        {
+            throw new ApiException(StatusCodes.Status502BadGateway, failure.Message, inner: failure);
+        }
+    }
+
+    private async Task<IReadOnlyList<BackupSnapshot>> ListThereAsync(
+        ClusterState state, NodeId node, SnapshotListRequest wanted, CancellationToken stop) =>
+        (await Engines.AskAsync(state, node, HttpMethod.Post, ListRoute, ModelJson.Write(wanted), stop))
+            .ReadOrRefuse<IReadOnlyList<BackupSnapshot>>();
+
     private async Task ListAsync(ApiRequest request)
     {
         var state = await Manager.Cluster.FreshAsync(request.Stop);
         var source = BackupQuery.Parse(state, request);
         var wanted = Open(state, source) with { Snapshot = request.Query("id") is { Length: > 0 } id ? RequireId(id) : null };
         IReadOnlyList<BackupSnapshot> snapshots = [];
-        var node = await OnNodeAsync(source, async () => snapshots = await ListHereAsync(wanted, request.Stop), async other => snapshots =
-            (await Engines.AskAsync(state, other, HttpMethod.Post, ListRoute, ModelJson.Write(wanted), request.Stop))
-            .ReadOrRefuse<IReadOnlyList<BackupSnapshot>>());
+        var node = await OnNodeAsync(source, async () => snapshots = await ListHereAsync(wanted, request.Stop),
+            async other => snapshots = await ListThereAsync(state, other, wanted, request.Stop));
         var volume = wanted.Snapshot is not null && snapshots is [var first, ..] ? first.Volume : source.Volume;
         BackupQuery.RequireRight(state, request, volume);
         await request.ReplyAsync(new BackupSnapshotList

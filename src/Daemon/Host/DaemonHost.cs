@@ -344,7 +344,9 @@ public sealed class DaemonHost
             },
             membership);
         var paths = new StackPathApi(node, () => membership.Engines, worker.Images.Files, time);
-        ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync) { AskNodes = paths.AskNodesAsync }, time, logs);
+        ListSnapshots snapshots = new SnapshotApi(membership, worker.OwnedVolumes.Restic).ListOnNodeAsync;
+        ClusterApi.Map(
+            router, node, new(networks, worker.Images.PinAsync) { AskNodes = paths.AskNodesAsync, ListSnapshots = snapshots }, time, logs);
         (clusterVolumes = new(node, time)).Map(router);
         var forwarder = new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log);
         forwarder.Wrap(router);

@@ -22,6 +22,9 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     /// <inheritdoc cref="ClusterApiHost.AskNodes"/>
     internal AskNodes? AskNodes { get; init; }
 
+    /// <inheritdoc cref="ClusterApiHost.ListSnapshots"/>
+    internal ListSnapshots? ListSnapshots { get; init; }
+
     /// <summary>The manager that runs here, else 503.</summary>
     internal RunningManager Manager => node.Manager ?? throw new ApiException(503, node.NoManagerReason);
 

@@ -1,10 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
@@ -15,11 +17,18 @@ public delegate Task<ResolvedTag?> PinImage(string image, RegistryAuth credentia
 /// <summary>Returns one report for each of the nodes, in their order.</summary>
 public delegate Task<IReadOnlyList<PathReport>> AskNodes(IReadOnlyList<Node> nodes, PathQuery query, CancellationToken stop);
 
+/// <summary>Returns the snapshots of a volume, oldest first.</summary>
+/// <exception cref="ApiException">The repository cannot be read; 404: it does not exist.</exception>
+public delegate Task<IReadOnlyList<BackupSnapshot>> ListSnapshots(ClusterState state, BackupQuery query, CancellationToken stop);
+
 /// <summary>The host's services that the cluster half of the API needs.</summary>
 public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin)
 {
     /// <summary>Null: plans go by the records alone.</summary>
     public AskNodes? AskNodes { get; init; }
+
+    /// <summary>Null: no deploy can fill volumes.</summary>
+    public ListSnapshots? ListSnapshots { get; init; }
 }
 
 /// <summary>The Engine API's routes for the cluster, as opposed to those for one host.</summary>
@@ -29,7 +38,7 @@ public static class ClusterApi
     public static void Map(ApiRouter router, ISwarmNode node, ClusterApiHost at, TimeProvider time, ILoggerFactory logs)
     {
         var (host, pin) = at;
-        var access = new ClusterAccess(node, time) { AskNodes = at.AskNodes };
+        var access = new ClusterAccess(node, time) { AskNodes = at.AskNodes, ListSnapshots = at.ListSnapshots };
         router.MapFault(access.Translate);
         new SwarmApi(node, access).Map(router);
         new BackupApi(node, access).Map(router);

@@ -45,6 +45,9 @@ public sealed record StackSpec
     /// </summary>
     public TimeSpan? ExpireAfter { get; init; }
 
+    /// <summary>Only in a request: the stack from whose latest backups the new volumes are filled.</summary>
+    public string? DataFrom { get; init; }
+
     /// <summary>Only in a request, and only if the stack's variables have <see cref="StackEnv.Authors"/>.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
 

@@ -34,6 +34,9 @@ internal sealed record DeployOptions
     /// <summary>The timestamp of the command's start. The cluster orders deploys by it, however long each one builds.</summary>
     public long? Began { get; init; }
 
+    /// <inheritdoc cref="StackSpec.DataFrom"/>
+    public string? DataFrom { get; init; }
+
     /// <summary>The folder from which mounted files are sent; null: none are.</summary>
     public ProjectFolder? Project { get; init; }
 }
@@ -46,6 +49,7 @@ internal static class StackDeploy
     internal static Command Create(Shell shell)
     {
         var files = new StackFileFlags();
+        var data = new DataFromFlag();
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, and change nothing");
         var force = LossPrompt.ForceFlag();
@@ -61,7 +65,11 @@ internal static class StackDeploy
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
-            shell, [files.Files, detach, dryRun, files.EnvFiles, force, only, files.Profiles, prune, pull, quiet, resolve, auth, name],
+            shell,
+            [
+                files.Files, data.Option, detach, dryRun, files.EnvFiles, force, only, files.Profiles, prune, pull, quiet, resolve, auth,
+                name,
+            ],
             async (call, stop) =>
         {
             var began = shell.Time.GetTimestamp();
@@ -79,7 +87,7 @@ internal static class StackDeploy
             var options = new DeployOptions
             {
                 Prune = call.Get(prune), Force = call.Get(force), Quiet = call.Get(quiet), Detach = call.Get(detach),
-                Project = new(shell, folder), Began = began,
+                Project = new(shell, folder), Began = began, DataFrom = await data.ReadAsync(call, stop),
                 Skipped = call.Get(only) is { Length: > 0 } names ? ServiceSelection.ListSkipped(file, stack, names) : [],
             };
             return await (call.Get(dryRun)
@@ -103,7 +111,7 @@ internal static class StackDeploy
         {
             Output = output, AsksRegistries = images.AsksRegistries, KnownVolumes = images.Volumes,
         };
-        spec = await mounts.PrepareAsync(spec, selection, stop);
+        spec = await mounts.PrepareAsync(spec, selection, stop) with { DataFrom = options.DataFrom };
         var path = EngineClient.Query(
             selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack)), ("steps", "1"),
             ("plan", "1"), ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));

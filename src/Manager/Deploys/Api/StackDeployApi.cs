@@ -136,7 +136,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         };
         var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
         deploy = GuessedDependencies.Keep(state, await tags.ResolveAsync(deploy, request.Stop));
-        return (deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) }, mounts);
+        deploy = deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) };
+        return (await new DataSources(access, request, warnings).AddAsync(deploy), mounts);
     }
 
     private StackSpec Complete(ApiRequest request, string name, StackSpec spec, List<string> warnings)

@@ -27,6 +27,9 @@ internal static class OutdatedMigrationSteps
             var due = new MigrationDue(name, IsAutomatic: origin is { Kind: VolumeOriginKind.Failover, Copy: null });
             foreach (var migration in ListMigrations(draft.State, volume).Where(one => !(volume.Status.DataFrom > EndOf(draft, one))))
             {
+                // A volume that its deploy has filled had no earlier data, and a run that has not ended has waited for it.
+                if (origin.FilledFrom is not null && (EndOf(draft, migration) ?? DateTimeOffset.MaxValue) == DateTimeOffset.MaxValue)
+                    continue;
                 var status = migration.Migration ?? new();
                 draft.Record(migration with { Migration = status with { Due = status.Due is { IsAutomatic: false } first ? first : due } });
             }

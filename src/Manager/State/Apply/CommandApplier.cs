@@ -217,7 +217,7 @@ internal static class CommandApplier
             case StopMigration stop: MigrationRunSteps.Stop(draft, stop); break;
             case RepeatMigration repeat: MigrationRunSteps.Repeat(draft, repeat); break;
             case SetStackStopped set: return StackStopSteps.Set(draft, set);
-            case DeployStack deploy: return DeployRequestSteps.Begin(draft, deploy);
+            case DeployStack deploy: return VolumeFillSteps.Deploy(draft, deploy);
             case RemoveStack remove: return StackSteps.Remove(draft, remove);
             case RestoreStack restore: return DeployRequestSteps.BeginRollback(draft, restore);
             case RestoreService restore: RestoreSteps.Restore(draft, restore); break;

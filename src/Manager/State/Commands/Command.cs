@@ -291,6 +291,9 @@ internal sealed record DeployStack(
     /// <summary>The <see cref="Skipped"/> services, for Apply: a deploy after a failed one does not wait for them.</summary>
     public IReadOnlyList<string> Unawaited { get; init => field = value ?? []; } = [];
 
+    /// <summary>The new volumes that begin with a backup of another stack.</summary>
+    public IReadOnlyList<VolumeFill>? Fills { get; init; }
+
     /// <summary>The services of the file that the request leaves out. Only the plan reads them, so they are not stored.</summary>
     internal IReadOnlyList<string> Skipped { get; init => field = value ?? []; } = [];
 

@@ -31,7 +31,8 @@ internal static class BackupAdmission
             RestoreVolume { With: not null } => ClusterCapabilities.BackupChecks.Check(outdated, "With"),
             _ => [],
         };
-        return [.. problems, .. CheckSharing(state, command)];
+        var fills = command is DeployStack { Fills: not null } ? ClusterCapabilities.FilledVolumes.Check(outdated) : [];
+        return [.. problems, .. fills, .. CheckSharing(state, command)];
     }
 
     /// <summary>The secrets that the command removes, and that backups or the cluster's settings still need after it.</summary>

@@ -1,4 +1,6 @@
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Users;
@@ -26,6 +28,19 @@ internal static class BackupRights
         };
         return refusals.OfType<string>();
     }
+
+    /// <summary>The grant gives the data of the stack's backups to new volumes, and allows nothing else.</summary>
+    internal static string? RefuseDataFrom(UserSpec user, string stack) => user.HasStack(stack)
+        ? null
+        : UserGrants.Refuse(user, $"--data-from {stack}, which copies the data of that stack,", $"{UserGrants.DataFrom}:{stack}");
+
+    internal static IEnumerable<Problem> CheckFills(DeployerScope scope, Command command) =>
+        from fill in (command as DeployStack)?.Fills ?? []
+        let refusal = scope.HasVolume(fill.Name)
+            ? RefuseDataFrom(scope.User, fill.SourceStack)
+            : scope.Foreign($"volume {fill.Name}").Message
+        where refusal is not null
+        select new Problem("", refusal);
 
     /// <summary>Only a record says whose a volume is. A shared repository may have any names.</summary>
     internal static string? RefuseRead(ClusterState state, UserSpec user, string volume) => Owns(state, user, volume) ? null

@@ -5,6 +5,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Users;
 
@@ -69,6 +70,7 @@ internal static class UserPolicy
         [
             .. changes.SelectMany(change => CheckChange(scope, after, change, isOfStack: stack is not null)
                 .Select(problem => stack is null ? problem : problem with { Where = $"{Locate(change)}.{problem.Where}".Trim('.') })),
+            .. BackupRights.CheckFills(scope, command),
             .. RoutePolicy.CheckOthers(scope, after).ToList() is [_, ..] changed ? changed : RoutePolicy.CheckSharedNames(scope, after),
             .. !scope.IsInApply && FindJob(before, command) is { } job
                 ? ServicePolicy.CheckEntry(scope, job, job.Spec.TaskTemplate)
@@ -128,6 +130,7 @@ internal static class UserPolicy
         { After: Network network } => [.. scope.CheckIdentity("network", network.Name, network.Labels, null), .. Check(scope, network)],
         { After: StoredPayload payload } => Check(scope, payload),
         { After: ServiceTask task } when scope.OwnsService(task.ServiceId) => [],
+        { After: VolumeAction or OwnedVolume { IsBeingFilled: true } } when isOfStack => [], // BackupRights checks a deploy's fills
         { After: StoredClusterVolume volume } => [new("", $"cluster volume {volume.Name} needs an admin, who creates it and grants it")],
         _ => [new("", $"user {scope.User.Name} may change only services, networks, secrets and configs of its stacks")],
     };

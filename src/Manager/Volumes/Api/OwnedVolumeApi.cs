@@ -33,8 +33,13 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
 
     internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()
     {
-        // Clients of release 0.11.0 wait for a restore while the record has a reset.
-        Volume = volume is { Reset: null, Restore: { IsDownloading: true } restore } ? volume with { Reset = restore.ToReset() } : volume,
+        Volume = volume switch
+        {
+            // Clients of release 0.11.0 wait for a restore while the record has a reset.
+            { Reset: null, Restore: { IsDownloading: true } restore } => volume with { Reset = restore.ToReset() },
+            { IsBeingFilled: true, Restore: { } fill } => volume with { Restore = fill with { From = new() { To = "", Password = "" } } },
+            _ => volume,
+        },
         Group = new VolumeGroup(state, volume).Volumes is { Count: > 1 } group
             ? [.. group.Select(other => other.Name).Where(name => name != volume.Name)]
             : null,

@@ -163,6 +163,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["IsStackPattern", "ExcludedStacks"],
     });
 
+    /// <summary>The volume's node needs it too: an older one would report errors that name the other stack's repository.</summary>
+    public static ClusterCapability FilledVolumes { get; } = Add(new("--data-from", Release14, Managers)
+    {
+        StoredProperties = ["Spec.DataFrom", "Fills", "Origin.FilledFrom"],
+    });
+
     /// <summary>The leader leaves the host out of the proxies' table, so proxies of every release send that of the request.</summary>
     public static ClusterCapability PreservedAuthHost { get; } = Add(new("a route with forward_auth.preserve_host", Release14, Managers)
     {

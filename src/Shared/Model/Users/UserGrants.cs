@@ -16,6 +16,7 @@ public static class UserGrants
     public const string Build = "build";
     public const string Capability = "capability";
     public const string Config = "config";
+    public const string DataFrom = "data-from";
     public const string Device = "device";
     public const string HostNamespaces = "host-namespaces";
     public const string HostResources = "host-resources";
@@ -40,7 +41,8 @@ public static class UserGrants
     public static IReadOnlyList<string> Forms { get; } =
     [
         $"{Alias}:NAME", $"{Auth}:SERVICE", Backups, $"{Bind}:PATH", $"{ReadOnlyBind}:PATH", $"{Build}:REPOSITORY", $"{Capability}:NAME",
-        $"{Config}:NAME", $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY", $"{LogDriver}:NAME", $"{Middleware}:NAME",
+        $"{Config}:NAME", $"{DataFrom}:STACK", $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY",
+        $"{LogDriver}:NAME", $"{Middleware}:NAME",
         $"{Network}:NAME", $"{Port}:NUMBER", Privileged, RemoteSources, $"{Resource}:KIND", $"{Route}:HOST", $"{Secret}:NAME",
         SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik, $"{Volume}:NAME", VolumeDrivers,
     ];

@@ -79,6 +79,10 @@ public sealed record OwnedVolume
     [JsonIgnore]
     public bool IsActive => Status.ActiveEpoch == Epoch;
 
+    /// <summary>Its <see cref="Restore"/> reads the repository of another stack, which its own deployers must not see.</summary>
+    [JsonIgnore]
+    public bool IsBeingFilled => Origin.FilledFrom is not null && Restore?.SourceVolume == Origin.FilledFrom;
+
     /// <summary>The length of the leases that the primary gets now.</summary>
     [JsonIgnore]
     public TimeSpan LeaseLength => ShortLease?.Length ?? FailoverPolicy.MaxLease;
@@ -120,6 +124,9 @@ public sealed record VolumeOrigin
 
     /// <summary>For a restore: restic's snapshot, or <c>latest</c>.</summary>
     public string? Snapshot { get; init; }
+
+    /// <summary>For a restore with which a deploy has made the volume: the other stack's volume.</summary>
+    public string? FilledFrom { get; init; }
 
     /// <summary>For a failover: the leader's time of its decision, when its own lease for the former primary had ended.</summary>
     public DateTimeOffset? FencedAt { get; init; }

@@ -15,6 +15,9 @@ public sealed record VolumeFiles
     /// <summary>A conflict fails the step. Otherwise the files go back to a version, and the application keeps what it changed.</summary>
     public bool IsDeploy { get; init; }
 
+    /// <summary>The node sets it for a volume that began with another stack's backup, and so never had the first version.</summary>
+    [System.Text.Json.Serialization.JsonIgnore] public bool IsForFilledVolume { get; init; }
+
     /// <summary>The stack's deploy at the time of the order. A later one repeats an order that has failed.</summary>
     public ulong Deploy { get; init; }
 

@@ -52,7 +52,7 @@ internal sealed class FilesJob(ActiveVolume volume)
 
     private async Task<VolumeFilesStatus> ApplyAsync(FolderVolume folder, VolumeFiles order, CancellationToken stop)
     {
-        var status = await folder.ApplyAsync(order, stop);
+        var status = await folder.ApplyAsync(order with { IsForFilledVolume = Record.Origin.FilledFrom is not null }, stop);
         if ((volume.Observed.Files ?? Record.Status.Files) is { } earlier && earlier.Image == status.Image)
             status = status with { Conflicts = [.. earlier.Conflicts.Union(status.Conflicts, StringComparer.Ordinal)] };
         volume.Report(observed => observed with { Files = status });

@@ -94,12 +94,17 @@ internal sealed class RestoreDownloader(VolumeContext volume)
         catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
         {
             services.Work.ReportFailure($"restoring volume {volume.Name}", e);
-            failure = new(key, e.Message);
+            failure = new(key, role.Record.IsBeingFilled && e is ResticException ? DescribeFill(role.Record) : e.Message);
         }
 
         volume.Wake();
         return failure is null;
     }
+
+    /// <summary>restic's errors name the repository, and the deployers of the new volume read this text.</summary>
+    private static string DescribeFill(OwnedVolume record) =>
+        $"the backup of {record.Origin.FilledFrom} cannot be restored, and the log of the node's daemon has the reason. "
+        + "A deploy with --data-from tries the latest backup";
 
     private static BackupAccess AccessOf(VolumeRole role, VolumeRestore? restore)
     {

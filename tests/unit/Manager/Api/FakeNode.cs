@@ -26,6 +26,8 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     /// <summary>Resolves the tags of images; by default no tag is known.</summary>
     internal PinImage Pin { get; set; } = (_, _, _) => Task.FromResult<ResolvedTag?>(null);
 
+    internal ListSnapshots? ListSnapshots { get; set; }
+
     /// <summary>Applies each proposal; null: proposals only get <see cref="NextOutcome"/>.</summary>
     internal Func<Command, Outcome>? Apply { get; set; }
     internal Outcome NextOutcome { get; set; } = new(7);
@@ -88,7 +90,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     internal ApiRouter Router()
     {
         var router = ApiCall.Router();
-        ClusterApi.Map(router, this, new(this, Pin), Time, NullLoggerFactory.Instance);
+        ClusterApi.Map(router, this, new(this, Pin) { ListSnapshots = ListSnapshots }, Time, NullLoggerFactory.Instance);
         return router;
     }
 

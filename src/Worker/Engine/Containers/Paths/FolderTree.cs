@@ -88,7 +88,7 @@ internal sealed class FolderTree(string top)
     /// <summary>A path that leads to the entry without a link, for as long as its parent is open.</summary>
     internal static string PathIn(SafeFileHandle parent, string name) => $"{FileOps.PathOf(parent)}/{LeafOf(name)}";
 
-    private static string Hash(SafeFileHandle parent, string leaf)
+    internal static string Hash(SafeFileHandle parent, string leaf)
     {
         using var file = new FileStream(FileOps.OpenForReading(parent, leaf), FileAccess.Read, 0);
         return ContentHash.Compute(file);

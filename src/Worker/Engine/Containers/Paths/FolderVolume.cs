@@ -198,6 +198,8 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
 
         var scanner = (present is null ? null : await FindScannerAsync(order.Stack, stop))
             ?? await RecoverAsync(order.Stack, order.Versions, stop);
+        if (order.IsForFilledVolume && FolderMarks.ReadImage(top) is null)
+            scanner = new(new(top), await Task.Run(() => ManifestRecovery.ForFilledVolume(new(top), scanner.Sent), stop), time);
         List<string> conflicts = [];
         await EditAsync(() =>
         {

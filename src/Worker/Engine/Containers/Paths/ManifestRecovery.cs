@@ -18,6 +18,21 @@ internal static class ManifestRecovery
         return FileManifest.From(found.UnionBy(first, entry => entry.Name, StringComparer.Ordinal));
     }
 
+    /// <summary>For another stack's data. A file that it lacks was never sent, so the application has not deleted it.</summary>
+    internal static FileManifest ForFilledVolume(FolderTree volume, FileManifest recovered) => FileManifest.From(
+        recovered.Entries.Where(entry => volume.Status(entry.Name) is not null).Select(entry => AsOtherVersion(volume, entry)));
+
+    /// <summary>A tracked file without a mark came from a node's path. It is the other stack's version, and not a write.</summary>
+    private static FileEntry AsOtherVersion(FolderTree volume, FileEntry entry)
+    {
+        var isTracked = entry is { Kind: FileEntryKind.File, Tracking: FileTracking.Tracked };
+        using var parent = isTracked ? volume.OpenParentOfFile(entry.Name) : null;
+        if (parent is null || FolderMarks.ReadSent(FolderTree.PathIn(parent, entry.Name), entry.Name) is not null)
+            return entry;
+        var content = FolderTree.Hash(parent, FolderTree.LeafOf(entry.Name));
+        return entry with { Size = volume.Status(entry.Name)!.Value.Size, Content = content };
+    }
+
     private static FileEntry? Identify(FolderTree volume, string name, FileStatus status, List<FileEntry> candidates)
     {
         using var parent = status.Kind == FileKind.Regular ? volume.OpenDirectory(FileManifest.ParentOf(name)) : null;
