@@ -137,7 +137,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
         deploy = GuessedDependencies.Keep(state, await tags.ResolveAsync(deploy, request.Stop));
         deploy = deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) };
-        return (await new DataSources(access, request, warnings).AddAsync(deploy), mounts);
+        return (await new DataFromRequest(access, request, warnings).AddAsync(deploy), mounts);
     }
 
     private StackSpec Complete(ApiRequest request, string name, StackSpec spec, List<string> warnings)

@@ -16,7 +16,7 @@ namespace Orchestrator.Manager.Deploys.Api;
 /// repository first, so a backup that it cannot reach changes nothing.
 /// </summary>
 /// <param name="lines">Receives a sentence for each new volume.</param>
-internal sealed class DataSources(ClusterAccess access, ApiRequest request, List<string> lines)
+internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, List<string> lines)
 {
     /// <exception cref="ApiException">The deploy is refused, or no volume can get a backup.</exception>
     internal async Task<DeployStack> AddAsync(DeployStack deploy)
