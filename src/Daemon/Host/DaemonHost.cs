@@ -344,8 +344,12 @@ public sealed class DaemonHost
             },
             membership);
         var paths = new StackPathApi(node, () => membership.Engines, worker.Images.Files, time);
-        var host = new ClusterApiHost(networks, worker.Images.PinAsync) { LookUpDigest = worker.Images.LookUpDigestAsync };
-        ClusterApi.Map(router, node, host with { AskNodes = paths.AskNodesAsync }, time, logs);
+        var host = new ClusterApiHost(networks, worker.Images.PinAsync)
+        {
+            AskNodes = paths.AskNodesAsync, LookUpDigest = worker.Images.LookUpDigestAsync,
+            ListSnapshots = new SnapshotApi(membership, worker.OwnedVolumes.Restic).ListOnNodeAsync,
+        };
+        ClusterApi.Map(router, node, host, time, logs);
         (clusterVolumes = new(node, time)).Map(router);
         var forwarder = new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log);
         forwarder.Wrap(router);

@@ -5,6 +5,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Users;
 
@@ -21,6 +22,33 @@ internal static class UserPolicy
         // The first client that asks for the private CA's certificate creates that CA, whatever its role.
         if (user.Role == UserRole.Admin || command is SetPrivateCa)
             return [];
+        return user.HasPatterns
+            ? CheckWithPatterns(user, command, before, after, changes)
+            : CheckCommand(user, command, before, after, changes);
+    }
+
+    /// <summary>Under an unused name a deployer stores settings, and starts nothing but a preview.</summary>
+    private static List<Problem> CheckWithPatterns(
+        UserSpec user, Command command, ClusterState before, ClusterState after, IEnumerable<ObjectChange> changes)
+    {
+        var preparing = PatternRights.WithUnusedNames(user, () => before);
+        if (command is ChangeStackEnv or CreateSecret or UpdateSecret or RemoveSecret or CreateConfig or UpdateConfigLabels or RemoveConfig
+            or ReplacePayload or RemoveStack)
+            return CheckCommand(preparing, command, before, after, changes);
+        user = PatternRights.WithPreviews(user, before);
+        if (command is not DeployStack { Name: var stack } deploy || user.HasStack(stack) || !preparing.HasStack(stack))
+            return CheckCommand(user, command, before, after, changes);
+        if (deploy.Spec.ExpireAfter is not { } lifetime)
+            return [new("", $"user {user.Name} may create stack {stack} only as a preview, which expires: add --expire 7d")];
+
+        // The rules about shared names have to see the new stack as the deployer's.
+        after = after with { Lifetimes = after.Lifetimes.SetItem(stack, new(stack, lifetime, command.At)) };
+        return CheckCommand(PatternRights.WithPreviews(user, before, stack), command, before, after, changes);
+    }
+
+    private static List<Problem> CheckCommand(
+        UserSpec user, Command command, ClusterState before, ClusterState after, IEnumerable<ObjectChange> changes)
+    {
         if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume
             && RightsFence.IsInForce(command.Rules))
             return [.. BackupRights.Refuse(before, user, (VolumeCommand)command).Select(refusal => new Problem("", refusal))];
@@ -44,6 +72,7 @@ internal static class UserPolicy
         [
             .. changes.SelectMany(change => CheckChange(scope, after, change, isOfStack: stack is not null)
                 .Select(problem => stack is null ? problem : problem with { Where = $"{Locate(change)}.{problem.Where}".Trim('.') })),
+            .. BackupRights.CheckFills(scope, command),
             .. RoutePolicy.CheckOthers(scope, after).ToList() is [_, ..] changed ? changed : RoutePolicy.CheckSharedNames(scope, after),
             .. !scope.IsInApply && FindJob(before, command) is { } job
                 ? ServicePolicy.CheckEntry(scope, job, job.Spec.TaskTemplate)
@@ -103,6 +132,7 @@ internal static class UserPolicy
         { After: Network network } => [.. scope.CheckIdentity("network", network.Name, network.Labels, null), .. Check(scope, network)],
         { After: StoredPayload payload } => Check(scope, payload),
         { After: ServiceTask task } when scope.OwnsService(task.ServiceId) => [],
+        { After: VolumeAction or OwnedVolume { IsBeingFilled: true } } when isOfStack => [], // BackupRights checks a deploy's fills
         { After: StoredClusterVolume volume } => [new("", $"cluster volume {volume.Name} needs an admin, who creates it and grants it")],
         _ => [new("", $"user {scope.User.Name} may change only services, networks, secrets and configs of its stacks")],
     };

@@ -29,6 +29,8 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     internal LookUpDigest LookUpDigest { get; set; } = OutdatedFinder.LookUpNothingAsync;
 
+    internal ListSnapshots? ListSnapshots { get; set; }
+
     /// <summary>Applies each proposal; null: proposals only get <see cref="NextOutcome"/>.</summary>
     internal Func<Command, Outcome>? Apply { get; set; }
     internal Outcome NextOutcome { get; set; } = new(7);
@@ -91,7 +93,8 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     internal ApiRouter Router()
     {
         var router = ApiCall.Router();
-        ClusterApi.Map(router, this, new(this, Pin) { LookUpDigest = LookUpDigest }, Time, NullLoggerFactory.Instance);
+        var host = new ClusterApiHost(this, Pin) { LookUpDigest = LookUpDigest, ListSnapshots = ListSnapshots };
+        ClusterApi.Map(router, this, host, Time, NullLoggerFactory.Instance);
         return router;
     }
 
