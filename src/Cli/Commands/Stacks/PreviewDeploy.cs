@@ -39,6 +39,17 @@ internal static class PreviewDeploy
             throw new CommandException($"--expire needs orch {needed} on every manager: upgrade the managers first");
     }
 
+    /// <summary>The lifetime for a deploy that states none; null for an ordinary stack.</summary>
+    /// <exception cref="CommandException">The expiry is suspended. A request with the lifetime would resume it.</exception>
+    internal static TimeSpan? KeepLifetime(StackEnv stored, DeployedStack stack) => stored switch
+    {
+        _ when stack.Services.Count == 0 => null,
+        { ExpireAfter: not null, ExpiresAt: null } => throw new CommandException(
+            $"preview {stack.Name} has stopped expiring, because the cluster was restored and its data may be another stack's. "
+            + "If the data may expire, deploy with --expire"),
+        _ => stored.ExpireAfter,
+    };
+
     /// <summary>A quiet deploy names them too, on standard error.</summary>
     internal static async Task WriteChangesAsync(Invocation call, ComposeFile file, DeployOptions options)
     {

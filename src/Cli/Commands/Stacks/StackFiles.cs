@@ -34,9 +34,8 @@ internal static class StackFiles
         var variables = new StoredVariables(call.Client, final, stop);
         if (lifetime is not null && variables.Stored.ExpireAfter is null)
             await PreviewDeploy.RequireNewAsync(call.Client, deployed!, stop);
-        if (deployed!.Services.Count > 0)
-            lifetime ??= variables.Stored.ExpireAfter;
-        inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed, inputs), ExpireAfter = lifetime };
+        lifetime ??= PreviewDeploy.KeepLifetime(variables.Stored, deployed!);
+        inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime };
         var file = await ReadAsync(call.Shell, inputs);
         if (variables.ListUnused() is [_, ..] unused)
         {

@@ -56,11 +56,20 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     [Fact]
     public async Task A_deploy_without_the_flag_keeps_the_stored_lifetime_and_ends_with_the_URL()
     {
-        stored = new() { ExpireAfter = TimeSpan.FromHours(3) };
+        stored = new() { ExpireAfter = TimeSpan.FromHours(3), ExpiresAt = DateTimeOffset.UnixEpoch };
         deployed = new() { Services = [new() { Name = "pr-17_db" }] };
         var ran = await DeployAsync("pr-17");
         Assert.EndsWith($"\n{Url}\n", ran.Out, StringComparison.Ordinal);
         Assert.Equal((TimeSpan.FromHours(3), "pr-17.shop.example"), (sent!.ExpireAfter, sent.Services[0].Orch!.Routes[0].Host));
+    }
+
+    [Fact]
+    public async Task Only_the_flag_resumes_an_expiry_that_a_restore_has_suspended()
+    {
+        stored = new() { ExpireAfter = TimeSpan.FromHours(3) };
+        deployed = new() { Services = [new() { Name = "pr-17_db" }] };
+        await AssertRefusedAsync("has stopped expiring", "pr-17");
+        Assert.Equal((0, TimeSpan.FromDays(1)), ((await DeployAsync("--expire", "1d", "pr-17")).Code, sent?.ExpireAfter));
     }
 
     [Fact]
