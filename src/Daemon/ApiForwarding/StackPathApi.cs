@@ -65,8 +65,14 @@ internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> en
         await request.ReplyAsync(await Cluster.AskAsync(request, await ReadQueryAsync(request)));
     }
 
-    private async Task SendManifestAsync(ApiRequest request) =>
-        await request.ReplyAsync(await images.ReadManifestAsync(request.Query("image") ?? "", Cluster.Admit(request), request.Stop));
+    /// <summary>The <see cref="FileManifest"/> is sent as it is stored, because it can have megabytes.</summary>
+    private async Task SendManifestAsync(ApiRequest request)
+    {
+        using var files = await images.OpenPackedAsync(request.Query("image") ?? "", Cluster.Admit(request), request.Stop);
+        var (json, response) = (files.ReadManifestJson(), request.Http.Response);
+        (response.ContentType, response.ContentLength) = ("application/json", json.Length);
+        await response.Body.WriteAsync(json, request.Stop);
+    }
 
     private async Task ReceiveAsync(ApiRequest request)
     {

@@ -24,7 +24,7 @@ public interface IImageLayers
     /// <exception cref="ImageException">No such image, or a layer that cannot be unpacked.</exception>
     ValueTask<LayerStack> AcquireLayersAsync(string imageId, string holderId, CancellationToken stop);
 
-    /// <summary>The name under which a holder acquires a further image. The numbers count from 0.</summary>
+    /// <summary>The name under which a holder acquires a further image, which is only kept, not unpacked. Numbers count from 0.</summary>
     static string FurtherHolder(string holderId, int number) => $"{holderId}+{number}";
 
     /// <summary>Releases the holder's layers, also those of its further images; does nothing if it has none.</summary>

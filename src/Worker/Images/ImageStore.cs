@@ -94,9 +94,11 @@ public sealed class ImageStore : IImageLayers, IDisposable
             throw ImageException.NotFound(imageId);
         foreach (var blob in image.Blobs)
             scope.Add(blob);
-        await content.UnpackAsync(image, scope, stop);
+        var isFurther = holderId.Contains('+', StringComparison.Ordinal);
+        if (!isFurther)
+            await content.UnpackAsync(image, scope, stop);
         content.Holders.Put(new(holderId, imageId, image.Document.Rootfs.DiffIds));
-        return Stack(imageId, image.Document.Rootfs.DiffIds);
+        return isFurther ? new(imageId, []) : Stack(imageId, image.Document.Rootfs.DiffIds);
     }
 
     public async ValueTask ReleaseAsync(string holderId, CancellationToken stop)

@@ -27,6 +27,7 @@ public sealed partial class LimitTableTests
         ["DependencyChecks.MaxCycles"],
         ["ProblemList.MaxProblems"],
         ["FileManifest.MaxEntries", "FileManifest.MaxBytes"],
+        ["FileImageWriter.MaxNameBytes", "FileImageWriter.MaxLinkBytes"],
         ["StackDeployApi.MaxStackBytes"],
         ["StackEnv.MaxVariables", "StackEnv.MaxCharacters"],
         ["ServiceEntry.TaskTimeout"],

@@ -40,7 +40,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
         var containers = parts.Containers.List(new ContainerQuery { All = true });
         var stored = Wants("image") ? await parts.Images.ListAsync(request.Stop) : [];
         var (files, images) = (stored.Where(FileImages.HoldsFiles).ToList(), stored.Where(image => !FileImages.HoldsFiles(image)).ToList());
-        var fileBytes = files.SelectMany(image => image.DiffIds).Distinct(StringComparer.Ordinal).Sum(parts.Images.LayerSize);
+        var fileBytes = files.SelectMany(image => image.DiffIds).Distinct(StringComparer.Ordinal).Sum(parts.Images.Files.SizeOf);
         var layers = images.SelectMany(i => i.DiffIds.Distinct(StringComparer.Ordinal)).CountBy(d => d)
             .ToDictionary(StringComparer.Ordinal);
         await request.ReplyAsync(

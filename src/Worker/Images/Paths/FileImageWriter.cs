@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Orchestrator.Files.Archives;
-using Orchestrator.Linux;
-using Orchestrator.Runtime.Archives;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
@@ -18,12 +16,15 @@ namespace Orchestrator.Worker.Images.Paths;
 /// </summary>
 internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, string stack)
 {
-    /// <summary>An image with this many layers is written again as one, and so is a small one.</summary>
+    /// <summary>An image with this many layers is written again, and so is a small one. Its large bottom layers stay.</summary>
     private const int MaxLayers = 16;
 
     private const long SmallBytes = 4 << 20;
 
     private const int TarHeaderBytes = 512;
+
+    /// <summary>Linux's limits. The files are unpacked later, when a refusal would no longer reach the sender.</summary>
+    private const int MaxNameBytes = 255, MaxLinkBytes = 4095;
 
     private readonly Dictionary<string, FileEntry> sent = new(StringComparer.Ordinal);
     private long sentBytes;
@@ -42,20 +43,15 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
         }
     }
 
-    internal StoredImage Write(FileUpload upload, (StoredImage Stored, FileImage Files)? below, Pins.Scope scope)
+    internal StoredImage Write(FileUpload upload, PackedFiles? below, Pins.Scope scope)
     {
         using var blob = content.Blobs.Writer(scope);
-        var layers = ImmutableArray<Descriptor>.Empty;
-        content.Layers.Add(unpacker =>
-        {
-            layers = WriteLayer(upload, below, new(blob, unpacker));
-            return layers[^1].Digest;
-        });
-        return Describe(layers, scope);
+        using var layer = new FileLayerWriter(blob);
+        return Describe(WriteLayer(upload, below, layer), scope);
     }
 
     /// <summary>Returns all layers of the image, with the new one last.</summary>
-    private ImmutableArray<Descriptor> WriteLayer(FileUpload upload, (StoredImage Stored, FileImage Files)? below, FileLayerWriter layer)
+    private ImmutableArray<Descriptor> WriteLayer(FileUpload upload, PackedFiles? below, FileLayerWriter layer)
     {
         while (archive.Next() is { } entry)
             Add(entry, upload, layer);
@@ -63,18 +59,16 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
             throw ImageException.Bad("the archive is truncated: its end marker is missing");
 
         var deleted = upload.Deleted.ToHashSet(StringComparer.Ordinal);
-        var kept = (below?.Files.Manifest.Entries ?? []).Where(old => !sent.ContainsKey(old.Name) && !deleted.Contains(old.Name)).ToList();
+        var kept = (below?.Manifest.Entries ?? []).Where(old => !sent.ContainsKey(old.Name) && !deleted.Contains(old.Name)).ToList();
         if (upload.Tracking is null)
-            KeepTracked(below?.Files.Manifest ?? new());
+            KeepTracked(below?.Manifest ?? new());
         var manifest = FileManifest.From(kept.Concat(sent.Values).Select(entry => WithTracking(entry, upload)));
         DemandLimits(manifest.Entries.Count, manifest.Entries.Sum(entry => entry.Size));
         FileManifestCheck.Demand(manifest);
-        var lower = below?.Stored.Layers ?? [];
-        if (lower.Length >= MaxLayers || kept.Sum(entry => entry.Size + TarHeaderBytes) <= SmallBytes)
-        {
-            kept.ForEach(entry => Copy(below!.Value.Files.Folder, entry.Name, layer));
-            lower = [];
-        }
+        var lower = below?.Image.Layers ?? [];
+        var isMerged = lower.Length >= MaxLayers || kept.Sum(entry => entry.Size + TarHeaderBytes) <= SmallBytes;
+        if (isMerged && below is not null)
+            lower = Merge(below, kept, layer);
 
         var list = ModelJson.Write(manifest);
         var header = new TarEntry { Name = FileImages.ManifestName, Kind = TarKind.Regular, Mode = 0b110_000_000, Size = list.Length };
@@ -104,34 +98,48 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
             throw ImageException.Invalid($"a path can have at most {FileManifest.MaxEntries} files and {ByteSize.Format(FileManifest.MaxBytes)}");
     }
 
-    private static void Copy(string folder, string name, FileLayerWriter layer)
+    /// <summary>Returns the bottom layers that are large and mostly in use. It copies the kept files of all others.</summary>
+    private static ImmutableArray<Descriptor> Merge(PackedFiles below, List<FileEntry> kept, FileLayerWriter layer)
     {
-        var path = $"{folder}/{name}";
-        var entry = HostEntries.Describe(path, $"{FileUpload.Top}/{name}".TrimEnd('/'), FileOps.Status(path)!.Value)!;
-        using var file = entry.Kind == TarKind.Regular ? FileOps.OpenForReading(path) : null;
-        layer.Write(entry, file ?? Stream.Null);
+        var (lower, staying) = (below.Image.Layers, 0);
+        var used = new long[lower.Length];
+        kept.ForEach(entry => used[below.Find(entry).Layer] += entry.Size + TarHeaderBytes);
+        while (staying < Math.Min(lower.Length, MaxLayers / 2) && used[staying] > Math.Max(SmallBytes, lower[staying].Size / 2))
+            staying++;
+        foreach (var (header, file) in kept.Where(entry => below.Find(entry).Layer >= staying).Select(below.Open))
+            layer.Write(header with { Name = $"{FileUpload.Top}/{header.Name}" }, file);
+        return lower[..staying];
+    }
+
+    private static void DemandStorable(string name, TarEntry entry)
+    {
+        var leaf = Path.GetFileName(name);
+        if (leaf.StartsWith(Whiteouts.Prefix, StringComparison.Ordinal))
+            throw ImageException.Invalid($"'{name}': images reserve the names that begin with {Whiteouts.Prefix}");
+        if (FileNames.Bytes(leaf).Length > MaxNameBytes)
+            throw ImageException.Invalid($"'{name}': a name can have at most {MaxNameBytes} bytes on Linux");
+        if (entry.Kind == TarKind.Symlink && FileNames.Bytes(entry.LinkName).Length is 0 or > MaxLinkBytes)
+            throw ImageException.Invalid($"'{name}': the target of a link must have 1 to {MaxLinkBytes} bytes");
     }
 
     private void Add(TarEntry entry, FileUpload upload, FileLayerWriter layer)
     {
         var clean = EntryPath.Clean(entry.Name);
         var name = ProjectPath.Below(FileUpload.Top, clean) ?? throw ImageException.Invalid($"'{clean}' is not below {FileUpload.Top}");
-        if (Path.GetFileName(name).StartsWith(Whiteouts.Prefix, StringComparison.Ordinal))
-            throw ImageException.Invalid($"'{name}': images reserve the names that begin with {Whiteouts.Prefix}");
+        DemandStorable(name, entry);
         sentBytes += entry.Size;
         DemandLimits(sent.Count + 1, sentBytes);
-        FileEntry described = entry.Kind switch
+        var described = new FileEntry(name, PackedFiles.KindOf(entry)
+            ?? throw ImageException.Invalid($"'{name}' is neither a file, a directory nor a symbolic link"))
         {
-            TarKind.Regular => new(name, FileEntryKind.File) { Size = entry.Size },
-            TarKind.Directory => new(name, FileEntryKind.Directory),
-            TarKind.Symlink => new(name, FileEntryKind.Link) { Content = entry.LinkName },
-            _ => throw ImageException.Invalid($"'{name}' is neither a file, a directory nor a symbolic link"),
+            Size = entry.Size, Mode = entry.Mode, Uid = entry.Uid, Origin = upload.Origins.GetValueOrDefault(name),
+            Content = entry.Kind == TarKind.Symlink ? entry.LinkName : null,
         };
-        if (!sent.TryAdd(name, described with { Mode = entry.Mode, Uid = entry.Uid, Origin = upload.Origins.GetValueOrDefault(name) }))
+        if (!sent.TryAdd(name, described))
             throw ImageException.Invalid($"the archive has '{name}' twice");
-        var hash = layer.Write(entry with { Size = described.Size, Xattrs = TarEntry.NoXattrs }, archive.Content);
+        var hash = layer.Write(entry with { Xattrs = TarEntry.NoXattrs }, archive.Content);
         if (described.Kind == FileEntryKind.File)
-            sent[name] = sent[name] with { Content = hash };
+            sent[name] = described with { Content = hash };
     }
 
     /// <param name="layers">Not compressed, so a layer's digest is its diff ID.</param>

@@ -1,26 +1,35 @@
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
+using Orchestrator.Linux;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Paths;
 
-/// <summary>Writes a layer as a blob and unpacked in one pass, so that its bytes are read once and get one SHA-256.</summary>
-internal sealed class FileLayerWriter(BlobWriter blob, LayerUnpacker unpacker)
+/// <summary>Writes a layer's blob, and hashes its files in the same pass. The disk writes while the next files arrive.</summary>
+internal sealed class FileLayerWriter(BlobWriter blob) : IDisposable
 {
+    private const int WritebackBytes = 8 << 20;
+
     private readonly TarComposer tar = new(blob);
+    private readonly SafeFileHandle file = File.OpenHandle(blob.TemporaryPath, share: FileShare.ReadWrite);
+    private readonly ContentHash hash = new();
+    private readonly byte[] buffer = new byte[CopyBuffer.Size];
+    private long writtenBack;
 
     /// <summary>Returns the content's hash.</summary>
     internal string Write(TarEntry entry, Stream content)
     {
-        var hash = new ContentHash();
         tar.WriteHeader(entry);
-        var start = blob.Length;
-        using var copying = new CopyingStream(content, blob, hash);
-        unpacker.Add(entry, copying);
-        if (blob.Length - start != entry.Size)
-            throw new IOException($"{entry.Name} has {blob.Length - start} bytes, and not {entry.Size}");
+        for (var left = entry.Size; left > 0; left -= buffer.Length)
+        {
+            var part = buffer.AsSpan(0, (int)Math.Min(buffer.Length, left));
+            content.ReadExactly(part);
+            hash.Append(part);
+            Append(part);
+        }
+
         tar.Pad(entry.Size);
         return hash.Finish();
     }
@@ -28,20 +37,17 @@ internal sealed class FileLayerWriter(BlobWriter blob, LayerUnpacker unpacker)
     internal Blob Commit()
     {
         tar.Finish();
-        unpacker.Finish();
         return blob.Commit();
     }
 
-    private sealed class CopyingStream(Stream source, Stream copy, ContentHash hash) : ForwardStream
-    {
-        public override bool CanRead => true;
+    public void Dispose() => file.Dispose();
 
-        public override int Read(Span<byte> buffer)
-        {
-            var read = source.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
-            copy.Write(buffer[..read]);
-            hash.Append(buffer[..read]);
-            return read;
-        }
+    private void Append(ReadOnlySpan<byte> part)
+    {
+        blob.Write(part);
+        if (blob.Length - writtenBack < WritebackBytes)
+            return;
+        FileBlocks.StartWriteback(file);
+        writtenBack = blob.Length;
     }
 }

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Images.Paths;
 internal static class FileManifestCheck
 {
     /// <exception cref="ImageException">It is not.</exception>
-    internal static void Demand(FileManifest manifest)
+    internal static FileManifest Demand(FileManifest manifest)
     {
         if (manifest.Entries is not [{ Name: "", Kind: FileEntryKind.Directory }, ..])
             throw ImageException.Bad("the list of files does not begin with the top folder");
@@ -23,5 +23,7 @@ internal static class FileManifestCheck
             if (!kinds.TryGetValue(FileManifest.ParentOf(entry.Name), out var parent) || parent != FileEntryKind.Directory)
                 throw ImageException.Bad($"the list of files lacks the directory of '{entry.Name}'");
         }
+
+        return manifest;
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Images.Sharing;
 using Orchestrator.Worker.Images.Trust;
 
@@ -103,8 +104,10 @@ internal sealed class ImagePull(
         var document = await ConfigAsync(manifest, name, stop);
         if (session.Endpoint.Member is not null && !Choice.AllPlatforms && document.Architecture != HostPlatform.Architecture)
             throw new ImageException(ImageFault.NotFound, $"{session.Endpoint.Name} has {name.Familiar} for {document.Architecture}, but this host needs {HostPlatform.Architecture}");
+        var staysPacked = FileImages.HoldsFiles(document);
         await InParallelAsync(
-            manifest.Layers.Zip(document.Rootfs.DiffIds), (layer, cancel) => LayerAsync(layer.First, layer.Second, name, cancel), stop);
+            manifest.Layers.Zip(document.Rootfs.DiffIds),
+            (layer, cancel) => LayerAsync(layer.First, staysPacked ? null : layer.Second, name, cancel), stop);
         var blob = await Task.Run(() => content.Blobs.Put(remote.Bytes, scope), stop);
         return new(manifest.Config.Digest, new() { MediaType = remote.Descriptor.MediaType, Digest = blob.Digest, Size = blob.Size },
             manifest.Layers, document);

@@ -85,7 +85,11 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
 
     /// <summary>Unpacks a layer unless it exists. Concurrent callers wait for the same work.</summary>
     /// <exception cref="ImageException">The blob's uncompressed content does not match the diff ID, or cannot be unpacked.</exception>
-    internal Task EnsureAsync(string diffId, Func<Stream> openBlob, CancellationToken stop)
+    internal Task EnsureAsync(string diffId, Func<Stream> openBlob, CancellationToken stop) =>
+        EnsureAsync(diffId, unpacker => Fill(unpacker, diffId, openBlob), stop);
+
+    /// <param name="fill">As for <see cref="Add"/>.</param>
+    internal Task EnsureAsync(string diffId, Func<LayerUnpacker, string> fill, CancellationToken stop)
     {
         if (Has(diffId))
             return Task.CompletedTask;
@@ -97,7 +101,7 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
                 if (Has(diffId))
                     return Task.CompletedTask;
                 // Not bound to the first caller's token: other callers may be waiting, and later ones can use the result.
-                work = Task.Run(() => Unpack(diffId, openBlob), CancellationToken.None);
+                work = Task.Run(() => Unpack(diffId, fill), CancellationToken.None);
                 unpacking.Add(diffId, work);
             }
         }
@@ -207,11 +211,11 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
         }
     }
 
-    private void Unpack(string diffId, Func<Stream> openBlob)
+    private void Unpack(string diffId, Func<LayerUnpacker, string> fill)
     {
         try
         {
-            Add(unpacker => Fill(unpacker, diffId, openBlob));
+            Add(fill);
         }
         finally
         {

@@ -16,12 +16,16 @@ internal sealed record FileMounts(IReadOnlyList<Mount> Mounts, IReadOnlyList<str
     {
         if (images is null || !config.Labels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
             return new(mounts, []);
-        var opened = new Dictionary<string, FileImage>(StringComparer.Ordinal);
+        var (opened, ids) = (new Dictionary<string, FileImage>(StringComparer.Ordinal), new List<string>());
         foreach (var name in mounts.Select(PathMounts.ImageOf).OfType<string>().Distinct(StringComparer.Ordinal))
-            opened[name] = await images.OpenAsync(name, stack, stop);
-        return new(
-            [.. mounts.Select(mount => mount.Type == PathMounts.FilesType ? AsBind(mount, opened) : mount)],
-            [.. opened.Values.Select(image => image.Id)]);
+        {
+            using var files = await images.OpenPackedAsync(name, stack, stop);
+            ids.Add(files.Image.Id);
+            if (mounts.Any(mount => mount.Type == PathMounts.FilesType && mount.Source == name))
+                opened[name] = await images.OpenAsync(name, stack, stop);
+        }
+
+        return new([.. mounts.Select(mount => mount.Type == PathMounts.FilesType ? AsBind(mount, opened) : mount)], ids);
     }
 
     private static Mount AsBind(Mount mount, Dictionary<string, FileImage> opened)

@@ -19,10 +19,10 @@ internal static class FolderOwners
 
     /// <param name="image">Null: no deploy has filled the volume, so only the top folder has to pass.</param>
     /// <param name="subpath">The part of the volume that the program mounts.</param>
-    internal static void Admit(string top, FileImage? image, string subpath, OciUser user)
+    internal static void Admit(string top, PackedFiles? image, string subpath, OciUser user)
     {
         var volume = new FolderTree(top);
-        var sender = image is null ? 0 : FileOps.Status(image.Folder)!.Value.Uid;
+        var sender = image?.Owner ?? 0;
         var taker = ReadOwner(top);
 
         // A program that runs as the sender could write under Compose, so it gets the files back.

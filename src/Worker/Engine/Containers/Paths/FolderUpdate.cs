@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Paths;
 
@@ -17,13 +18,13 @@ internal sealed class FolderUpdate(FolderTree volume, IReadOnlyList<FileChange> 
     /// <summary>The changes that would destroy what the application has written.</summary>
     internal IEnumerable<string> FindConflicts() => changes.Where(IsConflict).Select(change => change.Name);
 
-    /// <param name="source">The folder with the new files.</param>
+    /// <param name="open">Gives a new regular file.</param>
     /// <param name="staging">An empty directory on the volume's file system.</param>
-    internal void Stage(string source, string staging)
+    internal void Stage(Func<FileEntry, (TarEntry Header, Stream Content)> open, string staging)
     {
         using var folder = FileOps.OpenDirectory(staging);
         foreach (var (index, change) in changes.Index().Where(one => one.Item.After is not null))
-            Create(change.After!, folder, $"new{index}", $"{source}/{change.Name}");
+            Create(change.After!, folder, $"new{index}", open);
 
         // After a power cut, an empty file under its name would pass for one that the application has written.
         FileOps.SyncFileSystem(staging);
@@ -139,7 +140,7 @@ internal sealed class FolderUpdate(FolderTree volume, IReadOnlyList<FileChange> 
         FolderOwners.ChangeMode(parent, FolderTree.LeafOf(name), mode);
     }
 
-    private static void Create(FileEntry entry, SafeFileHandle staging, string staged, string source)
+    private static void Create(FileEntry entry, SafeFileHandle staging, string staged, Func<FileEntry, (TarEntry, Stream)> open)
     {
         const uint privateMode = 0b111_000_000;
         if (entry.Kind == FileEntryKind.Directory)
@@ -152,10 +153,9 @@ internal sealed class FolderUpdate(FolderTree volume, IReadOnlyList<FileChange> 
         }
         else
         {
-            using var from = FileOps.OpenForReading(source);
+            var (original, from) = open(entry);
             using var to = new FileStream(FileOps.CreateFile(staging, staged, privateMode), FileAccess.Write, 0);
             from.CopyTo(to);
-            var original = FileOps.Status(source)!.Value;
             FileOps.ChangeTime(staging, staged, original.ModifiedSeconds, original.ModifiedNanoseconds);
             FolderMarks.WriteSent(FolderTree.PathIn(staging, staged), entry);
         }

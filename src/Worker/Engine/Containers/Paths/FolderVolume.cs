@@ -23,9 +23,9 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
     private string Staging => Path.Combine(Path.GetDirectoryName(top)!, "staged-files");
 
     /// <summary>Puts a version into an empty directory.</summary>
-    internal static bool Copy(FileImage image, string into)
+    internal static bool Copy(PackedFiles image, string into)
     {
-        ImageDirectoryCopier.CopyTo([image.Folder], "", into);
+        image.CopyTo(into);
         foreach (var entry in image.Manifest.Entries)
             FolderMarks.WriteSent($"{into}/{entry.Name}", entry);
         FolderMarks.WriteImage(into, image.Name);
@@ -161,7 +161,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
             return;
         }
 
-        var image = await images.OpenAsync(order.Trial!, order.Stack, stop);
+        using var image = await images.OpenPackedAsync(order.Trial!, order.Stack, stop);
         await EditAsync(() => Trials.Begin(image, Staging));
     }
 
@@ -189,7 +189,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         var present = FolderMarks.ReadCompleteImage(top);
         if (present == order.Image)
             return [];
-        var image = await images.OpenAsync(order.Image, order.Stack, stop);
+        using var image = await images.OpenPackedAsync(order.Image, order.Stack, stop);
         if (present is null && !Directory.EnumerateFileSystemEntries(top).Any())
         {
             await store.EditAsync(name, folder => folder.Fill(into => Copy(image, into)));
@@ -211,11 +211,11 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         return conflicts;
     }
 
-    private void Commit(FolderUpdate update, FileImage image)
+    private void Commit(FolderUpdate update, PackedFiles image)
     {
         if (ListConflicts(update) is [_, ..] conflicts)
             throw new IOException($"the application has changed {string.Join(", ", conflicts)}");
-        update.Stage(image.Folder, Staging);
+        update.Stage(image.Open, Staging);
         var wasUnfinished = FolderMarks.IsUnfinished(top);
         FolderMarks.SetUnfinished(top, true);
         try

@@ -46,7 +46,7 @@ public sealed class FolderVolumes(
         var hasOrder = store.Guards.GetValueOrDefault(mount.Name) is { HasFilesOrder: true };
         if (version is not null && !hasOrder)
             await UpdateUnownedAsync(mount.Name, stack, labels.GetValueOrDefault(TaskLabels.ServiceId, ""), version);
-        var image = version is null ? null : await images.OpenAsync(version, stack, CancellationToken.None);
+        using var image = version is null ? null : await images.OpenPackedAsync(version, stack, CancellationToken.None);
         var trials = this[mount.Name].Trials;
         var trial = version is not null && trials.Image == version ? trials.Current : null;
         var user = findUser();

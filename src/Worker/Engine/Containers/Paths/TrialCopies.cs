@@ -23,7 +23,7 @@ internal sealed class TrialCopies(string top)
 
     internal string[] ListEnded() => Directory.Exists(root) ? Directory.GetDirectories(root, "ended-*") : [];
 
-    internal void Begin(FileImage image, string staging)
+    internal void Begin(PackedFiles image, string staging)
     {
         FolderVolume.Copy(image, staging);
         FileOps.SyncFileSystem(staging);

@@ -11,6 +11,8 @@ internal sealed class FileImageScene(TemporaryDirectory root, ImageStore store) 
 {
     internal FileImages Files => store.Files;
 
+    internal string Root => root.Path;
+
     internal static async Task<FileImageScene> OpenAsync()
     {
         var root = new TemporaryDirectory();
@@ -27,6 +29,19 @@ internal sealed class FileImageScene(TemporaryDirectory root, ImageStore store) 
             .Select(path => Path.GetRelativePath(image.Folder, path)).Order(StringComparer.Ordinal).ToList();
         Assert.Equal(image.Manifest.Entries.Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name), shown);
         return shown.ConvertAll(file => $"{file}={File.ReadAllText(Path.Combine(image.Folder, file))}");
+    }
+
+    /// <summary>The same for a volume that the image has filled.</summary>
+    internal async Task<List<string>> ListCopyAsync(string name)
+    {
+        using var volume = new TemporaryDirectory();
+        using var files = await Files.OpenPackedAsync(name, "app", TestContext.Current.CancellationToken);
+        files.CopyTo(volume.Path);
+        return
+        [
+            .. Directory.EnumerateFiles(volume.Path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+                .Select(path => $"{Path.GetRelativePath(volume.Path, path)}={File.ReadAllText(path)}"),
+        ];
     }
 
     public void Dispose()

@@ -23,6 +23,45 @@ public sealed class FileImageTests
         var second = await UploadAsync(scene, new() { Base = first, Deleted = ["a"] }, TextFile("files/b", "2"));
         Assert.Equal(["b=2", $"kept={kept}"], await scene.ListAsync(second));
         Assert.Equal(["a=1", "b=1", $"kept={kept}"], await scene.ListAsync(first));
+        Assert.Equal(["b=2", $"kept={kept}"], await scene.ListCopyAsync(second));
+    }
+
+    [Fact]
+    public async Task Only_a_mount_unpacks_the_files()
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var image = await UploadAsync(scene, new(), TextFile("files/a", "1"), TextFile("files/manifest.json", "{}"));
+        Assert.Equal(["a=1", "manifest.json={}"], await scene.ListCopyAsync(image));
+        Assert.Empty(Directory.GetDirectories($"{scene.Root}/layers"));
+        Assert.Equal(["a=1", "manifest.json={}"], await scene.ListAsync(image));
+    }
+
+    [Fact]
+    public async Task Many_edits_never_write_the_large_unchanged_files_again()
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var kept = new string('k', 5 << 20);
+        var image = await UploadAsync(scene, new(), Folder("files/d"), TextFile("files/d/a", "old"), TextFile("files/kept", kept));
+        image = await UploadAsync(scene, new() { Base = image }, Folder("files/d"), TextFile("files/d/a", "new"));
+        for (var edit = 1; edit <= 20; edit++)
+            image = await UploadAsync(scene, new() { Base = image }, TextFile("files/edited", $"{edit}"));
+        Assert.Equal(["d/a=new", "edited=20", $"kept={kept}"], await scene.ListAsync(image));
+        Assert.Equal(["d/a=new", "edited=20", $"kept={kept}"], await scene.ListCopyAsync(image));
+        using var files = await scene.Files.OpenPackedAsync(image, "app", Stop);
+        Assert.Equal(7, files.Image.Layers.Length);
+        Assert.Single(new DirectoryInfo($"{scene.Root}/content/blobs/sha256").GetFiles(), blob => blob.Length > kept.Length);
+    }
+
+    [Theory]
+    [InlineData(256, 1, "at most 255 bytes")]
+    [InlineData(1, 0, "target of a link")]
+    [InlineData(1, 4096, "target of a link")]
+    public async Task A_file_that_Linux_cannot_store_is_refused_at_once(int nameLength, int targetLength, string reason)
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var refusal = await Assert.ThrowsAsync<ImageException>(
+            () => UploadAsync(scene, new(), Symlink($"files/{new string('n', nameLength)}", new('t', targetLength))));
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -46,7 +85,7 @@ public sealed class FileImageTests
     }
 
     [Theory]
-    [InlineData("files/link/passwd", "below files/link, which is a link")]
+    [InlineData("files/link/passwd", "lacks the directory of 'link/passwd'")]
     [InlineData("files/../etc/passwd", "leaves its root")]
     [InlineData("etc/passwd", "is not below files")]
     [InlineData("files/.wh.a", "reserve the names")]

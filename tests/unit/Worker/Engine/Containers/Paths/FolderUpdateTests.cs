@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Support;
 using Orchestrator.Worker.Engine.Containers.Paths;
@@ -141,7 +142,9 @@ public sealed class FolderUpdateTests : IDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for the marks of sent files");
         Make("staging", "");
-        update.Stage(work["after"], work["staging"]);
+        update.Stage(
+            file => (new() { Name = file.Name, Kind = TarKind.Regular }, new MemoryStream(File.ReadAllBytes(work[$"after/{file.Name}"]))),
+            work["staging"]);
     }
 
     private void Make(string tree, string entries)
