@@ -36,8 +36,9 @@ internal sealed partial class GitIndex
             return Empty;
         var settings = LocalProgram.Ask(
             git, ["config", "--get-regexp", @"^core\.(filemode|symlinks|ignorecase|autocrlf|eol)$"], folder) ?? "";
-        // A checkout's settings could name a program for fsmonitor.
-        var listing = LocalProgram.Ask(git, ["-c", "core.fsmonitor=false", "ls-files", "--stage", "--eol", "-z"], folder);
+        // With --eol Git reads every file. A checkout's settings could name a program for fsmonitor.
+        string[] lineEnds = OperatingSystem.IsWindows() || MayWriteCrlf(settings) ? ["--eol"] : [];
+        var listing = LocalProgram.Ask(git, ["-c", "core.fsmonitor=false", "ls-files", "--stage", .. lineEnds, "-z"], folder);
         if (listing is null)
             return Empty;
         var index = Parse(listing, settings, isWindows: OperatingSystem.IsWindows());
@@ -51,7 +52,7 @@ internal sealed partial class GitIndex
         return index;
     }
 
-    /// <param name="listing">The output of <c>git ls-files --stage --eol -z</c>.</param>
+    /// <param name="listing">The output of <c>git ls-files --stage -z</c>, with or without <c>--eol</c>.</param>
     /// <param name="settings">Lines such as <c>core.filemode false</c>. The last line of a key counts.</param>
     internal static GitIndex Parse(string listing, string settings, bool isWindows)
     {
@@ -105,6 +106,10 @@ internal sealed partial class GitIndex
         return false;
     }
 
+    /// <summary>Whether the settings have <c>core.autocrlf</c> with another value than the usual two, or <c>core.eol crlf</c>.</summary>
+    private static bool MayWriteCrlf(string settings) => settings.Split('\n')
+        .Any(line => line.Contains("crlf", StringComparison.OrdinalIgnoreCase) && line.Split(' ')[^1] is not ("input" or "false"));
+
     private static bool HasLimitation(string settings)
     {
         try
@@ -120,6 +125,7 @@ internal sealed partial class GitIndex
     [GeneratedRegex(@"(?:filemode|symlinks) *= *false|(?:ignorecase|autocrlf) *= *true|eol *= *crlf", RegexOptions.IgnoreCase)]
     private static partial Regex Limitation();
 
-    [GeneratedRegex(@"^(?<mode>\d+) \S+ \d\ti/(?<index>\S*) +w/(?<tree>\S*) +attr/(?<attr>[^\t]*)\t(?<name>.+)\z", RegexOptions.Singleline)]
+    [GeneratedRegex(
+        @"^(?<mode>\d+) \S+ \d\t(?:i/(?<index>\S*) +w/(?<tree>\S*) +attr/(?<attr>[^\t]*)\t)?(?<name>.+)\z", RegexOptions.Singleline)]
     private static partial Regex Entry();
 }

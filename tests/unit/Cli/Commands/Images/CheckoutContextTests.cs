@@ -82,6 +82,13 @@ public sealed class CheckoutContextTests : IAsyncLifetime
         Assert.Equal((true, false), (index.Find("a b")?.HasConvertedLineEnds, index.Find("c")?.HasConvertedLineEnds));
     }
 
+    [Fact]
+    public void A_listing_without_line_ends_has_the_modes_and_converts_no_file()
+    {
+        var file = GitIndex.Parse("100755 0123 0\ti/a b\0", "core.filemode false\n", isWindows: false).Find("i/a b");
+        Assert.Equal(new("i/a b") { IsExecutable = true }, file);
+    }
+
     private void Script(string script) => Assert.NotNull(
         LocalProgram.Ask("sh", ["-ec", $"umask 022; export GIT_CONFIG_GLOBAL=/dev/null\n{script}"], root));
 
