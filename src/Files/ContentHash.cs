@@ -4,8 +4,8 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Files;
 
 /// <summary>
-/// The hash that tells whether a mounted file has changed: XXH128, as in rsync. Every deploy reads all files, and SHA-256 would take ten
-/// times as long as the reading. A forged collision could only hide its author's own change.
+/// The hash that tells whether a mounted file has changed: XXH128, as in rsync. SHA-256 would take up to ten times as long as the
+/// reading. A forged collision could only hide its author's own change.
 /// </summary>
 public sealed class ContentHash
 {

@@ -19,6 +19,12 @@ internal sealed record LocalFile(LocalFileKind Kind, long Size)
 {
     /// <summary>Null if the system does not tell it.</summary>
     internal FileVersion? Version { get; init; }
+
+    /// <summary>Stands in for a missing <see cref="Version"/> of a regular file. Its time is the mtime, which a program can set.</summary>
+    internal FileVersion? WeakVersion { get; init; }
+
+    /// <summary>Null if it takes <see cref="ILocalFiles.FindOwner"/>.</summary>
+    internal uint? Uid { get; init; }
 }
 
 /// <summary>Values that change with every change of a file, and that no program can set back.</summary>

@@ -27,7 +27,10 @@ internal sealed class PortableFiles : ILocalFiles
             return new(LocalFileKind.Symlink, 0);
         if (info.Attributes.HasFlag(FileAttributes.Directory))
             return new(LocalFileKind.Directory, 0);
-        return new(info.Length > 0 || OperatingSystem.IsWindows() ? LocalFileKind.Regular : KindOfEmpty(path), info.Length);
+        return new(info.Length > 0 || OperatingSystem.IsWindows() ? LocalFileKind.Regular : KindOfEmpty(path), info.Length)
+        {
+            WeakVersion = FindVersion(info),
+        };
     }
 
     public IEnumerable<string> ListNames(string directory) =>
@@ -94,6 +97,19 @@ internal sealed class PortableFiles : ILocalFiles
     public void SyncDirectory(string path)
     {
         // .NET opens no directory.
+    }
+
+    /// <summary>
+    /// .NET shows neither the ctime nor the inode. A time without a fraction of a second gives no version, because archives and
+    /// reproducible builds set such times on files whose content changes.
+    /// </summary>
+    private static FileVersion? FindVersion(FileInfo info)
+    {
+        var modified = new DateTimeOffset(info.LastWriteTimeUtc);
+        var mode = OperatingSystem.IsWindows() ? 0 : (long)info.UnixFileMode;
+        return modified.Ticks % TimeSpan.TicksPerSecond == 0
+            ? null
+            : new(modified.ToUnixTimeSeconds(), [info.Length, modified.Ticks, info.CreationTimeUtc.Ticks, mode]);
     }
 
     /// <summary>The target of a link as Linux needs it. Windows writes backslashes, and gives junctions absolute targets.</summary>

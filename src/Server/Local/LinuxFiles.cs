@@ -16,6 +16,7 @@ internal sealed class LinuxFiles : ILocalFiles
             (long)status.Device, (long)status.Inode, status.Size, status.ModifiedSeconds, status.ModifiedNanoseconds,
             status.ChangedSeconds, status.ChangedNanoseconds,
         ]),
+        Uid = status.Uid,
     };
 
     public IEnumerable<string> ListNames(string directory) => FileTree.Names(directory);

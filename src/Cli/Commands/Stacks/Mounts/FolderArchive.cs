@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using Orchestrator.Cli.Local;
+using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
@@ -12,13 +13,14 @@ namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 internal sealed class FolderArchive : HttpContent
 {
     private readonly ILocalFiles files;
+    private readonly HashCache hashes;
     private readonly FileUpload upload;
     private readonly List<ScannedFile> sent;
 
     /// <param name="baseImage">The image that has the unchanged files.</param>
     internal FolderArchive(ILocalFiles files, FolderScanner scan, IReadOnlyList<FileChange> changes, string? baseImage)
     {
-        this.files = files;
+        (this.files, hashes) = (files, scan.Hashes);
         var names = changes.Where(change => change.After is not null).Select(change => change.Name).Append("")
             .SelectMany(name => FileManifest.Ancestors(name).Append(name)).Distinct(StringComparer.Ordinal);
         sent = [.. names.Order(StringComparer.Ordinal).Select(name => scan.Found[name])];
@@ -74,7 +76,25 @@ internal sealed class FolderArchive : HttpContent
             var owned = file.File ?? sent.Select(other => other.File).FirstOrDefault(other => other is not null);
             var (uid, gid) = owned is null ? default : files.FindOwner(owned.Path);
             var mode = entry.Kind == TarKind.Directory ? file.Entry.Mode : entry.Mode;
-            tar.Write(entry with { Uid = uid, Gid = gid, Mode = mode, Xattrs = TarEntry.NoXattrs }, content);
+            using var hashing = file.Entry.Content is null && content is not null ? new HashingStream(content) : null;
+            tar.Write(entry with { Uid = uid, Gid = gid, Mode = mode, Xattrs = TarEntry.NoXattrs }, hashing ?? content);
+            if (hashing is not null)
+                hashes.Add(file.File!, file.Entry with { Content = hashing.Hash.Finish() });
+        }
+    }
+
+    /// <summary>The first deploy reads a file only to send it.</summary>
+    private sealed class HashingStream(Stream source) : ForwardStream
+    {
+        public override bool CanRead => true;
+
+        internal ContentHash Hash { get; } = new();
+
+        public override int Read(Span<byte> buffer)
+        {
+            var read = source.Read(buffer);
+            Hash.Append(buffer[..read]);
+            return read;
         }
     }
 }

@@ -25,6 +25,11 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     private GitIndex index = GitIndex.Empty;
     private long bytes;
 
+    /// <summary>The directories that no container sees. See <see cref="HiddenPaths"/>.</summary>
+    internal IReadOnlyList<string> Hidden { get; init; } = [];
+
+    internal HashCache Hashes => field ??= project.ReadHashes(top);
+
     internal IReadOnlyDictionary<string, ScannedFile> Found => found;
 
     internal IReadOnlyDictionary<string, FileEntry> Before => before;
@@ -42,6 +47,10 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     /// <summary>There is no data to protect, so the files become exactly those of the checkout.</summary>
     internal bool IsMirrored => folder.Record.Volume is null || folder.IsNew;
+
+    /// <summary>A hidden directory stays a part of the path if the cluster has files of it, so a new mount deletes none.</summary>
+    private HashSet<string> Unentered => field ??=
+        [.. folder.Excluded, .. Hidden.Where(hidden => !before.Keys.Any(name => name != hidden && FileManifest.IsIn(hidden, name)))];
 
     /// <summary>Returns the changes in ordinal order, each with its current Git status.</summary>
     /// <exception cref="IOException">A file cannot be read or sent, or the path is too large.</exception>
@@ -77,7 +86,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     private static string Join(string directory, string leaf) => directory.Length == 0 ? leaf : $"{directory}/{leaf}";
 
-    private bool IsIgnored(string name) => FileManifest.Ancestors(name).Append(name).Any(ignored.Contains);
+    private bool IsIgnored(string name) => ignored.Count > 0 && FileManifest.Ancestors(name).Append(name).Any(ignored.Contains);
 
     private bool IsSynced(string name) => sync?.Any(named => FileManifest.IsIn(named, name)) == true;
 
@@ -131,7 +140,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     private IEnumerable<string> ListLeaves(ContextFile file)
     {
-        var isEntered = file.Status.Kind == LocalFileKind.Directory && !folder.Excluded.Contains(file.Name);
+        var isEntered = file.Status.Kind == LocalFileKind.Directory && !Unentered.Contains(file.Name);
         return isEntered ? project.Files.ListNames(file.Path).Where(leaf => leaf != ".git") : [];
     }
 
@@ -158,7 +167,8 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         stop.ThrowIfCancellationRequested();
         if (Find(path, name) is not { } file)
             return;
-        NoteOwner(file);
+        var known = Hashes.Find(file);
+        NoteOwner(file, known);
         var isIgnored = isInIgnored || IsIgnoredByGit(name);
         var tracking = FindTracking(name);
         var isSentOnce = isIgnored && tracking != FileTracking.Tracked;
@@ -168,7 +178,8 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             return;
         }
 
-        var entry = Describe(file) with { Origin = isSentOnce ? FileOrigin.Ignored : FileOrigin.Project, Tracking = tracking };
+        var origin = isSentOnce ? FileOrigin.Ignored : FileOrigin.Project;
+        var entry = (known ?? Describe(file)) with { Origin = origin, Tracking = tracking };
         found[name] = new(entry, file);
         DemandLimits(entry);
         foreach (var leaf in ListLeaves(file))
@@ -183,14 +194,16 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             Held.Add(file.Name);
     }
 
-    private void NoteOwner(ContextFile file)
+    /// <summary>The portable client opens a file to learn its owner. It spares an unchanged, public one of a read-only path.</summary>
+    private void NoteOwner(ContextFile file, FileEntry? known)
     {
         if (before.GetValueOrDefault(file.Name)?.Uid is not { } sent)
             return;
         var isCompared = folder.Record.Volume is null || folder.Record.Users.Any(user => user.Subpath == file.Name);
         if (!isCompared)
             return;
-        var owner = project.Files.FindOwner(file.Path).Uid;
+        var isPublic = folder.Record.Volume is null && ((UnixFileMode)(known?.Mode ?? 0)).HasFlag(UnixFileMode.OtherRead);
+        var owner = file.Status.Uid ?? (isPublic ? sent : project.Files.FindOwner(file.Path).Uid);
         var isKnownOwner = owner == sent || owner == project.Owner;
         if (!isKnownOwner)
             Chowned.Add(file.Name);
@@ -199,7 +212,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     /// <summary>It stops at the first difference. The files of a local run often cannot be read.</summary>
     private bool Differs(ContextFile file, CancellationToken stop)
     {
-        if (folder.Excluded.Contains(file.Name))
+        if (Unentered.Contains(file.Name))
             return false;
         try
         {
@@ -209,7 +222,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
                     .Any(inner => Differs(inner, stop));
             }
 
-            var (entry, old) = (Describe(file), before.GetValueOrDefault(file.Name));
+            var (entry, old) = (Hashes.Find(file) ?? Describe(file), before.GetValueOrDefault(file.Name));
             return entry.Size != old?.Size || !WithContent(new(entry, file), stop).HasContentOf(old);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
@@ -235,11 +248,12 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     private FileEntry WithContent(ScannedFile file, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        if (deployed is null || file is not { Entry.Kind: FileEntryKind.File, File: { } local })
+        if (deployed is null || file is not { Entry: { Kind: FileEntryKind.File, Content: null }, File: { } local })
             return file.Entry;
-        var (_, content) = local.Open(project.Files, "");
-        using (content)
-            return file.Entry with { Content = ContentHash.Compute(content!) };
+        using var content = local.Open(project.Files, "").Content;
+        var hashed = file.Entry with { Content = ContentHash.Compute(content!) };
+        Hashes.Add(local, hashed);
+        return hashed;
     }
 
     private void DemandLimits(FileEntry entry)

@@ -8,7 +8,7 @@ namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 internal sealed record PreparedFolder(PlannedFolder Folder, FolderScanner Scan, List<FileChange> Changes);
 
 /// <summary>Finds what has changed in the paths that travel, and sends it. Preparing changes nothing.</summary>
-internal sealed class FolderSender(StackPathClient cluster, ProjectFolder project, ComposeFile file, string stack)
+internal sealed class FolderSender(StackPathClient cluster, ProjectFolder project, ComposeFile file, string stack, HiddenPaths hidden)
 {
     /// <summary>The nodes' responses to the last question.</summary>
     private IReadOnlyList<PathReport> reports = [];
@@ -55,6 +55,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             image = isDryRun ? PathMounts.ImageName(stack, "sha256:" + new string('0', 64)) : await cluster.UploadAsync(archive, stop);
         }
 
+        prepared.Scan.Hashes.Save();
         return image is null ? null : new(record.Source, record.Volume, image) { Unaffected = await ListUnaffectedAsync(prepared, stop) };
     }
 
@@ -93,7 +94,10 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         if (folder.Record is { Volume: null, Files: null } && !isHere)
             ReportMissing(folder);
         var mayHaveData = folder is { IsNew: false, Record.Volume: not null };
-        var scan = new FolderScanner(project, folder, mayHaveData ? deployed ?? new() : deployed, ListSynced(folder));
+        var scan = new FolderScanner(project, folder, mayHaveData ? deployed ?? new() : deployed, ListSynced(folder))
+        {
+            Hidden = hidden.List(folder.Place),
+        };
         var hasFiles = mayHaveData || folder.Record.Files is not null;
         var hasNothingToCompare = hasFiles && deployed is null;
         if (hasNothingToCompare && !isHere)

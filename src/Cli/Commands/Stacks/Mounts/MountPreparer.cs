@@ -99,7 +99,7 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
         var preview = deployed.ResolvesMounts
             ? await cluster.PreviewAsync(new() { Services = spec.Services, Paths = spec.Paths }, stop)
             : (await ResolveForOlderManagerAsync(spec, deployed, stop)).Preview;
-        var sender = new FolderSender(cluster, project, file, stack);
+        var sender = new FolderSender(cluster, project, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
         var prepared = await sender.PrepareAsync(preview.Folders, stop);
         Demand(preview.Problems.Union(sender.Problems, StringComparer.Ordinal));
         var sent = new List<SentFolder>();

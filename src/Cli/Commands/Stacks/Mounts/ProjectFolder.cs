@@ -55,6 +55,10 @@ internal sealed class ProjectFolder(Shell shell, string top)
     internal GitIndex ReadIndex(string folder) =>
         GitStatus.FindRepository(folder) is null ? GitIndex.Empty : GitIndex.Read(shell.FindProgram("git"), folder);
 
+    /// <summary>Each build of a watched branch has a new checkout, so it keeps no hashes.</summary>
+    internal HashCache ReadHashes(string path) =>
+        new(IsConfined ? null : HashCacheFile.For(shell.Environment, path), shell.Time.GetUtcNow());
+
     /// <param name="fileName">Null for a folder.</param>
     internal GitStatus ReadGit(string path, string? fileName) =>
         IsConfined ? GitStatus.AllTracked : new(shell.FindProgram("git"), path, fileName);

@@ -62,6 +62,53 @@ public sealed class FolderTests : MountScene
     }
 
     [Fact]
+    public async Task The_first_deploy_keeps_the_hashes_so_the_next_one_reads_only_a_file_with_another_time()
+    {
+        var modified = new DateTime(2020, 1, 1, 0, 0, 0, 123, DateTimeKind.Utc);
+        Edit('1', modified);
+        await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache")));
+        Edit('2', modified);
+        Assert.Equal("", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))));
+        Edit('1', modified.AddDays(1));
+        Assert.Equal("", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))));
+        Edit('3', modified.AddDays(2));
+        Assert.Contains("sent: large", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))), StringComparison.Ordinal);
+
+        void Edit(char content, DateTime time)
+        {
+            Write("site/large", new(content, 5 << 20));
+            File.SetLastWriteTimeUtc(At("site/large"), time);
+        }
+    }
+
+    [Theory]
+    [InlineData("['./site:/site', '/site/lib']", "page=1")]
+    [InlineData("['./site/other:/other']", "page=1")]
+    [InlineData("['./site:/site']", "lib/a/file=1 page=1")]
+    [InlineData("['./site/lib/a:/a']", "lib/a/file=1 page=1")]
+    public async Task A_directory_is_not_sent_if_a_mount_hides_it_from_every_service(string ofWorker, string sent)
+    {
+        Write("site/page", "1");
+        Write("site/lib/a/file", "1");
+        await DeployAsync($$"""
+            services:
+              web: {image: web, volumes: ['./site:/site/', 'lib:/site/lib']}
+              worker: {image: web, volumes: {{ofWorker}}}
+            volumes: {lib: }
+            """);
+        Assert.Equal(sent, string.Join(' ', await FilesOfAsync(MountsOf("web")[0])));
+    }
+
+    [Fact]
+    public async Task A_new_mount_deletes_none_of_the_files_that_it_hides()
+    {
+        Write("site/lib/file", "1");
+        await DeployAsync(Site);
+        await DeployAsync("services: {web: {image: web, volumes: ['./site:/site', {type: tmpfs, target: /site/lib}]}}");
+        Assert.Equal(["lib/file=1"], await FilesOfAsync(MountsOf("web")[0]));
+    }
+
+    [Fact]
     public async Task A_folder_that_was_missing_at_first_gets_files_until_the_application_writes_there()
     {
         await DeployAsync(Site);

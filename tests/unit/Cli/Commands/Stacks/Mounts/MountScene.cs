@@ -70,9 +70,9 @@ public abstract class MountScene : IAsyncLifetime
     }
 
     /// <summary>Returns the output, followed by the warnings.</summary>
-    private protected async Task<string> DeployAsync(string compose)
+    private protected async Task<string> DeployAsync(string compose, params (string Name, string Value)[] environment)
     {
-        var ran = await TryAsync(compose);
+        var ran = await TryAsync(compose, environment);
         if (Uploads > 0)
             LayerOwners.SkipWithoutRoot();
         Assert.True(ran.Code == 0, ran.Error);
