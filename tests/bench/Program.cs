@@ -99,7 +99,7 @@ static int Usage()
           idle [SECONDS]      processor time and memory of three idle managers and a worker
           serving [ROUNDS]    pulls by 1, 8 and 32 clients that only read: rate of a registry with one processor, and its time; beside docker-registry (packages: docker-registry openssl util-linux)
           builds [ROUNDS [FILES [0|1]]]  docker build of five kinds, beside Docker with BuildKit off (0) and on (1, needs buildx) (packages: docker.io iproute2)
-          volumes [ROW [SIZE]]  first-large, first-small, next-large, next-small: copies of a volume beside rsync over ssh; folder: the deploy of a mounted folder beside it; freeze: the freeze and the reads of a copy; drain, standby, standby-memory: PostgreSQL under pgbench; failover: its outage after a power cut, with SIZE as failover.after in seconds; memory-large, memory-small. SIZE is in megabytes, or in files for folder and *-small (packages: openssh-server rsync postgresql-15 time)
+          volumes [ROW [SIZE]]  first-large, first-small, next-large, next-small: copies of a volume beside rsync over ssh; folder: the deploy of a mounted folder beside it; folder-disk: its space on three nodes; freeze: the freeze and the reads of a copy; drain, standby, standby-memory: PostgreSQL under pgbench; failover: its outage after a power cut, with SIZE as failover.after in seconds; memory-large, memory-small. SIZE is in megabytes, or in files for folder and *-small (packages: openssh-server rsync postgresql-15 time)
           journal [SECONDS [postgres://… | mysql://…]]   entries of 256 bytes through one journal, beside a plain fsync loop; with scripts/slow-sync 5 before it: on a slow disk
         """);
     return 1;

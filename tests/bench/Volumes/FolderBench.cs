@@ -1,48 +1,95 @@
 using System.Diagnostics;
+using System.Globalization;
 using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Volumes;
 
 /// <summary>
-/// The deploy of a mounted folder beside rsync, over the same ssh to one host. orch's time ends when the files are durable and the stack is
-/// accepted.
+/// The deploy of a mounted folder beside rsync, over the same ssh to one host, and the disk space that a folder takes in a cluster. Files
+/// count as sent when they are durable and the stack is accepted.
 /// </summary>
 internal static class FolderBench
 {
     private const string Host = "host1", Laptop = "switch";
 
-    private const string Compose = """services: {web: {image: busybox, init: true, command: [sleep, 1d], volumes: ["./site:/site:ro"]}}""";
+    private const string ReadOnly = """services: {web: {image: busybox, init: true, command: [sleep, 1d], volumes: ["./site:/site:ro"]}}""";
+
+    private const string Written = """
+        services:
+          web:
+            image: busybox
+            init: true
+            command: [sh, -c, "date >/site/written; exec sleep 1d"]
+            volumes: [{type: bind, source: ./site, target: /site, x-orch: {copies: 1}}]
+        """;
+
+    /// <summary>For the copies of the image, which nothing waits for.</summary>
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(20);
 
     internal static async Task MeasureAsync(int count)
     {
         var files = new FileSet($"{count} files of 50 kB", count, 50_000);
         await using var lab = await BenchLab.UpAsync(1, managers: 1);
-        var project = Path.Combine(lab.Data(Host), "project");
-        files.Create($"{project}/site");
-        await File.WriteAllTextAsync($"{project}/compose.yml", Compose);
-        await lab.RunAsync("exec", Host, "--", "sync", "-f", project);
+        var project = await CreateAsync(lab, files, ReadOnly);
         var rsync = await RsyncPeer.StartAsync(lab, Laptop, Host);
-        await CompareAsync($"first deploy of {files.Title}");
-        await File.AppendAllTextAsync($"{project}/site/0/0", "an edit");
-        await CompareAsync("next deploy, after one edit");
-
-        async Task CompareAsync(string what)
+        await CompareAsync($"first deploy of {files.Title}", "test -e /site/0/0");
+        foreach (var edit in (string[])["first", "second", "third"])
         {
-            var theirs = await rsync.CopyAsync($"{project}/site");
+            await File.AppendAllTextAsync($"{project}/site/0/0", $"{edit}-edit");
+            await CompareAsync($"{edit} edit of one file", $"grep -q {edit}-edit /site/0/0");
+        }
+
+        async Task CompareAsync(string what, string test)
+        {
+            var (copied, synced) = await rsync.CopyAsync($"{project}/site");
             var began = Stopwatch.GetTimestamp();
             var printed = await DeployAsync(lab, rsync, project);
-            var ours = Stopwatch.GetElapsedTime(began).TotalSeconds;
-            Console.WriteLine($"{what}: orch {ours:F1} s, rsync {theirs.Copied:F1} s ({theirs.Synced:F1} s with a sync)\n{printed}");
-            await lab.RunAsync("exec", Host, "--", "sh", "-c", "until orch exec app_web test -e /site/0/0; do sleep 1; done 2>/dev/null; sync");
+            var sent = Stopwatch.GetElapsedTime(began).TotalSeconds;
+            await AwaitAsync(lab, $"orch exec app_web {test}");
+            Console.WriteLine(
+                $"{what}: orch has sent it after {sent:F2} s, and a task has it after {Stopwatch.GetElapsedTime(began).TotalSeconds:F1} s; "
+                + $"rsync {copied:F2} s (ratio {sent / copied:F2}), with a sync {synced:F2} s (ratio {sent / synced:F2})\n{printed}");
+            await Task.Delay(SettleTime / 2, TimeProvider.System);
+            await lab.RunAsync("exec", Host, "--", "sync", "-f", project);
         }
     }
+
+    internal static async Task MeasureDiskAsync(int mebibytes)
+    {
+        string[] hosts = [Host, "host2", "host3"];
+        await using var lab = await BenchLab.UpAsync(hosts.Length, managers: 1);
+        var project = await CreateAsync(lab, new($"{mebibytes} MiB", mebibytes, 1 << 20), Written);
+        var rsync = await RsyncPeer.StartAsync(lab, Laptop, Host);
+        var before = await Task.WhenAll(hosts.Select(MeasureHostAsync));
+        await DeployAsync(lab, rsync, project);
+        await AwaitAsync(lab, "orch exec app_web test -e /site/written && orch volume ls | grep -q 1/1");
+        await Task.Delay(SettleTime, TimeProvider.System);
+        var grown = (await Task.WhenAll(hosts.Select(MeasureHostAsync))).Zip(before, (now, then) => now - then).ToList();
+        Console.WriteLine($"a written folder of {mebibytes} MiB with one standby copy: {grown.Sum()} MiB ({string.Join(" + ", grown)}), "
+            + $"{grown.Sum() / (2.0 * mebibytes):F2} times its two copies");
+
+        async Task<int> MeasureHostAsync(string host) =>
+            int.Parse((await lab.RunAsync("exec", host, "--", "du", "-smx", lab.Data(host))).Split('\t')[0], CultureInfo.InvariantCulture);
+    }
+
+    private static async Task<string> CreateAsync(BenchLab lab, FileSet files, string compose)
+    {
+        var project = Path.Combine(lab.Data(Host), "project");
+        files.Create($"{project}/site");
+        await File.WriteAllTextAsync($"{project}/compose.yml", compose);
+        await lab.RunAsync("exec", Host, "--", "sync", "-f", project);
+        return project;
+    }
+
+    private static Task<string> AwaitAsync(BenchLab lab, string condition) => lab.RunAsync(
+        "exec", Host, "--", "timeout", $"{BenchLab.Timeout.TotalSeconds}", "sh", "-c", $"until {condition}; do sleep .2; done 2>/dev/null");
 
     /// <summary>The folder is mounted where the host does not see it, because a path that a node has would not be sent.</summary>
     private static Task<string> DeployAsync(BenchLab lab, RsyncPeer rsync, string project) =>
         lab.RunAsync("exec", Laptop, "--", "unshare", "--mount", "sh", "-ec", $"""
             mkdir -p /run/laptop/bin /run/laptop/project; mount --bind {project} /run/laptop/project; cd /run/laptop/project
             printf '#!/bin/sh\nexec /usr/bin/%s "$@"\n' "{rsync.Ssh}" >../bin/ssh; chmod +x ../bin/ssh
-            PATH=/run/laptop/bin:$PATH /usr/bin/time -f 'peak memory of the client: %M KiB' \
+            PATH=/run/laptop/bin:$PATH XDG_CACHE_HOME={project}/cache /usr/bin/time -f 'the client: %U s user, %S s system, %M KiB' \
                 orch -H ssh://{rsync.Login} stack deploy --detach --resolve-image never -c compose.yml app 2>&1
             """);
 }
