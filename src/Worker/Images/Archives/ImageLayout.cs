@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Images.Paths;
 
 namespace Orchestrator.Worker.Images.Archives;
 
@@ -48,7 +49,8 @@ public static class ImageLayout
         foreach (var listed in index.Manifests)
         {
             var image = content.Catalog.Read(listed with { Annotations = null });
-            await content.UnpackAsync(image, scope, stop);
+            if (!FileImages.HoldsFiles(image.Document))
+                await content.UnpackAsync(image, scope, stop);
             var name = listed.Annotations?.GetValueOrDefault(Annotations.RefName);
             var tagged = listed.Annotations?.ContainsKey(Annotations.Tagged) == true ? content.Now : (DateTimeOffset?)null;
             content.Publish([(image, name is null ? [] : [ImageReference.Parse(name)])], tagged);

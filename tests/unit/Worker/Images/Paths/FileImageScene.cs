@@ -11,6 +11,8 @@ internal sealed class FileImageScene(TemporaryDirectory root, ImageStore store) 
 {
     internal FileImages Files => store.Files;
 
+    internal ImageStore Store => store;
+
     internal string Root => root.Path;
 
     internal static async Task<FileImageScene> OpenAsync()

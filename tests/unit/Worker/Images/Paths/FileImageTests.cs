@@ -2,6 +2,7 @@ using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Worker.Images.Archives;
 using static Orchestrator.Tests.Support.TestImages;
 
 namespace Orchestrator.Tests.Unit.Worker.Images.Paths;
@@ -34,6 +35,18 @@ public sealed class FileImageTests
         Assert.Equal(["a=1", "manifest.json={}"], await scene.ListCopyAsync(image));
         Assert.Empty(Directory.GetDirectories($"{scene.Root}/layers"));
         Assert.Equal(["a=1", "manifest.json={}"], await scene.ListAsync(image));
+    }
+
+    [Fact]
+    public async Task A_restore_brings_the_files_back_without_unpacking_them()
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        using var restored = await FileImageScene.OpenAsync();
+        var image = await UploadAsync(scene, new(), TextFile("files/a", "1"));
+        Assert.Empty(ImageLayout.Write(scene.Store, [image], $"{scene.Root}/backup"));
+        await ImageLayout.LoadAsync(restored.Store, $"{scene.Root}/backup", Stop);
+        Assert.Empty(Directory.GetDirectories($"{restored.Root}/layers"));
+        Assert.Equal(["a=1"], await restored.ListCopyAsync(image));
     }
 
     [Fact]
