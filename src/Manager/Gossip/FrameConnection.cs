@@ -47,8 +47,8 @@ internal sealed class FrameConnection(
         lock (guard)
         {
             // A frame that is compressed must be sent, because later ones refer to it.
-            var hasRoom = !isDisposed && outgoing.Reader.Count < MaxQueued;
-            return hasRoom && outgoing.Writer.TryWrite(compression?.Compress(frame.Span) ?? frame);
+            var hasCapacity = !isDisposed && outgoing.Reader.Count < MaxQueued;
+            return hasCapacity && outgoing.Writer.TryWrite(compression?.Compress(frame.Span) ?? frame);
         }
     }
 

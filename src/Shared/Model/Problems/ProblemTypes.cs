@@ -144,9 +144,13 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.NodeWentBack, "has gone back in time"),
         Condition(ConditionTypes.NotificationFailing, "cannot send alerts"),
         Condition(ConditionTypes.PluginDown, "cannot start a plugin"),
-        Condition(
-            ConditionTypes.PortConflict, "cannot open a published port", "ports", Resources.Port, Resources.Port,
-            "stop the program that holds the port, and the node opens it by itself. Or publish another port"),
+        Add(
+            new(Warning, "node {name} cannot open a published port", "{error}")
+            {
+                Advice = "stop the program that holds the port, and the node opens it by itself. Or publish another port",
+                Remedies = "ports node", Breaks = Resources.Port, Needs = Resources.Port, ImpairsNode = true,
+            },
+            ConditionTypes.PortConflict),
         Condition(ConditionTypes.ProxyFailing, "has a failing proxy", "routes", breaks: Resources.Port, needs: Resources.Disk),
         Condition(ConditionTypes.RecordsUnreadable, "runs without records that it could not read"),
         Condition(ConditionTypes.RecoveryIncomplete, "has not taken over everything from its previous daemon"),
@@ -280,12 +284,12 @@ public static partial class ProblemTypes
         new(Warning, $"a change[by? by {{by}}] {effect}", message) { Advice = advice, Remedies = "acknowledge", IsLoss = true }, code);
 
     private static ProblemType Condition(
-        string type, string effect, string remedy = "", Resources breaks = default, Resources needs = default, string advice = "") => Add(
+        string type, string effect, string remedy = "", Resources breaks = default, Resources needs = default) => Add(
         new(Warning, $"node {{name}} {effect}", "{error}")
         {
-            Advice = advice, Remedies = $"{remedy} node", Breaks = breaks, Needs = needs,
+            Remedies = $"{remedy} node", Breaks = breaks, Needs = needs,
             ImpairsNode = type is ConditionTypes.TunnelDown or ConditionTypes.NetworkBroken or ConditionTypes.EncryptionFailing
-                or ConditionTypes.PortConflict or ConditionTypes.ProxyFailing or ConditionTypes.RecoveryIncomplete,
+                or ConditionTypes.ProxyFailing or ConditionTypes.RecoveryIncomplete,
         },
         type);
 

@@ -80,7 +80,7 @@ public sealed class PreviewAdmissionTests
         var labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = "pr-1" };
         var joined = await scene.UpdateAsync(null, "shop_db", spec => spec with { Labels = labels });
         Assert.Contains("to expire with it", FileScene.MessageOf(left), StringComparison.Ordinal);
-        Assert.Contains("service shop_db is not the preview's own", FileScene.MessageOf(joined), StringComparison.Ordinal);
+        Assert.Contains("shop_db was made without an expiry", FileScene.MessageOf(joined), StringComparison.Ordinal);
     }
 
     [Fact]
