@@ -54,6 +54,7 @@ return args switch
     ["transfers", .. var rest] => await TransferBench.RunAsync(rest),
     ["idle", .. var rest] => await IdleBench.RunAsync(rest),
     ["serving", .. var rest] => await ServingBench.RunAsync(rest),
+    ["builds", "disk", .. var rest] => await LayerSizeBench.RunAsync(rest),
     ["builds", .. var rest] => await BuildBench.RunAsync(rest),
     ["journal", .. var rest] => await JournalBench.RunAsync(rest),
     ["volumes", .. var rest] => await VolumeBench.RunAsync(rest),
@@ -98,6 +99,7 @@ static int Usage()
           transfers [ROUNDS [MEGABYTES]]  push, and pull with unpacking, beside Docker (packages: docker.io docker-registry iproute2)
           idle [SECONDS]      processor time and memory of three idle managers and a worker
           serving [ROUNDS]    pulls by 1, 8 and 32 clients that only read: rate of a registry with one processor, and its time; beside docker-registry (packages: docker-registry openssl util-linux)
+          builds disk [FOLDER…]  the disk that a built layer of each folder takes, beside that of its files (package: iproute2)
           builds [ROUNDS [FILES [0|1]]]  docker build of five kinds, beside Docker with BuildKit off (0) and on (1, needs buildx) (packages: docker.io iproute2)
           volumes [ROW [SIZE]]  first-large, first-small, next-large, next-small: copies of a volume beside rsync over ssh; folder: the deploy of a mounted folder beside it; freeze: the freeze and the reads of a copy; drain, standby, standby-memory: PostgreSQL under pgbench; failover: its outage after a power cut, with SIZE as failover.after in seconds; memory-large, memory-small. SIZE is in megabytes, or in files for folder and *-small (packages: openssh-server rsync postgresql-15 time)
           journal [SECONDS [postgres://… | mysql://…]]   entries of 256 bytes through one journal, beside a plain fsync loop; with scripts/slow-sync 5 before it: on a slow disk

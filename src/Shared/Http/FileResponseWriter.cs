@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.Win32.SafeHandles;
 
 namespace Orchestrator.Shared.Http;
 
@@ -15,14 +14,15 @@ public static class FileResponseWriter
     /// </summary>
     /// <param name="end">The position after the last byte.</param>
     /// <exception cref="EndOfStreamException">The file is shorter.</exception>
-    public static async Task SendAsync(this HttpResponse response, SafeFileHandle file, long from, long end, CancellationToken stop)
+    public static async Task SendAsync(this HttpResponse response, Stream file, long from, long end, CancellationToken stop)
     {
         await response.StartAsync(stop);
         var body = response.BodyWriter;
+        file.Position = from;
         while (from < end)
         {
             var buffer = body.GetMemory((int)Math.Min(ChunkSize, end - from));
-            var read = RandomAccess.Read(file, buffer.Span[..(int)Math.Min(buffer.Length, end - from)], from);
+            var read = file.Read(buffer.Span[..(int)Math.Min(buffer.Length, end - from)]);
             if (read == 0)
                 throw new EndOfStreamException($"the file ends at byte {from}, before byte {end}");
             body.Advance(read);

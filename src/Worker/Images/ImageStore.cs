@@ -223,8 +223,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
             : [];
 
     /// <summary>Opens content by its digest; null: this host does not have it.</summary>
-    internal FileStream? OpenContent(string digest) =>
-        Digests.IsValid(digest) && content.Blobs.Has(digest) ? content.Blobs.Open(digest) : null;
+    internal Stream? OpenContent(string digest) => Digests.IsValid(digest) ? content.Blobs.TryOpen(digest) : null;
 
     /// <summary>As <see cref="ResolveAsync"/>, but a missing image is an <see cref="ImageFault.NotFound"/>.</summary>
     /// <param name="platform">Describe the image for this platform; null: the one for this host.</param>

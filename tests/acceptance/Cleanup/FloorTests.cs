@@ -12,9 +12,9 @@ public sealed class FloorTests
         await using var disk = await ShrinkAsync(lab);
         using var app = new AppFolder(lab, "services: {web: {build: ., init: true, command: [sleep, 1d]}}");
         await app.Orch.RunAsync("volume create data");
-        disk.Fill(40);
+        disk.Fill(55);
 
-        // Each version takes 30 MiB, and its build 45.
+        // Each version takes 15 MiB, and its build 45.
         for (var version = 1; version <= 4; version++)
         {
             app.Write("Dockerfile", $"FROM busybox:latest\nRUN yes {version} | head -c 15728640 >/own\n");

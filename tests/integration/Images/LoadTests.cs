@@ -199,7 +199,7 @@ public sealed class LoadTests
         Directory.CreateDirectory(Path.Combine(store.Root, "build/run-1/upper"));
         Assert.Empty(await store.RestartAsync());
         Assert.Empty(store.Files("content/ingest"));
-        Assert.Equal(3, store.Files("content/blobs/sha256").Length);
+        Assert.Equal(2, store.Files("content/blobs/sha256").Length); // the unpacked layer needs no blob
         Assert.Equal(
             ["holders.log", (await store.Store.InspectAsync(id, default)).DiffIds[0][7..]], store.Files("layers").OrderDescending());
         Assert.Empty(store.Files("build"));
@@ -230,6 +230,7 @@ public sealed class LoadTests
         using var store = await StoreFixture.StartAsync();
         var id = await store.LoadAsync(TestImages.Busybox());
         var diff = (await store.Store.InspectAsync(id, default)).DiffIds[0][7..];
+        await File.WriteAllBytesAsync(Path.Combine(store.Root, "content/blobs/sha256", diff), TestImages.Tar(TestImages.BusyboxLayer));
         Directory.Delete(Path.Combine(store.Root, "layers", diff), recursive: true);
         var stacks = await Task.WhenAll(Enumerable.Range(0, 16).Select(i => store.Store.AcquireLayersAsync(id, $"c{i}", default).AsTask()));
         Assert.All(stacks, s => Assert.True(File.Exists(Path.Combine(s.LowerDirs[0], "bin/busybox"))));

@@ -115,7 +115,7 @@ public sealed class SharedImages(ImageStore images)
                 CultureInfo.InvariantCulture, $"bytes {from}-{content.Length - 1}/{content.Length}");
         }
         http.Response.ContentLength = content.Length - (from ?? 0);
-        await http.Response.SendAsync(content.SafeFileHandle, from ?? 0, content.Length, http.RequestAborted);
+        await http.Response.SendAsync(content, from ?? 0, content.Length, http.RequestAborted);
     }
 
     private static (string Repository, string Reference)? Split(string path, string between) =>

@@ -45,7 +45,7 @@ public sealed class SharedLayers(ImageStore images)
                 ',', others.Where(n => addressOf(n) is not null).Select(n => $"{n}={addressOf(n)}"));
         }
 
-        using var file = layer.Open();
+        await using var file = layer.Open();
         if (file is null || layer.Choose(wanted) is not { } chunk)
         {
             http.Response.StatusCode = StatusCodes.Status204NoContent;

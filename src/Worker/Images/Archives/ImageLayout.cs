@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Images.Archives;
 /// </summary>
 public static class ImageLayout
 {
-    /// <summary>The blobs are hard links where the file system allows it. Returns the references that this host does not have.</summary>
+    /// <summary>Blobs with a file become hard links, if the file system allows it. Returns the references that this host lacks.</summary>
     public static IReadOnlyList<string> Write(ImageStore store, IReadOnlyList<string> references, string folder)
     {
         var (content, state) = (store.Content, store.Content.Catalog.State);
@@ -18,7 +18,7 @@ public static class ImageLayout
             state.Names.RemoveRange(state.Names.Where(name => !images.Contains(name.Value)).Select(name => name.Key)),
             state.Images.RemoveRange(state.Images.Keys.Where(id => !images.Contains(id))));
         using var scope = content.Pins.Open();
-        var target = new BlobStore(folder, new());
+        var target = new BlobStore(folder, new(), content.Space);
         target.Prepare();
 
         // A name may have the digest of an index, of which the image is one platform.

@@ -108,7 +108,7 @@ internal sealed record BuildSession
             write(writer);
             blob = writer.Commit();
         }
-        await Content.Layers.EnsureAsync(blob.Digest, () => Content.Blobs.Open(blob.Digest), stop);
+        await Content.UnpackLayerAsync(blob.Digest, blob.Digest, stop);
         return new(new() { MediaType = MediaTypes.Layer, Digest = blob.Digest, Size = blob.Size }, blob.Digest);
     }
 }

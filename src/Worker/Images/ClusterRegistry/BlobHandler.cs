@@ -94,7 +94,7 @@ internal sealed class BlobHandler(ReplicaStore content, PendingBlobs fresh, Blob
     {
         if (content.Find(blob.Digest) is not null)
         {
-            using var file = content.Blobs.OpenHandle(blob.Digest);
+            await using var file = content.Blobs.Open(blob.Digest);
             await http.Response.SendAsync(file, range.From, range.End, http.RequestAborted);
             return;
         }

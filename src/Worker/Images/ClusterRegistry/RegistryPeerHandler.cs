@@ -33,8 +33,8 @@ internal sealed class RegistryPeerHandler(
     {
         if (content.Find(digest) is null)
             throw RegistryFault.NotFound("BLOB_UNKNOWN", $"this node does not have {digest}");
-        using var file = content.Blobs.OpenHandle(digest);
-        var length = RandomAccess.GetLength(file);
+        await using var file = content.Blobs.Open(digest);
+        var length = file.Length;
         var at = long.TryParse(http.Request.Query["from"], NumberStyles.None, CultureInfo.InvariantCulture, out var from)
             ? Math.Min(from, length)
             : 0;

@@ -4,11 +4,13 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
+using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Content;
 
 /// <summary>Content by digest in an OCI image layout (image-spec image-layout.md): <c>blobs/sha256/…</c> under the root.</summary>
-internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = null)
+/// <param name="layers">Has the same pins. A blob whose tar it provides has no file here; <see cref="Open"/> reads both kinds.</param>
+internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = null, LayerStore? layers = null)
 {
     /// <summary>The size of the largest manifest that registries accept (distribution-spec, "Pushing Manifests").</summary>
     private const long MaxManifestBytes = 4 << 20;
@@ -39,13 +41,30 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
 
     internal string PathOf(string digest) => Path.Combine(Root, "blobs", Digests.PathOf(digest));
 
-    internal bool Has(string digest) => File.Exists(PathOf(digest));
+    /// <summary>Asks for the file first, because it is deleted only after the layer has appeared.</summary>
+    internal bool Has(string digest) => File.Exists(PathOf(digest)) || layers?.HasTar(digest) == true;
+
+    /// <exception cref="ImageException">The content is missing.</exception>
+    internal long SizeOf(string digest)
+    {
+        using var content = Open(digest);
+        return content.Length;
+    }
+
+    /// <summary>Deletes the file of a blob that its unpacked layer provides. The store still has the blob.</summary>
+    internal void DeleteIfUnpacked(string digest)
+    {
+        if (layers?.HasTar(digest) != true || !File.Exists(PathOf(digest)))
+            return;
+        layers.Sync();
+        File.Delete(PathOf(digest));
+    }
 
     /// <summary>
     /// Takes a blob from another store, as a second name of the same file, so that it needs no space and stays when the other store deletes
     /// it. Pin it before.
     /// </summary>
-    /// <returns>False: the other store does not have it, or is on another file system.</returns>
+    /// <returns>False: the other store has no such file, or is on another file system.</returns>
     internal bool TryTake(string digest, BlobStore from)
     {
         if (Has(digest))
@@ -79,6 +98,12 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
         {
             File.Copy(PathOf(digest), to.PathOf(digest));
         }
+        catch (LinuxException e) when (e.Errno == Errno.ENOENT && layers is not null)
+        {
+            using var scope = pins.Open();
+            using var tar = Open(digest);
+            to.Put(tar, digest, scope);
+        }
 
         return true;
     }
@@ -111,19 +136,46 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
     internal void EnsureFreeSpace(long bytes, string what) => new FreeSpaceGuard(Root, space).Demand(
         bytes <= FreeSpaceGuard.MaxLayerBytes ? bytes : throw FreeSpaceGuard.TooLarge($"{what} ({bytes} bytes)"));
 
-    internal FileStream Open(string digest) => new(OpenHandle(digest), FileAccess.Read, CopyBuffer.Size);
+    /// <summary>The stream can seek.</summary>
+    /// <exception cref="ImageException">The content is missing.</exception>
+    internal Stream Open(string digest) => TryOpen(digest) ?? throw ImageException.Bad($"content {digest} is missing");
 
+    /// <summary>Null: the content is missing.</summary>
+    internal Stream? TryOpen(string digest) =>
+        TryOpenFile(PathOf(digest)) is { } file ? new FileStream(file, FileAccess.Read, CopyBuffer.Size) : layers?.OpenTar(digest);
+
+    /// <summary>Stays readable if the blob is deleted. So a blob that its layer provides is copied into a nameless file.</summary>
     /// <exception cref="ImageException">The content is missing.</exception>
     internal SafeFileHandle OpenHandle(string digest)
     {
+        if (TryOpenFile(PathOf(digest)) is { } file)
+            return file;
+        using var tar = Open(digest);
+        EnsureFreeSpace(tar.Length, $"content {digest}");
+        var path = TemporaryPath("tar");
         try
         {
-            return File.OpenHandle(
-                PathOf(digest), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, FileOptions.SequentialScan);
+            using (var copy = new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read))
+                tar.CopyTo(copy);
+            return File.OpenHandle(path);
         }
-        catch (FileNotFoundException e)
+        finally
         {
-            throw ImageException.Bad($"content {digest} is missing", e);
+            File.Delete(path);
+        }
+    }
+
+    private static SafeFileHandle? TryOpenFile(string path)
+    {
+        try
+        {
+            return File.Exists(path)
+                ? File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, FileOptions.SequentialScan)
+                : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null; // it was deleted at this moment
         }
     }
 
@@ -159,7 +211,7 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
     internal void Keep(SafeFileHandle file, string path, string digest)
     {
         var target = PathOf(digest);
-        if (File.Exists(target))
+        if (Has(digest))
             return;
         Directory.CreateDirectory(Path.GetDirectoryName(target)!);
         FileOps.Sync(file, path);
@@ -167,7 +219,7 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
         FileOps.SyncDirectory(Path.GetDirectoryName(target)!);
     }
 
-    /// <summary>All content, by any algorithm.</summary>
+    /// <summary>All content that has a file, by any algorithm.</summary>
     internal IEnumerable<Blob> All() => new DirectoryInfo(Path.Combine(Root, "blobs")).GetDirectories()
         .SelectMany(algorithm => algorithm.GetFiles().Select(f => new Blob($"{algorithm.Name}:{f.Name}", f.Length)));
 

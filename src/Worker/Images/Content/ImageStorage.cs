@@ -17,7 +17,7 @@ internal sealed class ImageStorage(
 {
     internal SpaceRequests Space { get; } = new(dataRoot);
     internal Pins Pins { get; } = new();
-    internal BlobStore Blobs => field ??= new(Path.Combine(dataRoot, "content"), Pins, Space);
+    internal BlobStore Blobs => field ??= new(Path.Combine(dataRoot, "content"), Pins, Space, Layers);
 
     /// <summary>
     /// The content that this host keeps for the cluster's registry. It is apart from the images' content, so that no removal of images
@@ -49,6 +49,8 @@ internal sealed class ImageStorage(
         // It is unknown which content a damaged image uses, so nothing is deleted if there is one.
         if (problems.IsEmpty)
             Collect();
+        foreach (var blob in Blobs.All())
+            Blobs.DeleteIfUnpacked(blob.Digest);
         return problems;
     }
 
@@ -106,7 +108,15 @@ internal sealed class ImageStorage(
         return missing.Count == 0
             ? Task.CompletedTask
             : Parallel.ForEachAsync(missing, options, async (i, cancel) =>
-                await Layers.EnsureAsync(image.Document.Rootfs.DiffIds[i], () => Blobs.Open(image.Layers[i].Digest), cancel));
+                await UnpackLayerAsync(image.Document.Rootfs.DiffIds[i], image.Layers[i].Digest, cancel));
+    }
+
+    /// <summary>Unpacks a layer unless it exists. An uncompressed blob then takes no space of its own. Pin both digests before.</summary>
+    /// <exception cref="ImageException">The blob's uncompressed content does not match the diff ID, or cannot be unpacked.</exception>
+    internal async Task UnpackLayerAsync(string diffId, string blob, CancellationToken stop)
+    {
+        await Layers.EnsureAsync(diffId, () => Blobs.Open(blob), stop);
+        Blobs.DeleteIfUnpacked(blob);
     }
 
     /// <summary>Adds images and names to the catalog in one step. A name that another image has moves to the new one.</summary>
@@ -183,11 +193,13 @@ internal sealed class ImageStorage(
         var unpacked = Layers.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Document.Rootfs.DiffIds)
             .Concat(Holders.All.SelectMany(h => h.DiffIds))
             .Concat(references.DiffIds)
+            .Concat(NeededBlobs()) // a layer may be the only copy of its blob
             .ToHashSet(StringComparer.Ordinal));
-        return unpacked + Blobs.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Blobs)
+        return unpacked + Blobs.Collect(() => NeededBlobs().ToHashSet(StringComparer.Ordinal));
+
+        IEnumerable<string> NeededBlobs() => Catalog.State.Images.Values.SelectMany(i => i.Blobs)
             .Concat(Catalog.State.Names.Keys.Select(name => name[(name.LastIndexOf('@') + 1)..])) // the indexes that were pulled
-            .Concat(references.Blobs)
-            .ToHashSet(StringComparer.Ordinal));
+            .Concat(references.Blobs);
     }
 
     /// <summary>If the operation fails, deletes the content that it has added.</summary>

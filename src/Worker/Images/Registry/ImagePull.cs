@@ -194,7 +194,7 @@ internal sealed class ImagePull(
         if (diffId is not null)
         {
             transfer.ReportBytes("Extracting", layer.Size, layer.Size);
-            await content.Layers.EnsureAsync(diffId, () => content.Blobs.Open(layer.Digest), stop);
+            await content.UnpackLayerAsync(diffId, layer.Digest, stop);
         }
 
         transfer.ReportStatus("Pull complete");

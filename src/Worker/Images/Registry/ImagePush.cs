@@ -39,7 +39,7 @@ internal sealed class ImagePush(
                 foreach (var i in positions)
                     sent[i] = layer;
             });
-        var config = new Blob(image.Id, new FileInfo(content.Blobs.PathOf(image.Id)).Length);
+        var config = new Blob(image.Id, content.Blobs.SizeOf(image.Id));
         if (!await upload.HasAsync(image.Id, stop))
             await upload.RunAsync(config, $"the config of {name.Familiar}", _ => { }, stop);
         await ManifestAsync(name, image, config.Size, [.. sent], stop);
@@ -64,7 +64,7 @@ internal sealed class ImagePush(
                 transfer.ReportStatus("Preparing");
                 if (await IsThereAsync(upload, digest, [], transfer, cancel))
                     return;
-                var blob = new Blob(digest, new FileInfo(content.Blobs.PathOf(digest)).Length);
+                var blob = new Blob(digest, content.Blobs.SizeOf(digest));
                 await upload.RunAsync(
                     blob, $"content {ImageIds.Short(digest)}", current => transfer.ReportBytes("Pushing", current, blob.Size), cancel);
                 transfer.ReportStatus("Pushed");

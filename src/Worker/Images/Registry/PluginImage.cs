@@ -77,7 +77,7 @@ internal sealed class PluginImage(
         Progress.Report(new() { Aux = new(null) { Tag = name.Tag, Digest = digest, Size = bytes.Length } });
     }
 
-    private async Task<FileStream> BringAsync(Descriptor blob, string what, CancellationToken stop)
+    private async Task<Stream> BringAsync(Descriptor blob, string what, CancellationToken stop)
     {
         if (!Digests.IsValid(blob.Digest) || blob.Size < 0)
             throw ImageException.Bad(

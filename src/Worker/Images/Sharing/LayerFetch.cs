@@ -60,7 +60,7 @@ internal sealed class LayerFetch
             if (await new LayerFetch(members, host, blob, shared, file).RunAsync(onProgress, stop))
             {
                 await Task.Run(() => file.Commit(blob.Digest), stop);
-                shared.Finish(content.Blobs.PathOf(blob.Digest));
+                shared.Finish();
                 return true;
             }
         }

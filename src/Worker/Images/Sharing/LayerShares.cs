@@ -18,10 +18,9 @@ internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
     {
         if (!all.TryGetValue(digest, out var layer) || layer.IsComplete)
         {
-            var file = new FileInfo(blobs.PathOf(digest));
-            if (!file.Exists || (layer is null && !any))
+            if (!blobs.Has(digest) || (layer is null && !any))
                 return null;
-            layer ??= all.GetOrAdd(digest, new SharedLayer(new(file.Length), file.FullName, isComplete: true));
+            layer ??= all.GetOrAdd(digest, new SharedLayer(new(blobs.SizeOf(digest)), blobs, digest, partialPath: null));
         }
 
         layer.LastUsed = time.GetTimestamp();
@@ -33,7 +32,7 @@ internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
     {
         foreach (var (key, old) in all.Where(l => l.Value.IsComplete && time.GetElapsedTime(l.Value.LastUsed) > Retention))
             all.TryRemove(KeyValuePair.Create(key, old));
-        return all[digest] = new(grid, filePath, isComplete: false) { LastUsed = time.GetTimestamp() };
+        return all[digest] = new(grid, blobs, digest, filePath) { LastUsed = time.GetTimestamp() };
     }
 
     /// <summary>Ends the sharing of a layer that this node could not get.</summary>

@@ -1,25 +1,23 @@
 using System.Security.Cryptography;
-using Microsoft.Win32.SafeHandles;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Sharing;
 
 /// <summary>A layer that other nodes can get from this one, which may still be getting it itself. Any thread may use it.</summary>
-/// <param name="filePath">The file with the chunks that are here.</param>
-/// <param name="isComplete">All of them are.</param>
-internal sealed class SharedLayer(ChunkGrid grid, string filePath, bool isComplete)
+/// <param name="partialPath">The file with the chunks that are here; null: the store has the whole layer.</param>
+internal sealed class SharedLayer(ChunkGrid grid, BlobStore blobs, string digest, string? partialPath)
 {
     private readonly Lock guard = new();
-    private readonly bool[] here = [.. Enumerable.Repeat(isComplete, grid.Count)];
+    private readonly bool[] here = [.. Enumerable.Repeat(partialPath is null, grid.Count)];
     private readonly int[] sent = new int[grid.Count];
     private readonly string?[] sums = new string?[grid.Count];
     private readonly Dictionary<string, long> nodes = new(StringComparer.Ordinal);
-    private volatile string filePath = filePath;
+    private volatile string? partialPath = partialPath;
 
     internal ChunkGrid Grid => grid;
 
     /// <summary>Whether this node has finished getting it, so that the file can be deleted as any content.</summary>
-    internal bool IsComplete { get; private set; } = isComplete;
+    internal bool IsComplete => partialPath is null;
 
     /// <summary>The time of its last use.</summary>
     internal long LastUsed { get; set; }
@@ -31,11 +29,7 @@ internal sealed class SharedLayer(ChunkGrid grid, string filePath, bool isComple
     }
 
     /// <summary>This node has all chunks, and has checked the whole.</summary>
-    internal void Finish(string at)
-    {
-        filePath = at;
-        IsComplete = true;
-    }
+    internal void Finish() => partialPath = null;
 
     /// <summary>Chooses the chunk to send to a node, and counts it as sent; null: none of them is here.</summary>
     internal int? Choose(IReadOnlyList<int> wanted)
@@ -61,12 +55,14 @@ internal sealed class SharedLayer(ChunkGrid grid, string filePath, bool isComple
         }
     }
 
-    /// <summary>Opens the file; null: it is just being moved, or was deleted.</summary>
-    internal SafeFileHandle? Open()
+    /// <summary>Opens the layer; null: it is just being moved, or was deleted.</summary>
+    internal Stream? Open()
     {
         try
         {
-            return File.OpenHandle(filePath, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            return partialPath is { } path
+                ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0)
+                : blobs.TryOpen(digest);
         }
         catch (FileNotFoundException)
         {
@@ -85,7 +81,8 @@ internal sealed class SharedLayer(ChunkGrid grid, string filePath, bool isComple
 
         using var file = Open();
         var bytes = new byte[grid.LengthOf(chunk)];
-        if (file is null || RandomAccess.Read(file, bytes, grid.StartOf(chunk)) != bytes.Length)
+        file?.Position = grid.StartOf(chunk);
+        if (file?.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) != bytes.Length)
             return null;
         var sum = Digests.Compute(SHA256.HashData(bytes));
         lock (guard)

@@ -13,11 +13,16 @@ namespace Orchestrator.Worker.Images.Unpack;
 
 /// <summary>
 /// The layers, unpacked for overlayfs, with one folder for each diff ID: <c>layers/HEX/diff</c> and its size in <c>layers/HEX/size</c>. A
-/// folder appears by rename after its content is on disk, so an existing one is complete.
+/// folder appears by rename after its content is on disk, so an existing one is complete. A layer that came as an uncompressed tar has
+/// <c>layers/HEX/split</c> too, and then needs no blob.
 /// </summary>
 internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = null)
 {
+    /// <summary>A layer with less content keeps its blob, which takes few blocks more than a split.</summary>
+    internal const int MinSplitBytes = 64 << 10;
+
     private const string TemporaryPrefix = "tmp-";
+    private const string SplitName = "split";
 
     private readonly Lock gate = new();
     private readonly Lock deriving = new();
@@ -50,6 +55,25 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
     internal string FolderOf(string diffId) => Path.Combine(root, Digests.Hex(diffId));
 
     internal bool Has(string diffId) => Directory.Exists(FolderOf(diffId));
+
+    /// <summary>Whether <see cref="OpenTar"/> provides the blob with this digest, which is then the layer's diff ID.</summary>
+    internal bool HasTar(string digest) => Digests.IsValid(digest) && File.Exists(Path.Combine(FolderOf(digest), SplitName));
+
+    /// <summary>Null unless <see cref="HasTar"/>.</summary>
+    internal Stream? OpenTar(string digest)
+    {
+        try
+        {
+            return HasTar(digest) ? new TarSplitStream(Path.Combine(FolderOf(digest), SplitName), DiffOf(digest)) : null;
+        }
+        catch (IOException) when (!HasTar(digest))
+        {
+            return null; // it was collected at this moment
+        }
+    }
+
+    /// <summary>Makes the names of all layers durable, also of one that is being added.</summary>
+    internal void Sync() => FileOps.SyncDirectory(root);
 
     /// <summary>Bytes of regular files; 0 for a layer that is not unpacked yet.</summary>
     internal long SizeOf(string diffId)
@@ -126,7 +150,7 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
                     Directory.Move(temporary, FolderOf(diffId));
             }
 
-            FileOps.SyncDirectory(root);
+            Sync();
         }
         finally
         {
@@ -225,13 +249,23 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
             unpacking.Remove(diffId);
     }
 
-    private static string Fill(LayerUnpacker unpacker, string diffId, Func<Stream> openBlob)
+    private string Fill(LayerUnpacker unpacker, string diffId, Func<Stream> openBlob)
     {
         using var blob = openBlob();
         var what = $"layer {ImageIds.Short(diffId)}";
-        using var hashing = new LayerStream(Compression.Open(blob, what), what);
-        unpacker.Unpack(new(hashing), CancellationToken.None);
+        var folder = Path.GetDirectoryName(unpacker.Folder)!;
+
+        // A split cannot replace a compressed blob, because another compressor gives other bytes.
+        using var split = Compression.KindOf(blob) == CompressionKind.None
+            ? new TarSplitWriter(blob, Path.Combine(folder, SplitName), new(folder, space))
+            : null;
+        using var hashing = new LayerStream(split ?? Compression.Open(blob, what), what);
+        unpacker.Unpack(new(hashing), CancellationToken.None, split);
         hashing.Drain();
+        if (unpacker is { HasReplaced: false, Size: >= MinSplitBytes })
+            split?.Finish();
+        else
+            split?.Discard();
         var actual = hashing.Digest();
         return actual == diffId
             ? diffId

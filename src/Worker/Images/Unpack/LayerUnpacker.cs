@@ -27,25 +27,33 @@ internal sealed class LayerUnpacker : IDisposable
     internal LayerUnpacker(string directory, WhiteoutMode whiteouts, SpaceRequests? space = null)
     {
         this.whiteouts = whiteouts;
+        Folder = directory;
         spaceGuard = new(directory, space);
         root = FileOps.OpenDirectory(directory);
         parents = new(path => FileOps.FindDirectoryInRoot(root, path), UnresolvedPath);
     }
 
+    internal string Folder { get; }
+
     /// <summary>Bytes of regular files written so far.</summary>
     internal long Size { get; private set; }
+
+    /// <summary>Whether an entry has taken the place of an earlier one, so that the directory may lack content of the archive.</summary>
+    internal bool HasReplaced { get; private set; }
 
     /// <summary>The directories that have entries below them, but no entry of their own.</summary>
     internal List<string> Implied => [.. isNamed.Where(folder => !folder.Value).Select(folder => folder.Key)];
 
     /// <summary>Unpacks all entries of <paramref name="tar"/>.</summary>
+    /// <param name="split">The stream that <paramref name="tar"/> reads, if its split is wanted.</param>
     /// <exception cref="ImageException">The archive is damaged or too large.</exception>
     /// <exception cref="IOException">The disk has too little free space.</exception>
-    internal void Unpack(TarScanner tar, CancellationToken stop)
+    internal void Unpack(TarScanner tar, CancellationToken stop, TarSplitWriter? split = null)
     {
         while (tar.Next() is { } entry)
         {
             stop.ThrowIfCancellationRequested();
+            split?.Begin(entry);
             Add(entry, tar.Content);
         }
         Finish();
@@ -198,6 +206,7 @@ internal sealed class LayerUnpacker : IDisposable
     {
         if (FileOps.Status(parent, leaf) is not { } old || (old.Kind == FileKind.Directory && comes == TarKind.Directory))
             return;
+        HasReplaced = true;
         FileTree.Delete(parent, leaf);
     }
 

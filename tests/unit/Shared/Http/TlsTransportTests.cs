@@ -35,7 +35,7 @@ public sealed class TlsTransportTests : IAsyncLifetime
                 {
                     var from = long.Parse(http.Request.Path.Value!.TrimStart('/'), System.Globalization.CultureInfo.InvariantCulture);
                     http.Response.ContentLength = content.Length - from;
-                    using var open = File.OpenHandle(file);
+                    await using var open = File.OpenRead(file);
                     await http.Response.SendAsync(open, from, content.Length, http.RequestAborted);
                 }
                 finally

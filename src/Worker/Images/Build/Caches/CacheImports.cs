@@ -59,6 +59,6 @@ internal sealed class CacheImports(CacheTransfers transfers, List<(CacheLocation
         {
             transfers.Scope.Add(layer.DiffId);
             await transfers.FetchAsync(location, layer.Blob, stop);
-            await transfers.Content.Layers.EnsureAsync(layer.DiffId, () => transfers.Content.Blobs.Open(layer.Blob.Digest), stop);
+            await transfers.Content.UnpackLayerAsync(layer.DiffId, layer.Blob.Digest, stop);
         });
 }

@@ -41,10 +41,12 @@ internal sealed class CacheTransfers(Registries registries, IBuildClient client,
     internal async Task<byte[]> DocumentAsync(CacheLocation location, Descriptor blob, CancellationToken stop)
     {
         await FetchAsync(location, blob, stop);
-        var file = new FileInfo(Content.Blobs.PathOf(blob.Digest));
-        return file.Length <= RegistryResponseReader.MaxDocumentBytes
-            ? await File.ReadAllBytesAsync(file.FullName, stop)
-            : throw ImageException.Bad($"the cache's document {blob.Digest} is too large: {file.Length} bytes");
+        await using var file = Content.Blobs.Open(blob.Digest);
+        if (file.Length > RegistryResponseReader.MaxDocumentBytes)
+            throw ImageException.Bad($"the cache's document {blob.Digest} is too large: {file.Length} bytes");
+        var document = new byte[file.Length];
+        await file.ReadExactlyAsync(document, stop);
+        return document;
     }
 
     /// <summary>Stores a blob of the cache on this host until the build ends, and checks its digest.</summary>
