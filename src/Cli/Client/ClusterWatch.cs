@@ -44,6 +44,12 @@ internal sealed class ClusterWatch(
     /// <summary>Null unless they are watched at a manager that finds them.</summary>
     internal IReadOnlyList<ClusterProblem>? Problems { get; private set; }
 
+    /// <summary>The stack whose deploys are watched too.</summary>
+    internal string? DeploysOf { get; init; }
+
+    /// <summary>Newest first, and from the same state as the services. Null unless they are watched at a manager that sends them.</summary>
+    internal IReadOnlyList<DeployStatus>? Deploys { get; private set; }
+
     internal IReadOnlyCollection<Service> Services => knownServices.Values;
 
     internal IReadOnlyCollection<ServiceTask> Tasks => knownTasks.Values;
@@ -100,7 +106,7 @@ internal sealed class ClusterWatch(
             ("brief", IsBrief ? "1" : null), ("conditions", NodesOnlyForConditions ? "1" : null), ("problems", WithProblems ? "1" : null),
             ("change", Change switch { null => null, { IsRollback: true } => "rollback", { IsScaling: true } => "scale", _ => "update" }),
             ("since", Change?.Since?.ToString(CultureInfo.InvariantCulture)),
-            ("monitor", Milliseconds(Change?.Monitor)));
+            ("monitor", Milliseconds(Change?.Monitor)), ("deploys", DeploysOf));
         WatchStream begun;
         try
         {
@@ -135,6 +141,7 @@ internal sealed class ClusterWatch(
         knownTasks.Clear();
         knownNodes.Clear();
         Problems = null;
+        Deploys = null;
         Apply(everything);
     }
 
@@ -144,6 +151,7 @@ internal sealed class ClusterWatch(
     private void Apply(WatchedChanges changes)
     {
         Problems = changes.Problems ?? Problems;
+        Deploys = changes.Deploys ?? Deploys;
         foreach (var service in changes.Services)
             knownServices[service.Id.Value] = service;
         foreach (var task in changes.Tasks)

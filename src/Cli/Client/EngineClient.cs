@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Client.Ssh;
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
@@ -20,11 +21,14 @@ internal sealed class EngineClient : IDisposable
     private readonly AsyncLocal<string?> actingToken = new();
     private readonly EngineSsh? ssh;
     private readonly Lock guard = new();
-    private readonly PrefetchedResponses prefetched = new();
+    private readonly PrefetchedResponses prefetched;
+
+    /// <summary>The ends of prefetching connections are sent with the next request, not in packets of their own.</summary>
+    private readonly ConcurrentQueue<BlockingHttpClient> finished = new();
     private HttpClient? http;
     private volatile int reachable;
 
-    /// <param name="time">The clock for checking certificates; null for the system's.</param>
+    /// <param name="time">The clock for certificates and prefetched responses; null for the system's.</param>
     /// <param name="sshProgram">For an address with <c>ssh://</c>.</param>
     internal EngineClient(EngineAddress address, TimeProvider? time = null, SshProgram? sshProgram = null)
     {
@@ -32,6 +36,7 @@ internal sealed class EngineClient : IDisposable
         ssh = address.Ssh is { } sshAddress ? new EngineSsh(sshAddress, address.Context, sshProgram ?? new("ssh")) : null;
         managers = address.Tcp is null ? [] : CreateTls(address, time ?? TimeProvider.System);
         wire = new BlockingHttpClient(Dial);
+        prefetched = new(time ?? TimeProvider.System);
     }
 
     internal EngineAddress Address { get; }
@@ -64,6 +69,7 @@ internal sealed class EngineClient : IDisposable
     public void Dispose()
     {
         wire.Dispose();
+        CloseFinished();
         http?.Dispose();
         ssh?.Dispose();
     }
@@ -76,9 +82,26 @@ internal sealed class EngineClient : IDisposable
         AsTask(() => Read<T>(Send(HttpMethod.Get, path, null, stop, credentials), path));
 
     /// <summary>Does nothing unless the daemon is far away and further connections to it are free, as in one ssh login.</summary>
-    internal Task PrefetchAsync(IEnumerable<GetRequest> requests, CancellationToken stop) => CanPrefetch
-        ? prefetched.FetchAsync(requests, request => Exchange(HttpMethod.Get, request.Path, null, request.Credentials, stop), stop)
-        : Task.CompletedTask;
+    internal async Task PrefetchAsync(IEnumerable<GetRequest> requests, CancellationToken stop)
+    {
+        if (ssh is not null && TranslateErrors(() => ssh.Open(stop)) && CanPrefetch)
+            await prefetched.FetchAsync(requests, Fetch, stop);
+
+        BufferedResponse Fetch(GetRequest request)
+        {
+            var client = new BlockingHttpClient(Dial);
+            var headers = AccessLines + request.Credentials?.Line;
+            var response = TranslateErrors(() => client.Send(HttpMethod.Get, request.Path, null, stop, headers));
+            finished.Enqueue(client);
+            return response;
+        }
+    }
+
+    /// <inheritdoc cref="PrefetchedResponses.Reuse"/>
+    internal void ReusePrefetched(string path) => prefetched.Reuse(new(path));
+
+    /// <summary>Call it if the responses that were prefetched are not needed at once.</summary>
+    internal void DropPrefetched() => prefetched.Clear();
 
     /// <summary>The unchanged JSON of the response, for <c>inspect</c>. It includes fields that the model does not know.</summary>
     internal Task<JsonElement> GetJsonAsync(string path, CancellationToken stop) => AsTask(() =>
@@ -202,15 +225,13 @@ internal sealed class EngineClient : IDisposable
 
     private byte[] Send(HttpMethod method, string path, byte[]? body, CancellationToken stop, RegistryHeader? credentials = null)
     {
-        var wireResponse = prefetched.Take(method, new(path, credentials)) ?? Exchange(method, path, body, credentials, stop);
+        var wireResponse = prefetched.Take(method, new(path, credentials))
+            ?? TranslateErrors(() => wire.Send(method, path, body, stop, AccessLines + credentials?.Line));
         Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
         return wireResponse.Status is (>= 200 and < 300) or 304
             ? wireResponse.Body
             : throw Error(wireResponse.Status, wireResponse.Reason, wireResponse.Body);
     }
-
-    private BufferedResponse Exchange(HttpMethod method, string path, byte[]? body, RegistryHeader? credentials, CancellationToken stop) =>
-        TranslateErrors(() => wire.Send(method, path, body, stop, AccessLines + credentials?.Line));
 
     private T TranslateErrors<T>(Func<T> call)
     {
@@ -286,9 +307,16 @@ internal sealed class EngineClient : IDisposable
         }
     }
 
+    private void CloseFinished()
+    {
+        while (finished.TryDequeue(out var client))
+            client.Dispose();
+    }
+
     private DaemonConnection Dial(CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
+        CloseFinished();
         if ((Dialer?.Invoke() ?? ssh?.Dial(stop)) is { } connection)
             return connection;
         return managers is [] ? SocketConnection.Unix(Address.Path) : DialTlsAsync(stop).GetAwaiter().GetResult();

@@ -1,10 +1,12 @@
 using System.Globalization;
+using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Api;
@@ -14,7 +16,8 @@ namespace Orchestrator.Manager.Api;
 /// one response of JSON lines. Each parameter takes the filters of the list call of the same name, and <c>{}</c> for all; a kind without a
 /// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks. With <c>conditions=1</c>, only nodes that
 /// have a condition match. <c>problems=1</c> adds all problems. <c>change=update|rollback|scale</c> adds the verdicts on a change that the
-/// client has just made; <c>since</c> and <c>monitor</c> are those of its <see cref="ChangeScope"/>.
+/// client has just made; <c>since</c> and <c>monitor</c> are those of its <see cref="ChangeScope"/>. <c>deploys=STACK</c> adds that
+/// stack's deploys.
 /// </summary>
 internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
 {
@@ -41,6 +44,8 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         await json.WriteArrayAsync(nameof(line.Nodes), line.Nodes);
         if (line.Problems is { } problems)
             await json.WriteArrayAsync(nameof(line.Problems), problems);
+        if (line.Deploys is { } deploys)
+            await json.WriteArrayAsync(nameof(line.Deploys), deploys);
         await json.WriteArrayAsync(nameof(line.Gone), line.Gone);
         json.Writer.WriteEndObject();
     }
@@ -57,7 +62,10 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
                 request, "nodes", NodeApi.KnownFilters), request.Flag("brief"))
         {
             NeedsConditions = request.Flag("conditions"), WithProblems = request.Flag("problems"), Change = ReadChange(request),
+            DeploysOf = request.Query("deploys"),
         };
+        if (filters.DeploysOf is { } stack)
+            request.Deployer?.DemandStack(stack);
         if (filters is { Services: null, Tasks: null, Nodes: null, WithProblems: false })
             throw new ApiException(400, "name what to watch: at least one of the query parameters 'services', 'tasks' and 'nodes' is required, each with filters or {}");
 
@@ -81,12 +89,14 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         JsonLines? lines = null;
         WatchedState? known = null;
         List<ClusterProblem>? sent = null;
+        string? sentDeploys = null;
         var next = Task.CompletedTask;
         while (access.Runs(manager))
         {
             if (next.IsCompleted)
                 next = changes.NextAsync(stop); // begins before the state is read, so no change falls between the two
-            var visible = ClusterAccess.Restrict(manager.Cluster.Current, request);
+            var current = manager.Cluster.Current;
+            var visible = ClusterAccess.Restrict(current, request);
             var state = Observe(request, manager, filters, visible);
             var update = known is null ? WatchPlan.First(state) : WatchPlan.Between(known, state);
             if (request.Deployer is not null && update is { Nodes.Count: > 0 })
@@ -96,6 +106,13 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
             {
                 update = (update ?? new() { Index = visible.Index }) with { Problems = shown.ConvertAll(problem => problem.Rendered()) };
                 sent = shown;
+            }
+
+            var deploys = filters.DeploysOf is { } stack ? DeployApi.List(current, stack, request.IsRedacted) : null;
+            if (deploys is not null && ModelJson.Digest(deploys) is var digest && digest != sentDeploys)
+            {
+                update = (update ?? new() { Index = visible.Index }) with { Deploys = deploys };
+                sentDeploys = digest;
             }
 
             lines ??= await request.LinesAsync();

@@ -15,6 +15,9 @@ internal sealed record WatchFilters(ApiFilters? Services, ApiFilters? Tasks, Api
 
     internal bool WithProblems { get; init; }
 
+    /// <summary>The stack whose deploys are watched.</summary>
+    internal string? DeploysOf { get; init; }
+
     /// <summary>Set if the services come with their verdicts.</summary>
     internal ChangeScope? Change { get; init; }
 }

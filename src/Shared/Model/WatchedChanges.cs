@@ -17,9 +17,12 @@ public sealed record WatchedChanges : IWritesEmpty
     /// <summary>All problems, if they are watched and differ from those of the line before; else null.</summary>
     public IReadOnlyList<ClusterProblem>? Problems { get; init; }
 
+    /// <summary>All deploys of the watched stack, newest first, if they differ from those of the line before; else null.</summary>
+    public IReadOnlyList<DeployStatus>? Deploys { get; init; }
+
     /// <summary>Ids of objects that were removed, or that the client's filters no longer match.</summary>
     public IReadOnlyList<string> Gone { get; init => field = value ?? []; } = [];
 
-    /// <summary>An empty list of problems says that all have ended.</summary>
-    bool IWritesEmpty.WritesEmpty(object collection) => ReferenceEquals(collection, Problems);
+    /// <summary>An empty list of problems says that all have ended, and an empty list of deploys that the stack is gone.</summary>
+    bool IWritesEmpty.WritesEmpty(object collection) => ReferenceEquals(collection, Problems) || ReferenceEquals(collection, Deploys);
 }

@@ -42,6 +42,13 @@ internal sealed class DaemonLogin : IDisposable
 
     internal bool HasEnded => connects > 1 || ssh.HasEnded;
 
+    /// <summary>
+    /// Stops the pings with which the framework measures whether a stream needs a larger window: ssh's own window would not grow with it.
+    /// The framework reads this setting once, for its first handler.
+    /// </summary>
+    internal static void UseFixedWindows() =>
+        AppContext.SetSwitch("System.Net.SocketsHttpHandler.Http2FlowControl.DisableDynamicWindowSizing", isEnabled: true);
+
     /// <param name="node">The node about which <see cref="ManagerListing.HasNode"/> tells.</param>
     /// <exception cref="EngineUnreachableException">The login has failed, or no daemon responds there.</exception>
     internal static DaemonLogin Open(SshProgram program, SshAddress to, string? node, CancellationToken stop)

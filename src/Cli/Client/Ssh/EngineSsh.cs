@@ -15,22 +15,54 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
     /// <summary>The server that does not multiplex, so that each connection to it is a login.</summary>
     private SshAddress? older;
 
+    /// <summary>The only connection of a login to such a server, from <see cref="Open"/> until the next <see cref="Dial"/>.</summary>
+    private DaemonConnection? unused;
+
+    static EngineSsh() => DaemonLogin.UseFixedWindows();
+
     /// <summary>The server of the last login.</summary>
     internal SshAddress Current => shared?.Address ?? older ?? host;
 
     /// <summary>A login is open, and further connections share it.</summary>
     internal bool IsMultiplexed => shared is { HasEnded: false };
 
+    /// <summary>Logs in ahead of the next connection, and returns <see cref="IsMultiplexed"/>.</summary>
+    /// <exception cref="EngineUnreachableException">No login leads to a daemon.</exception>
+    internal bool Open(CancellationToken stop)
+    {
+        lock (guard)
+        {
+            if (older is not null || IsMultiplexed)
+                return IsMultiplexed;
+            var login = LogIn(stop);
+            if (login.Listing is null)
+            {
+                unused = Use(login);
+                return false;
+            }
+
+            shared?.Dispose();
+            shared = login;
+            return true;
+        }
+    }
+
     /// <exception cref="EngineUnreachableException">No login leads to a daemon.</exception>
     internal DaemonConnection Dial(CancellationToken stop)
     {
+        if (Interlocked.Exchange(ref unused, null) is { } connection)
+            return connection;
         if (older is { } address)
             return Use(DaemonLogin.Open(program, address, node: null, stop));
         lock (guard)
             return shared is { HasEnded: false } ? shared.Connect() : Use(LogIn(stop));
     }
 
-    public void Dispose() => shared?.Dispose();
+    public void Dispose()
+    {
+        unused?.Dispose();
+        shared?.Dispose();
+    }
 
     private DaemonConnection Use(DaemonLogin login)
     {

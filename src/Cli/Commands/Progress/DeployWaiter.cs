@@ -14,6 +14,9 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>The interval of requests beside a watch that has the deploy. They find a manager that has lost its leader.</summary>
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>The time for which the manager may be away or without a leader.</summary>
     private static readonly TimeSpan OutageTimeout = TimeSpan.FromSeconds(30);
 
@@ -70,15 +73,14 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
         if (status.HasEnded && (!isMain || (isSuperseded && !status.HasSucceeded)))
             return await ReportAsync(stop);
         IReadOnlyList<string> watched = isMain ? ids : [.. step.Services.Select(service => service.Id.Value)];
-        await using var feed = watched.Count == 0 ? null : services.Follow(watched, step.State == DeployState.RollingBack);
+        await using var feed = watched.Count == 0 ? null : services.Follow(watched, step.State == DeployState.RollingBack, stack);
         for (long? endedAt = null; ;)
         {
             await (feed?.AdvanceAsync(stop) ?? Task.Delay(PollInterval, time, stop));
             log?.Follow(feed?.ListMigrationTasks() ?? []);
             if (log is not null && await log.PrintAsync(stop))
                 feed?.StartBelow();
-            if (feed?.Removed is not null || time.GetElapsedTime(readAt) >= PollInterval / 2)
-                await ReadAsync(stop);
+            await RefreshAsync(feed, stop);
             if (status.StepIndex != index || (status.HasEnded && (!isMain || (isSuperseded && !status.HasSucceeded))))
                 return null;
             if (!isMain)
@@ -162,11 +164,35 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
             ? log.FinishAsync(step, stop)
             : Task.CompletedTask;
 
-    private async Task ReadAsync(CancellationToken stop)
+    /// <summary>Managers before release 0.14.0 send no deploys in a watch, and are polled.</summary>
+    private async Task RefreshAsync(ProgressFeed? feed, CancellationToken stop)
+    {
+        if (feed?.Watch.Deploys is not { } watched)
+        {
+            if (feed?.Removed is not null || time.GetElapsedTime(readAt) >= PollInterval / 2)
+                await ReadAsync(stop);
+            return;
+        }
+
+        // The response is not used: the watch's next line may be older.
+        if (time.GetElapsedTime(readAt) >= ProbeInterval)
+            await RequestAsync(stop);
+        Take(watched);
+    }
+
+    private async Task ReadAsync(CancellationToken stop) => Take(await RequestAsync(stop));
+
+    private async Task<IReadOnlyList<DeployStatus>> RequestAsync(CancellationToken stop)
     {
         var deploys = await call.Client.DeploysAsync(stack, stop);
+        readAt = time.GetTimestamp();
+        return deploys;
+    }
+
+    private void Take(IReadOnlyList<DeployStatus> deploys)
+    {
         status = deploys.FirstOrDefault(deploy => deploy.Id == deployId)
             ?? throw new CommandException($"stack {stack} was {(deploys.Count == 0 ? "removed" : "deployed again")} during the wait");
-        (isSuperseded, readAt) = (deploys[0].Id != deployId, time.GetTimestamp());
+        isSuperseded = deploys[0].Id != deployId;
     }
 }

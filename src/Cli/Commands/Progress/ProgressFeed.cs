@@ -10,17 +10,21 @@ namespace Orchestrator.Cli.Commands.Progress;
 
 /// <summary>Watches some services after a change, and shows their progress and the warnings of their nodes.</summary>
 /// <param name="isUnchanged">See <see cref="ServiceMonitor.IsUnchanged"/>.</param>
+/// <param name="deploysOf">See <see cref="ClusterWatch.DeploysOf"/>.</param>
 internal sealed class ProgressFeed(
-    Invocation call, WaitBaseline baseline, ChangeScope scope, IReadOnlyList<string> ids, bool isUnchanged = false) : IAsyncDisposable
+    Invocation call, WaitBaseline baseline, ChangeScope scope, IReadOnlyList<string> ids, bool isUnchanged = false,
+    string? deploysOf = null) : IAsyncDisposable
 {
     /// <summary>The interval at which the monitor period is checked, also while nothing changes.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
+    private readonly GetRequest[] verdictRequests = [new(VolumeQueries.All), new(RouteQueries.All)];
     private readonly ServiceProgressDisplay display = new(call.Shell);
     private readonly ServiceMonitor monitor = new(baseline, scope) { IsUnchanged = isUnchanged };
     private readonly VolumePoll poll = new(call.Client, call.Shell.Time);
     private readonly HashSet<string> warned = new(StringComparer.Ordinal);
     private readonly long began = call.Shell.Time.GetTimestamp();
+    private Task? opening;
 
     /// <summary>Shows no progress.</summary>
     internal bool Quiet { get; init; }
@@ -30,7 +34,7 @@ internal sealed class ProgressFeed(
         new Dictionary<string, IReadOnlyList<string>> { ["id"] = ids },
         new Dictionary<string, IReadOnlyList<string>> { ["service"] = ids, ["_up-to-date"] = ["true"] })
     {
-        WithNodes = true, NodesOnlyForConditions = true, Change = scope,
+        WithNodes = true, NodesOnlyForConditions = true, Change = scope, DeploysOf = deploysOf,
     };
 
     internal IReadOnlyList<ProgressLine> Lines { get; private set; } = [];
@@ -48,14 +52,30 @@ internal sealed class ProgressFeed(
     /// <summary>The id of a service that no longer exists.</summary>
     internal string? Removed => ids.Except(Watch.Services.Select(s => s.Id.Value), StringComparer.Ordinal).FirstOrDefault();
 
+    /// <summary>Begins the watch and the verdict's requests in the background. Call <see cref="HasOpenedAsync"/> next.</summary>
+    internal void Open(CancellationToken stop) => opening =
+        Task.WhenAll(Watch.WaitForChangeAsync(PollInterval, call.Shell.Time, stop), call.Client.PrefetchAsync(verdictRequests, stop));
+
+    /// <summary>Waits for <see cref="Open"/>. After a failure the caller takes a new feed, which reports an error that lasts.</summary>
+    internal async Task<bool> HasOpenedAsync()
+    {
+        await (opening ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return opening is { IsCompletedSuccessfully: true };
+    }
+
     /// <summary>Waits for the next change, but only briefly, and shows it.</summary>
     internal async Task AdvanceAsync(CancellationToken stop)
     {
-        await Watch.WaitForChangeAsync(PollInterval, call.Shell.Time, stop);
+        var expectsVerdict = opening is not null && Lines.Count == 0;
+        if (expectsVerdict)
+            await call.Client.PrefetchAsync(verdictRequests, stop); // asks again only if the responses have become old
+        await Watch.WaitForChangeAsync(expectsVerdict ? TimeSpan.Zero : PollInterval, call.Shell.Time, stop);
         if (Removed is not null)
             return;
         var mayHaveOldVolumes = Lines.Count > 0 && !IsOver;
         await EvaluateAsync(stop);
+        if (expectsVerdict && !IsOver)
+            call.Client.DropPrefetched();
         if (IsOver && mayHaveOldVolumes)
         {
             await PrefetchVerdictAsync(stop);
@@ -87,11 +107,20 @@ internal sealed class ProgressFeed(
             throw new CommandException($"service {id} was removed during the wait");
     }
 
-    public ValueTask DisposeAsync() => Watch.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (opening is not null)
+        {
+            await HasOpenedAsync();
+            call.Client.DropPrefetched();
+        }
+
+        await Watch.DisposeAsync();
+    }
 
     /// <summary>The verdict has the services' volumes and their routes.</summary>
     private Task PrefetchVerdictAsync(CancellationToken stop) => Volumes.Count > 0 && Watch.Services.Any(RouteQueries.MayHaveRoutes)
-        ? call.Client.PrefetchAsync([new(VolumeQueries.All), new(RouteQueries.All)], stop)
+        ? call.Client.PrefetchAsync(verdictRequests, stop)
         : Task.CompletedTask;
 
     private async Task EvaluateAsync(CancellationToken stop)

@@ -18,6 +18,9 @@ internal sealed class ServiceWaiter(Invocation call)
         ? GoDuration.Parse(text) ?? throw new CommandException($"{PeriodVariable}: '{text}' is not a duration such as 30s")
         : null;
 
+    /// <summary>The feed that <see cref="SendAsync"/> has opened for a deploy that has changed nothing.</summary>
+    private ProgressFeed? opened;
+
     /// <summary>Show no progress.</summary>
     internal bool Quiet { get; init; }
 
@@ -42,17 +45,45 @@ internal sealed class ServiceWaiter(Invocation call)
     /// <summary>The period that replaces those of the services, from the command or from the user's environment.</summary>
     internal TimeSpan? Monitor => Period ?? usersPeriod;
 
+    /// <summary>The requests with which <see cref="RecordBaselineAsync"/> begins.</summary>
+    internal static List<GetRequest> ListBaselineRequests(IReadOnlyDictionary<string, IReadOnlyList<string>> filters) =>
+        [new(TasksPath(filters)), new("/services")];
+
     /// <summary>Records the tasks and services as they are. Call it before the change.</summary>
     internal async Task RecordBaselineAsync(IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop)
     {
-        var path = EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters)));
-        await call.Client.PrefetchAsync([new(path), new("/services")], stop);
-        var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(path, stop);
+        await call.Client.PrefetchAsync(ListBaselineRequests(filters), stop);
+        var tasks = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(TasksPath(filters), stop);
         var services = await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop);
         baseline.Add(services, tasks);
         var global = services.Where(s => s.Spec.Mode.Global is not null).Select(s => s.Id).ToHashSet();
         if (tasks.Where(t => t.Status.State == TaskState.Running && global.Contains(t.ServiceId)).ToList() is [_, ..] running)
             baseline.AddPaused(await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop), running);
+    }
+
+    /// <summary>
+    /// Sends a stack after <see cref="RecordBaselineAsync"/>. From far away, the watch that shows an unchanged stack is opened at the same
+    /// time, which saves a round trip. <see cref="WaitAsync(StackReply, CancellationToken)"/> uses and closes it.
+    /// </summary>
+    internal async Task<StackReply> SendAsync(StackSpec spec, Func<Task<StackReply>> send, CancellationToken stop)
+    {
+        var ids = call.Client.CanPrefetch ? baseline.ListIds(spec.Services.Select(service => service.Name)) : [];
+        if (ids.Count == 0 || ids.Count < spec.Services.Count)
+            return await send();
+        var feed = FollowUnchanged(ids);
+        try
+        {
+            feed.Open(stop);
+            var reply = await send();
+            var isUnchanged = reply is { DeployId: null, Plan.Changes.Count: 0 } && ListIds(reply).ToHashSet().SetEquals(ids);
+            opened = isUnchanged && await feed.HasOpenedAsync() ? feed : null;
+            return reply;
+        }
+        finally
+        {
+            if (opened != feed)
+                await feed.DisposeAsync();
+        }
     }
 
     /// <summary>Waits for services and returns the exit code. On Ctrl-C it prints that the change continues.</summary>
@@ -63,7 +94,7 @@ internal sealed class ServiceWaiter(Invocation call)
     /// <summary>Waits for the deploy or rollback of <see cref="Stack"/>, and for all services that the reply names.</summary>
     internal Task<int> WaitAsync(StackReply reply, CancellationToken stop)
     {
-        List<string> ids = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
+        var ids = ListIds(reply);
         var works = reply switch
         {
             { DeployId: { } id } => FollowAsync(id),
@@ -84,8 +115,9 @@ internal sealed class ServiceWaiter(Invocation call)
         }
     }
 
-    internal ProgressFeed Follow(IReadOnlyList<string> ids, bool isRollback) =>
-        new(call, baseline, Scope(isRollback), ids) { Quiet = Quiet };
+    /// <param name="deploysOf">See <see cref="ClusterWatch.DeploysOf"/>.</param>
+    internal ProgressFeed Follow(IReadOnlyList<string> ids, bool isRollback, string? deploysOf = null) =>
+        new(call, baseline, Scope(isRollback), ids, deploysOf: deploysOf) { Quiet = Quiet };
 
     /// <param name="offersRollback">False if the caller names the way back itself.</param>
     internal VerdictWriter Verdicts(bool offersRollback = false) =>
@@ -115,6 +147,12 @@ internal sealed class ServiceWaiter(Invocation call)
         await call.WarnAsync(DescribeOthers(feed.Lines.Where(line => !own.Contains(line.Name))));
     }
 
+    private static List<string> ListIds(StackReply reply) =>
+        [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
+
+    private static string TasksPath(IReadOnlyDictionary<string, IReadOnlyList<string>> filters) =>
+        EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters)));
+
     private static IEnumerable<string> DescribeOthers(IEnumerable<ProgressLine> lines) =>
         from line in lines
         where line.State != VerdictState.Running
@@ -128,7 +166,7 @@ internal sealed class ServiceWaiter(Invocation call)
     {
         if (ids.Count == 0)
             return true;
-        await using var feed = new ProgressFeed(call, baseline, Scope(IsRollback), ids, isUnchanged: true) { Quiet = Quiet };
+        await using var feed = opened ?? FollowUnchanged(ids);
         while (!feed.IsOver)
         {
             await feed.AdvanceAsync(stop);
@@ -138,6 +176,9 @@ internal sealed class ServiceWaiter(Invocation call)
         await WriteSuccessAsync(feed, new HashSet<string>(StringComparer.Ordinal), stop);
         return true;
     }
+
+    private ProgressFeed FollowUnchanged(List<string> ids) =>
+        new(call, baseline, Scope(IsRollback), ids, isUnchanged: true) { Quiet = Quiet };
 
     private ChangeScope Scope(bool isRollback) =>
         new(baseline.Index, call.Now) { IsRollback = isRollback, IsScaling = IsScaling, Monitor = Monitor };

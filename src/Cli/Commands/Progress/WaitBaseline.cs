@@ -40,6 +40,10 @@ internal sealed class WaitBaseline
             ? [.. onPausedNodes[service.Id].ExceptBy(current.Where(t => !t.Status.State.IsTerminal()).Select(t => t.NodeId), t => t.NodeId)]
             : [];
 
+    /// <summary>The ids of the services that had one of these names.</summary>
+    internal List<string> ListIds(IEnumerable<string> names) =>
+        [.. services.Values.IntersectBy(names, service => service.Spec.Name, StringComparer.Ordinal).Select(service => service.Id.Value)];
+
     internal bool WasRunning(ServiceTask task) => running.Contains(task.Id);
 
     /// <summary>The service existed, and has another spec now.</summary>

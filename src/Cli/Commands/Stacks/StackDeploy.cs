@@ -94,6 +94,8 @@ internal static class StackDeploy
         var output = options.Quiet ? TerminalWriter.Discard : call.Shell.Out;
         var wait = new ServiceWaiter(call) { Quiet = options.Quiet, Stack = stack, Period = options.Monitor };
         var (began, selection) = (options.Began ?? call.Shell.Time.GetTimestamp(), new ServiceSelection(file, stack, options.Skipped));
+        var ownTasks = Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}"));
+        images.LaterRequests = options.Detach ? [] : ServiceWaiter.ListBaselineRequests(ownTasks);
         await call.WarnAsync(selection.ListWarnings());
         await images.SkipAsync(selection.Skipped, stack, stop);
         await images.BuildAsync(file, stack, output, stop);
@@ -116,11 +118,12 @@ internal static class StackDeploy
         async Task<StackReply> SendAsync(string query)
         {
             if (!options.Detach)
-                await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
+                await wait.RecordBaselineAsync(ownTasks, stop);
             var credentials = await images.CredentialsAsync(spec, stop);
             var waited = call.Shell.Time.GetElapsedTime(began);
-            return await call.Client.SendAsync<StackSpec, StackReply>(
-                HttpMethod.Put, EngineClient.Query(query, ("waited", ClusterWatch.Milliseconds(waited))), spec, stop, credentials);
+            var target = EngineClient.Query(query, ("waited", ClusterWatch.Milliseconds(waited)));
+            return await wait.SendAsync(
+                spec, () => call.Client.SendAsync<StackSpec, StackReply>(HttpMethod.Put, target, spec, stop, credentials), stop);
         }
     }
 

@@ -62,12 +62,14 @@ internal static class StackFiles
         }
     }
 
+    internal static string PathOf(string stack) => $"/orch/stacks/{EngineClient.Name(stack)}";
+
     /// <summary>The stack as the cluster has it; without services if it is new.</summary>
     internal static async Task<DeployedStack> FetchAsync(EngineClient client, string stack, CancellationToken stop)
     {
         try
         {
-            return new(stack, (await client.GetAsync<StackSpec>($"/orch/stacks/{EngineClient.Name(stack)}", stop)).Services);
+            return new(stack, (await client.GetAsync<StackSpec>(PathOf(stack), stop)).Services);
         }
         catch (EngineException e) when (e.Status == 404)
         {
@@ -115,7 +117,9 @@ internal static class StackFiles
             return null;
         try
         {
-            return await FetchAsync(call.Client, StackDeploy.Name(stack), stop);
+            await call.Client.PrefetchAsync(
+                [new(PathOf(StackDeploy.Name(stack))), new(StackEnvCommands.PathOf(stack)), new(DaemonRelease.VersionPath)], stop);
+            return await FetchAsync(call.Client, stack, stop);
         }
         catch (Exception e) when (e is EngineException or EngineUnreachableException && !NeedsVariables(inputs))
         {

@@ -39,6 +39,9 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// <inheritdoc cref="TagOptions.Asks"/>
     internal bool Asks { get; init; }
 
+    /// <summary>Requests that the command makes after <see cref="ResolveAsync"/>, which prefetches them with its own.</summary>
+    internal IReadOnlyList<GetRequest> LaterRequests { get; set; } = [];
+
     internal bool AsksRegistries => resolve != "never";
 
     /// <summary>The volumes that the resolved images declare, as far as their lookups have read them.</summary>
@@ -173,7 +176,7 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     /// <summary>The requests that certainly follow, up to the plan of the mounts. No registry is asked in vain.</summary>
     private async Task PrefetchAsync(ComposeFile file, string stack, List<GetRequest> lookups, CancellationToken stop)
     {
-        List<GetRequest> requests = [new(new StackPathClient(call, stack).MountsPath), .. lookups];
+        List<GetRequest> requests = [new(new StackPathClient(call, stack).MountsPath), .. lookups, .. LaterRequests];
         if (file.Volumes.Any(volume => volume.Settings.Count > 0))
             requests.Add(new(VolumeQueries.All));
         if (file.Services.Any(service => service.Routes.Count > 0))

@@ -110,6 +110,8 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
 
     private async Task<WantedImage> DescribeAsync(ComposeService service, CancellationToken stop)
     {
+        if (deployed is null)
+            call.Client.ReusePrefetched(StackFiles.PathOf(stack)); // it was read with the files, and a build does not change it
         deployed ??= await StackFiles.FetchAsync(call.Client, stack, stop);
         var image = StackConversion.ImageOf(service, stack);
         var wanted = new WantedImage(StackConversion.NameOf(service, stack), image, deployed.Find(service.Name))

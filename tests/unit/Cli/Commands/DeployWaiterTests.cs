@@ -96,6 +96,29 @@ public sealed class DeployWaiterTests
         Assert.Equal((0, "The manager does not respond. The deploy continues; trying again.\n"), (ran.Code, ran.Error));
     }
 
+    [Fact]
+    public async Task A_wait_takes_the_deploy_s_state_from_the_watch()
+    {
+        var updating = Deploy(7, "updating", Step("updating"));
+        await using var engine = await StartAsync($"[{updating}]");
+        engine.OnWatch(
+            $$"""{"Services":[{{ListedService.Json}}],"Tasks":[{{ListedService.Task("running")}}],"Deploys":[{{updating}}]}""",
+            $$"""{"Deploys":[{{Deploy(7, "done", Step("updating"))}}]}""");
+
+        var ran = await DeployAsync(engine);
+
+        Assert.Equal((0, ""), (ran.Code, ran.Error));
+        Assert.Contains(engine.Calls, call => call.Call.EndsWith("&deploys=hello", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_watch_that_has_no_deploy_any_more_ends_the_wait()
+    {
+        await using var engine = await StartAsync($"[{Migrating}]");
+        engine.OnWatch($$"""{"Services":[{{ListedService.Json}}],"Deploys":[]}""");
+        Assert.Contains("stack hello was removed during the wait", (await DeployAsync(engine)).Error, StringComparison.Ordinal);
+    }
+
     private static string Step(string state, string more = "") => $$"""{"State":"{{state}}","Services":[{{Web}}],{{Begun}}{{more}}}""";
 
     private static string Deploy(int id, string state, params string[] steps) =>
