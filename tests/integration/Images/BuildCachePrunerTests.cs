@@ -21,8 +21,8 @@ public sealed class BuildCachePrunerTests
 
         Assert.Equal(0, await store.Builds.TrimBuildCacheAsync(default, default));
 
-        // The step frees its archive and its unpacked layer.
-        Assert.InRange(await store.Builds.TrimBuildCacheAsync(new(0, 1_500_000, 0), default), 2 << 20, 2_500_000);
+        // The step frees its unpacked layer, which needs no archive.
+        Assert.InRange(await store.Builds.TrimBuildCacheAsync(new(0, 1_500_000, 0), default), 1 << 20, 1_250_000);
         Assert.Equal((0, 1, 0), (await RunsAsync("image"), await RunsAsync("older"), await RunsAsync("newer")));
         Assert.Equal(4, store.Store.Count); // the image has kept its ID
     }
