@@ -34,7 +34,7 @@ public sealed class FullDiskTests
         await node.EventuallyAsync("events --since 0 --until 0s --filter type=builder", "builder prune .*reason=clean-up");
 
         disk.Fill(97);
-        await manager.EventuallyAsync("node inspect --pretty host2", "below its high mark.*volumes.*no registry has.*rollbacks need");
+        await manager.EventuallyAsync("node inspect --pretty host2", "below its high mark.*volumes.*rollbacks need.*no registry has");
         disk.Fill(0);
         await manager.EventuallyAsync("node inspect --format '{{len .Status.Conditions}}' host2", "^0$");
 
