@@ -44,8 +44,8 @@ internal sealed class ClusterWatch(
     /// <summary>Null unless they are watched at a manager that finds them.</summary>
     internal IReadOnlyList<ClusterProblem>? Problems { get; private set; }
 
-    /// <summary>The stack whose deploys are watched too.</summary>
-    internal string? DeploysOf { get; init; }
+    /// <summary>The stack whose deploys are watched too. Set it before the first wait.</summary>
+    internal string? DeploysOf { get; set; }
 
     /// <summary>Newest first, and from the same state as the services. Null unless they are watched at a manager that sends them.</summary>
     internal IReadOnlyList<DeployStatus>? Deploys { get; private set; }

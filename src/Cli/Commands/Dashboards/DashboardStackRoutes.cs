@@ -85,7 +85,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
     private static ComposeFile Read(byte[] text, StoredVariables variables, DeployedStack deployed)
     {
         var inputs = variables.AddTo(new() { Files = [new(FileName, text, null)], Folder = "/", Deployed = deployed });
-        inputs = inputs with { ExpireAfter = PreviewDeploy.KeepLifetime(variables.Stored, deployed) };
+        inputs = inputs with { ExpireAfter = PreviewDeploy.KeepLifetime(variables, deployed) };
         var result = ComposeReader.Read(inputs);
         var problems = result.Problems.Concat((result.File?.Services ?? []).Where(s => s.Build is not null)
             .Select(s => new Problem(s.Build!.At.ToString(),

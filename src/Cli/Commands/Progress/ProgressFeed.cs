@@ -10,10 +10,8 @@ namespace Orchestrator.Cli.Commands.Progress;
 
 /// <summary>Watches some services after a change, and shows their progress and the warnings of their nodes.</summary>
 /// <param name="isUnchanged">See <see cref="ServiceMonitor.IsUnchanged"/>.</param>
-/// <param name="deploysOf">See <see cref="ClusterWatch.DeploysOf"/>.</param>
 internal sealed class ProgressFeed(
-    Invocation call, WaitBaseline baseline, ChangeScope scope, IReadOnlyList<string> ids, bool isUnchanged = false,
-    string? deploysOf = null) : IAsyncDisposable
+    Invocation call, WaitBaseline baseline, ChangeScope scope, IReadOnlyList<string> ids, bool isUnchanged = false) : IAsyncDisposable
 {
     /// <summary>The interval at which the monitor period is checked, also while nothing changes.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -34,7 +32,7 @@ internal sealed class ProgressFeed(
         new Dictionary<string, IReadOnlyList<string>> { ["id"] = ids },
         new Dictionary<string, IReadOnlyList<string>> { ["service"] = ids, ["_up-to-date"] = ["true"] })
     {
-        WithNodes = true, NodesOnlyForConditions = true, Change = scope, DeploysOf = deploysOf,
+        WithNodes = true, NodesOnlyForConditions = true, Change = scope,
     };
 
     internal IReadOnlyList<ProgressLine> Lines { get; private set; } = [];

@@ -117,7 +117,7 @@ internal sealed class ServiceWaiter(Invocation call)
 
     /// <param name="deploysOf">See <see cref="ClusterWatch.DeploysOf"/>.</param>
     internal ProgressFeed Follow(IReadOnlyList<string> ids, bool isRollback, string? deploysOf = null) =>
-        new(call, baseline, Scope(isRollback), ids, deploysOf: deploysOf) { Quiet = Quiet };
+        new(call, baseline, Scope(isRollback), ids) { Quiet = Quiet, Watch = { DeploysOf = deploysOf } };
 
     /// <param name="offersRollback">False if the caller names the way back itself.</param>
     internal VerdictWriter Verdicts(bool offersRollback = false) =>

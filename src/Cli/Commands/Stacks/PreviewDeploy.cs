@@ -41,14 +41,15 @@ internal static class PreviewDeploy
 
     /// <summary>The lifetime for a deploy that states none; null for an ordinary stack.</summary>
     /// <exception cref="CommandException">The expiry is suspended. A request with the lifetime would resume it.</exception>
-    internal static TimeSpan? KeepLifetime(StackEnv stored, DeployedStack stack) => stored switch
+    internal static TimeSpan? KeepLifetime(StoredVariables variables, DeployedStack stack)
     {
-        _ when stack.Services.Count == 0 => null,
-        { ExpireAfter: not null, ExpiresAt: null } => throw new CommandException(
-            $"preview {stack.Name} has stopped expiring, because the cluster was restored and its data may be another stack's. "
-            + "If the data may expire, deploy with --expire"),
-        _ => stored.ExpireAfter,
-    };
+        if (stack.Services.Count == 0)
+            return null;
+        return variables.Stored is { ExpireAfter: not null, ExpiresAt: null }
+            ? throw new CommandException($"preview {stack.Name} has stopped expiring, because the cluster was restored and its data may be "
+                + "another stack's. If the data may expire, deploy with --expire")
+            : variables.Stored.ExpireAfter;
+    }
 
     /// <summary>A quiet deploy names them too, on standard error.</summary>
     internal static async Task WriteChangesAsync(Invocation call, ComposeFile file, DeployOptions options)

@@ -34,7 +34,7 @@ internal static class StackFiles
         var variables = new StoredVariables(call.Client, final, stop);
         if (lifetime is not null && variables.Stored.ExpireAfter is null)
             await PreviewDeploy.RequireNewAsync(call.Client, deployed!, stop);
-        lifetime ??= PreviewDeploy.KeepLifetime(variables.Stored, deployed!);
+        lifetime ??= PreviewDeploy.KeepLifetime(variables, deployed!);
         inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime };
         var file = await ReadAsync(call.Shell, inputs);
         if (variables.ListUnused() is [_, ..] unused)

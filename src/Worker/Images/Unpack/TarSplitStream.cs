@@ -105,8 +105,8 @@ internal sealed class TarSplitStream : Stream
         Span<byte> head = stackalloc byte[HeadBytes];
         for (var end = RandomAccess.GetLength(split); offsets[^1] < end;)
         {
-            var isWhole = RandomAccess.Read(split, head, offsets[^1]) == HeadBytes && CountOf(head) <= end - offsets[^1] - HeadBytes;
-            if (!isWhole || CountOf(head) <= 0 || LengthOf(head) <= 0)
+            var isValid = RandomAccess.Read(split, head, offsets[^1]) == HeadBytes && CountOf(head) <= end - offsets[^1] - HeadBytes;
+            if (!isValid || CountOf(head) <= 0 || LengthOf(head) <= 0)
                 throw Damaged("a frame is incomplete");
             offsets.Add(offsets[^1] + HeadBytes + CountOf(head));
             starts.Add(starts[^1] + LengthOf(head));
