@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -62,7 +63,7 @@ internal static class StackRemoveCommand
     /// <summary>The data outlasts its stack, so the command also works after a plain removal, and after its own failure.</summary>
     private static async Task RemoveWithDataAsync(Invocation call, string name, bool isForced, CancellationToken stop)
     {
-        if (await FindPreviewAsync(call, name, stop) is not null)
+        if (await FindPreviewAsync(call, name, stop) is not null || await HasOnlyAsPreviewAsync(call, name, stop))
         {
             await RemovePreviewAsync(call, name, isForced, stop);
             return;
@@ -103,7 +104,7 @@ internal static class StackRemoveCommand
         }
         catch (EngineException e) when (e.Status == 404)
         {
-            await StackCommands.ReportMissingAsync(call, name, stop); // it has expired in the meantime
+            await StackCommands.ReportMissingAsync(call, name, stop); // it has expired, or its first deploy has failed
             return;
         }
 
@@ -116,6 +117,20 @@ internal static class StackRemoveCommand
             await call.WarnAsync([$"WARNING: {removal.Error}"]);
         else
             throw new CommandException($"preview {name} is not completely removed: {removal.Error}. The cluster keeps trying");
+    }
+
+    /// <summary>A pattern gives no ordinary stack, so a name without a preview has nothing that this user could remove.</summary>
+    private static async Task<bool> HasOnlyAsPreviewAsync(Invocation call, string name, CancellationToken stop)
+    {
+        try
+        {
+            var user = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);
+            return user.MatchesPattern(name) && !user.HasStack(name);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            return false; // a release without users
+        }
     }
 
     private static async Task<StackSummary?> FindPreviewAsync(Invocation call, string name, CancellationToken stop) =>

@@ -37,4 +37,17 @@ public sealed class ExpiringStackTests
         Assert.Equal(code, ran.Code);
         Assert.Contains(text, ran.Out + ran.Error, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("\"pr-*\"", 0, "Nothing found in stack: pr-17")]
+    [InlineData("\"pr-*\",\"pr-17\"", 1, "--volumes needs an admin")]
+    public async Task A_deployer_of_previews_succeeds_in_removing_one_that_has_expired(string stacks, int code, string text)
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /orch/stacks", "[]").On("GET /orch/whoami", $$"""{"Name":"ci","Role":"deployer","Stacks":[{{stacks}}]}""");
+
+        var ran = await engine.RunAsync("stack", "rm", "--volumes", "--force", "pr-17");
+        Assert.Contains(text, ran.Error, StringComparison.Ordinal);
+        Assert.Equal(code, ran.Code);
+    }
 }
