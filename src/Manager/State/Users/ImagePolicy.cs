@@ -44,8 +44,11 @@ internal static class ImagePolicy
             return problem;
         var (name, grant) = (image!.FamiliarRepository, $"{UserGrants.Build}:{image.FamiliarRepository}");
         if (!IsOwn(scope, image) || scope.Used.IsForeignImage(image) || HasOtherOwner(scope, image))
-            return UserGrants.Refuse(
-                scope.User, $"the name {name} is not one of the user's, such as {scope.User.Stacks[0]}_app, and", grant);
+        {
+            var example = $"{scope.User.Stacks[0].Replace('*', '1')}_app";
+            return UserGrants.Refuse(scope.User, $"the name {name} is not one of the user's, such as {example}, and", grant);
+        }
+
         return RefuseReplacing(scope, Identify(scope, image), name, grant);
     }
 

@@ -78,6 +78,7 @@ public sealed class StackPatternTests
     {
         var caller = Caller(await CreateAsync());
         Assert.Contains($"build:{image}", caller.RefuseImageName(image), StringComparison.Ordinal);
+        Assert.Contains("such as pr1_app,", caller.RefuseImageName(image), StringComparison.Ordinal);
         Assert.Contains($"image:{image}", caller.RefuseImageUse(image), StringComparison.Ordinal);
     }
 
