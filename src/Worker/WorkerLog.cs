@@ -20,6 +20,9 @@ internal static partial class WorkerLog
     [LoggerMessage(2, LogLevel.Information, "Removed {Bytes} bytes of the build cache to keep it within its limits")]
     public static partial void BuildCacheTrimmed(this ILogger log, long bytes);
 
+    [LoggerMessage(22, LogLevel.Information, "Removed {Bytes} bytes of the build cache, because the last preview's image has gone")]
+    public static partial void PreviewCacheCleared(this ILogger log, long bytes);
+
     [LoggerMessage(3, LogLevel.Information, "Removed the image {Image} ({Reason})")]
     public static partial void ImageCleanedUp(this ILogger log, string image, string reason);
 

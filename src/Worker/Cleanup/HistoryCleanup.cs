@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Cleanup;
 
 /// <summary>
 /// Removes what the cluster no longer names, however empty the disk is: the built images and sent files of removed stacks and of versions
-/// that have left all histories, and the logs of removed services. Used by one loop.
+/// that have left all histories, the logs of removed services, and the build cache of previews. Used by one loop.
 /// </summary>
 internal sealed class HistoryCleanup(WorkerHost host, ClusterImagesCall askCluster, TimeProvider time, ILogger log)
 {
@@ -30,7 +30,13 @@ internal sealed class HistoryCleanup(WorkerHost host, ClusterImagesCall askClust
         if (time.GetElapsedTime(askedAt) < (minAge < MaxFirstInterval ? minAge : MaxFirstInterval) * slowdown)
             return;
         (askedAt, slowdown) = (time.GetTimestamp(), Math.Min(2 * slowdown, MaxSlowdown));
+        await RemoveUnnamedAsync(minAge, stop);
+        if (await host.Builds.ClearPreviewCacheAsync(stop) is > 0 and var freed)
+            log.PreviewCacheCleared(freed);
+    }
 
+    private async Task RemoveUnnamedAsync(TimeSpan minAge, CancellationToken stop)
+    {
         // Both are listed before the managers are asked, so the response is newer than they are.
         var (images, services) = (ListImages(minAge), host.LogArchive.ListServices());
         if (images.Count + services.Count == 0

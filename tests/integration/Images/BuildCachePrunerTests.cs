@@ -28,6 +28,33 @@ public sealed class BuildCachePrunerTests
     }
 
     [Fact]
+    public async Task The_cache_of_previews_goes_with_the_last_of_their_images_and_all_other_cache_stays()
+    {
+        using var store = await StoreFixture.WithBusyboxAsync();
+        Task<string> BuildAsync(string name, string scope) => store.BuildAsync(
+            $"FROM busybox AS tools\nRUN --mount=type=cache,target=/cache touch /tool\nFROM busybox\nCOPY --from=tools /tool /{name}\n",
+            new ChrootRunner(), new() { Context = Stream.Null, Tags = [name], CacheScope = scope, IsForPreviews = scope.Length > 0 });
+        string[] ListCache() =>
+            [.. store.Builds.BuildCache().Where(one => one.Type != "source.local").Select(one => one.Id).Order(StringComparer.Ordinal)];
+
+        await store.Store.RemoveAsync(await BuildAsync("shop", ""), new(), default);
+        var before = ListCache();
+        var (first, second) = (await BuildAsync("pr-1", "ci"), await BuildAsync("pr-2", "ci"));
+        var during = ListCache();
+        Assert.Equal((3, 7), (before.Length, during.Length));
+
+        await store.Store.RemoveAsync(first, new(), default);
+        Assert.Equal(0, await store.Builds.ClearPreviewCacheAsync(default));
+        Assert.Equal(during, ListCache());
+
+        await store.Store.RemoveAsync(second, new(), default);
+        Assert.Empty(await store.RestartAsync());
+        await store.Builds.ClearPreviewCacheAsync(default);
+        Assert.Equal(before, ListCache());
+        Assert.Empty(store.Store.Content.Deployed.ListForPreviews());
+    }
+
+    [Fact]
     public async Task A_restart_keeps_a_layer_that_only_the_build_cache_references()
     {
         using var store = await StoreFixture.WithBusyboxAsync();

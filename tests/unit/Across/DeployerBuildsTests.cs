@@ -39,6 +39,7 @@ public sealed class DeployerBuildsTests
         Assert.NotNull(build.RemoteRefusal);
         Assert.NotEqual("key", build.Scoped("key"), StringComparer.Ordinal);
         Assert.Equal("ci/abc", build.ContextMark);
+        Assert.False(build.IsForPreviews);
     }
 
     private static async Task<BuildRequest> ConfineAsync(string query)

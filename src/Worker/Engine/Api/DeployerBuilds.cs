@@ -28,6 +28,7 @@ internal static class DeployerBuilds
         return problems.Count > 0 ? throw new ApiException(403, string.Join("; ", problems), problems) : build with
         {
             CacheScope = deployer.User.Id,
+            IsForPreviews = deployer.Spec.Stacks.All(StackPattern.IsPattern),
             ContextMark = build.ContextMark is { } mark ? Mark(request, mark) : null,
             RefuseImage = deployer.RefuseImageUse,
             RemoteRefusal = RefuseRemote(deployer),

@@ -116,6 +116,9 @@ internal sealed record BuildRequest
     /// <summary>Keeps the results and cache mounts of a deployer's builds from those of others; empty: the shared cache.</summary>
     public string CacheScope { get; init; } = "";
 
+    /// <summary>The deployer has only previews, so no other stack gains from its cache.</summary>
+    public bool IsForPreviews { get; init; }
+
     /// <summary>Returns why the build may not use an image, or null; null: it may use all.</summary>
     public Func<string, string?>? RefuseImage { get; init; }
 

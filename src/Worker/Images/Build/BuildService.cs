@@ -97,5 +97,9 @@ public sealed class BuildService
     internal Task<long> TrimBuildCacheAsync(CacheLimits limits, CancellationToken stop) =>
         Task.Run(() => images.Damaged.IsEmpty ? new BuildCachePruner(content, storage).Trim(limits) : 0, stop);
 
+    /// <inheritdoc cref="BuildCachePruner.ClearPreviews"/>
+    internal Task<long> ClearPreviewCacheAsync(CancellationToken stop) =>
+        Task.Run(() => images.Damaged.IsEmpty ? new BuildCachePruner(content, storage).ClearPreviews() : 0, stop);
+
     internal IReadOnlyList<CacheEntry> BuildCache() => new BuildCachePruner(content, storage).List();
 }

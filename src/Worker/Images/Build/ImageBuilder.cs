@@ -31,6 +31,7 @@ internal sealed class ImageBuilder(
             var client = request.Client ?? new UploadBuildClient(request);
             var context = await client.ContextAsync(request, folder, content.Blobs, storage.Contexts, stop);
             using var kept = context.Kept;
+            kept?.IsForPreviews = request.IsForPreviews;
             var dockerfile = Parsed(context.Dockerfile, request);
             var (globals, stages) = StageSplitter.Divide(dockerfile.Instructions);
             var caches =
@@ -109,6 +110,8 @@ internal sealed class ImageBuilder(
         request.Hold?.Invoke(held.Hold(image));
         if (request.Outputs is { } outputs)
             await new BuildExporter(content, session.Client, request.Events).RunAsync(image, outputs, stop);
+        if (request.IsForPreviews)
+            content.Deployed.MarkForPreviews(image.Id);
         if (request.IsForDeploy)
             content.Deployed.MarkBuilt(image.Id, tags.Select(tag => tag.Canonical));
         progress.Report(request.IsForDeploy

@@ -233,6 +233,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         var step = new CachedStep
         {
             Created = session.Content.Now, DiffId = layer?.DiffId, Blob = layer?.Blob.Digest, Size = layer?.Blob.Size ?? 0,
+            IsForPreviews = session.Request.IsForPreviews,
         };
         session.Storage.Cache.Put(key, step);
         return step;

@@ -12,7 +12,7 @@ internal sealed record DeployMark(string ImageId, bool IsUsed, IReadOnlyList<str
 /// </summary>
 internal sealed class DeployedImages(string folder)
 {
-    private const string Used = ".used", Built = ".built";
+    private const string Used = ".used", Built = ".built", ForPreviews = ".previews";
 
     internal void MarkUsed(string imageId)
     {
@@ -28,11 +28,17 @@ internal sealed class DeployedImages(string folder)
         Append(PathOf(imageId, Built), tags.Except(BuiltTags(imageId), StringComparer.Ordinal));
     }
 
+    /// <summary>The image keeps the build cache of previews. This mark outlasts the image, and is none of <see cref="List"/>.</summary>
+    internal void MarkForPreviews(string imageId) => Append(PathOf(imageId, ForPreviews), []);
+
+    internal void UnmarkForPreviews(string imageId) => File.Delete(PathOf(imageId, ForPreviews));
+
+    internal List<string> ListForPreviews() => [.. ListIds(ForPreviews)];
+
     internal List<DeployMark> List() =>
     [
-        .. (Directory.Exists(folder) ? Directory.GetFiles(folder) : [])
-            .Select(file => Digests.Sha256 + Path.GetFileNameWithoutExtension(file))
-            .Distinct(StringComparer.Ordinal).Select(id => new DeployMark(id, File.Exists(PathOf(id, Used)), BuiltTags(id))),
+        .. ListIds(Used).Union(ListIds(Built), StringComparer.Ordinal)
+            .Select(id => new DeployMark(id, File.Exists(PathOf(id, Used)), BuiltTags(id))),
     ];
 
     internal void Remove(string imageId)
@@ -42,6 +48,9 @@ internal sealed class DeployedImages(string folder)
     }
 
     internal void Clear() => List().ForEach(mark => Remove(mark.ImageId));
+
+    private IEnumerable<string> ListIds(string kind) => (Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + kind) : [])
+        .Select(file => Digests.Sha256 + Path.GetFileNameWithoutExtension(file));
 
     private string[] BuiltTags(string imageId)
     {

@@ -20,6 +20,10 @@ internal sealed record CachedStep
     /// <summary>The media type of the blob; null: a plain tar.</summary>
     public string? MediaType { get; init; }
 
+    /// <inheritdoc cref="BuildRequest.IsForPreviews"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForPreviews { get; init; }
+
     /// <summary>The time at which a build last used it, to the minute. It is the date of the step's file.</summary>
     [JsonIgnore]
     public DateTimeOffset Used { get; init; }

@@ -67,6 +67,27 @@ internal sealed class BuildCachePruner(ImageStorage content, BuildStorage storag
         return (excess.Count > 0 ? content.Collect() : 0) + Prune(DateTimeOffset.MaxValue, limits);
     }
 
+    /// <summary>
+    /// Removes the cache of previews when the last image that was built for one has gone. Until then it serves the next push and the next
+    /// pull request. Returns the freed bytes.
+    /// </summary>
+    internal long ClearPreviews()
+    {
+        var built = content.Deployed.ListForPreviews(); // before the catalog, because an image is marked after it is listed there
+        if (built.Count == 0)
+            return 0;
+        var gone = built.FindAll(id => !content.Catalog.State.Images.ContainsKey(id));
+        var freed = 0L;
+        if (gone.Count == built.Count)
+        {
+            storage.Cache.Clear((_, step) => step.IsForPreviews);
+            freed = storage.Contexts.ClearPreviews() + storage.CacheMounts.ClearPreviews() + content.Collect();
+        }
+
+        gone.ForEach(content.Deployed.UnmarkForPreviews); // last, so that a crash leaves the work to the next call
+        return freed;
+    }
+
     /// <summary>Diff IDs and keys of steps. Without a step's time, the same build would give an image with another ID.</summary>
     private HashSet<string> PartsOfImages() => content.Catalog.State.Images.Values.SelectMany(i => i.Images)
         .SelectMany(i => i.Document.Rootfs.DiffIds.Concat((i.Document.History ?? []).Select(entry => entry?.Step).OfType<string>()))

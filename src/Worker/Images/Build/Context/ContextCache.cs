@@ -8,6 +8,9 @@ internal sealed record CachedContext(string Key, string Folder, long Size, DateT
 {
     /// <summary>Identifies the files in the folder.</summary>
     public SentFiles? Sent { get; init; }
+
+    /// <inheritdoc cref="BuildRequest.IsForPreviews"/>
+    public bool IsForPreviews { get; init; }
 }
 
 /// <summary>The files that a client sent. They are the same if it sends the same digest again.</summary>
@@ -68,24 +71,29 @@ internal sealed class ContextCache(string root, TimeProvider time, long maxBytes
     internal Lease New(string key) => new(this, key, StageFolders.New(root, "kept"));
 
     /// <summary>Deletes those that no build uses and that were last used until then. Returns their size.</summary>
-    internal long Clear(DateTimeOffset until)
+    internal long Clear(DateTimeOffset until) => Clear(context => context.Used <= until);
+
+    /// <summary>Deletes those of previews that no build uses. Returns their size.</summary>
+    internal long ClearPreviews() => Clear(context => context.IsForPreviews);
+
+    private long Clear(Predicate<CachedContext> goes)
     {
         ImmutableList<CachedContext> old;
         lock (gate)
         {
-            old = kept.FindAll(k => k.Used <= until);
+            old = kept.FindAll(goes);
             kept = kept.RemoveRange(old);
         }
         return Delete(old);
     }
 
-    private void Put(string key, string folder, long size, SentFiles? sent)
+    private void Put(string key, string folder, long size, SentFiles? sent, bool isForPreviews)
     {
         ImmutableList<CachedContext> old;
         lock (gate)
         {
             // Another build of the same context may have ended in the meantime. The last one counts.
-            var all = kept.Add(new(key, folder, size, time.GetUtcNow()) { Sent = sent });
+            var all = kept.Add(new(key, folder, size, time.GetUtcNow()) { Sent = sent, IsForPreviews = isForPreviews });
             kept = Within(all);
             old = all.RemoveRange(kept);
         }
@@ -124,10 +132,12 @@ internal sealed class ContextCache(string root, TimeProvider time, long maxBytes
         /// <summary>Identifies the files in the folder.</summary>
         internal SentFiles? Sent { get; set; }
 
+        internal bool IsForPreviews { get; set; }
+
         public void Dispose()
         {
             if (Size is { } size)
-                all.Put(key, folder, size, Sent);
+                all.Put(key, folder, size, Sent, IsForPreviews);
             else
                 StageFolders.Delete(folder);
         }

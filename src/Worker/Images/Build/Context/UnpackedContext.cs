@@ -24,7 +24,7 @@ internal sealed record UnpackedContext
     public Material? Source { get; init; }
 
     /// <summary>Dispose of it after the build. Null: all files are in the build's temporary folder.</summary>
-    public IDisposable? Kept { get; init; }
+    public ContextCache.Lease? Kept { get; init; }
 
     /// <summary>The named contexts that are folders.</summary>
     public ImmutableDictionary<string, BuildFiles> Named { get; init; } = ImmutableDictionary<string, BuildFiles>.Empty;

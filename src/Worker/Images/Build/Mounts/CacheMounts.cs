@@ -11,6 +11,8 @@ namespace Orchestrator.Worker.Images.Build.Mounts;
 /// </summary>
 internal sealed class CacheMounts(string root, TimeProvider time)
 {
+    private const string PreviewsPrefix = "previews-";
+
     private readonly Lock gate = new();
     private readonly Dictionary<string, int> users = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SemaphoreSlim> locks = new(StringComparer.Ordinal);
@@ -21,9 +23,9 @@ internal sealed class CacheMounts(string root, TimeProvider time)
 
     /// <summary>Gives a step its cache until the result is disposed. Waits if another step has locked it.</summary>
     /// <param name="below">The key of the files that the cache begins with; empty: none.</param>
-    internal async Task<Lease> TakeAsync(RunMount mount, string below, CancellationToken stop)
+    internal async Task<Lease> TakeAsync(RunMount mount, string below, bool isForPreviews, CancellationToken stop)
     {
-        var key = BuildCache.Key(
+        var key = (isForPreviews ? PreviewsPrefix : "") + BuildCache.Key(
             below, mount.Id.Length > 0
                 ? mount.Id
                 : mount.Target, mount.Source, string.Create(CultureInfo.InvariantCulture, $"{mount.Uid}:{mount.Gid}:{mount.Mode}"));
@@ -45,14 +47,19 @@ internal sealed class CacheMounts(string root, TimeProvider time)
     }
 
     /// <summary>Deletes the caches that no step uses and that were last used until then. Returns their size.</summary>
-    internal long Clear(DateTimeOffset until)
+    internal long Clear(DateTimeOffset until) => Clear(folder => UsedAt(folder) <= until);
+
+    /// <summary>Deletes the caches of previews that no step uses. Returns their size.</summary>
+    internal long ClearPreviews() => Clear(folder => Path.GetFileName(folder).StartsWith(PreviewsPrefix, StringComparison.Ordinal));
+
+    private long Clear(Func<string, bool> goes)
     {
         var freed = 0L;
         lock (gate)
         {
             foreach (var folder in Directory.Exists(root) ? Directory.GetDirectories(root) : [])
             {
-                if (users.ContainsKey(Path.GetFileName(folder)) || UsedAt(folder) > until)
+                if (users.ContainsKey(Path.GetFileName(folder)) || !goes(folder))
                     continue;
                 freed += TreeSize.Measure(folder, default);
                 FileTree.Delete(folder);

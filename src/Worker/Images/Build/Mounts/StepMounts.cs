@@ -90,7 +90,7 @@ internal sealed class StepMounts : IDisposable
                 // Two overlays cannot write to the same folder, so a cache that begins with files is used by one step at a time.
                 var cache = await session.Storage.CacheMounts.TakeAsync(
                     files is null ? mount : mount with { Sharing = CacheSharing.Locked }, session.Request.Scoped(files?.Key ?? ""),
-                    stop);
+                    session.Request.IsForPreviews, stop);
                 held.Add(cache);
                 mounts.Add(
                     new(target, files is null ? cache.Path : Shown(mount, files, scratch, cache.Path)) { ReadOnly = mount.ReadOnly });
