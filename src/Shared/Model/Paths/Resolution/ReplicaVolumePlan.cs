@@ -20,7 +20,8 @@ internal static class ReplicaVolumePlan
         else if (shared.Count > 0)
         {
             context.Lines.Add($"The replicas of {service.Name} run on one node, because they share the volume {Names(shared)}"
-                + (shared.Exists(mount => PathMounts.ImageOf(mount) is not null) ? "; a path that they only read needs \":ro\"" : ""));
+                + (shared.Exists(mount => PathMounts.ImageOf(mount) is not null) ? "; a path that they only read needs \":ro\"" : "")
+                + ". To spread them, keep these files in object storage or on NFS");
         }
 
         var separate = VolumeMounts.All(service.TaskTemplate).Except(shared)
