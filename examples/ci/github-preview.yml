@@ -57,6 +57,7 @@ jobs:
           DOMAIN: pr-${{ github.event.pull_request.number }}.shop.example
         run: |
           : "${ORCH_TOKEN:?the secret is not set}"
+          # If a service has "env_file: .env", first store its values: orch stack env set --env-file preview.env "$STACK"
           # A preview's data is disposable, so a commit may drop a service or a volume without a question.
           orch stack deploy --expire 7d --prune --force "$STACK" | tee "$RUNNER_TEMP/deploy.log"
           echo "url=$(tail -n 1 "$RUNNER_TEMP/deploy.log" | grep -E '^https?://')" >>"$GITHUB_OUTPUT"
