@@ -62,7 +62,9 @@ public sealed class StackInputTests : IDisposable
     public async Task A_missing_env_file_for_which_nothing_stands_in_is_an_error(string file, string stored)
     {
         Write("compose.yml", $"services: {{web: {{image: x, env_file: {file}}}}}");
-        Assert.Contains("there is no file", (await RunAsync(stored, "")).Ran.Error, StringComparison.Ordinal);
+        var error = (await RunAsync(stored, "")).Ran.Error;
+        Assert.Contains("there is no file", error, StringComparison.Ordinal);
+        Assert.Equal(file == ".env", error.Contains("orch stack env set --env-file", StringComparison.Ordinal));
     }
 
     [Fact]
