@@ -31,10 +31,12 @@ internal static class ProblemEffects
     }
 
     /// <summary>Lists with each cause those of these problems that it has caused. An effect whose cause is missing stands alone.</summary>
-    internal static List<ClusterProblem> Describe(IReadOnlyList<ClusterProblem> problems)
+    /// <param name="listsPreviews">False for the lines that alerts carry.</param>
+    internal static List<ClusterProblem> Describe(IReadOnlyList<ClusterProblem> problems, bool listsPreviews = true)
     {
         var keys = problems.Select(problem => problem.Key).ToHashSet(StringComparer.Ordinal);
-        var byCause = problems.ToLookup(problem => problem.CausedBy, StringComparer.Ordinal);
+        var byCause = problems.Where(problem => listsPreviews || !problem.IsOfPreview)
+            .ToLookup(problem => problem.CausedBy, StringComparer.Ordinal);
         return
         [
             .. problems.Select(problem => problem with
@@ -50,7 +52,8 @@ internal static class ProblemEffects
     {
         if (effects.Append(cause).Any(problem => problem.Type == ProblemTypes.NodeFailedOver))
             effects.RemoveAll(effect => effect.Argument("epoch") is not null);
-        var lines = effects.OrderBy(effect => effect.Type == ProblemTypes.NodeFailedOver ? -1 : (int)effect.Severity)
+        var lines = effects.OrderBy(effect => effect.IsOfPreview ? 1 : 0)
+            .ThenBy(effect => effect.Type == ProblemTypes.NodeFailedOver ? -1 : (int)effect.Severity)
             .Select(effect => effect.EffectLine).Distinct().ToList();
         if (lines.Count > MaxListed)
             return [.. lines[..MaxListed], FormattableString.Invariant($"and {lines.Count - MaxListed} more")];

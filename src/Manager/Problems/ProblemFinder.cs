@@ -128,7 +128,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
         var linked = ProblemEffects.Link(state, InOrder(open), now);
         var early = delays.FindEarly(linked, now);
         unknown.UnionWith(early);
-        var shown = ProblemEffects.Describe(InOrder(linked.Where(problem => !early.Contains(problem.Key))));
+        var shown = ProblemEffects.Describe(InOrder(linked.Where(problem => !early.Contains(problem.Key))), listsPreviews: false);
         var past = known.Values.Where(problem => problem.IsPast || problem.Type.IsAcceptable)
             .Concat(open.Where(problem => problem.Type == ProblemTypes.NodeFailedOver));
         return new(state, now, shown, [.. past], unknown) { MayHideOld = delays.MayHideOld };

@@ -146,6 +146,29 @@ public sealed class ExpiryTests
     }
 
     [Fact]
+    public async Task The_alert_for_a_lost_node_has_no_effect_on_a_preview_and_the_list_has_those_last()
+    {
+        var scene = new ProblemScene(nodes: 3);
+        foreach (var (stack, lifetime) in new (string, TimeSpan?)[] { ("pr", Hour), ("shop", null) })
+        {
+            var web = Service(stack);
+            web = web with { TaskTemplate = web.TaskTemplate with { Placement = new() { Constraints = ["node.hostname==host-3"] } } };
+            var spec = new StackSpec { ExpireAfter = lifetime, Services = [web] };
+            scene.Do(new DeployStack(stack, spec, [], [new(web.Name)]) { At = scene.Scene.Now });
+        }
+
+        scene.Obey();
+        scene.Lose(new("node-3"));
+        scene.Obey(300);
+
+        var alerts = string.Join('\n', scene.Sent.SelectMany(sent => sent.Firing));
+        Assert.Contains("shop_web", alerts, StringComparison.Ordinal);
+        Assert.DoesNotContain("pr_web", alerts, StringComparison.Ordinal);
+        var listed = ModelJson.Read<ProblemOverview>((await scene.SendAsync("GET", "/orch/problems")).Bytes).Problems;
+        Assert.Contains("pr_web", Assert.Single(listed).Effects![^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_removal_has_events_that_name_the_volumes_that_stay()
     {
         var happened = new ExpiryEvent("expire", "pr", ["pr_uploads"]);
