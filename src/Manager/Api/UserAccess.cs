@@ -32,6 +32,7 @@ public static class UserAccess
             OwnsService = id => Scope().OwnsService(new(id)),
             RefuseImageUse = image => ImagePolicy.RefuseUse(Scope(), image, listImageNames?.Invoke(image)),
             RefuseImageName = image => ImagePolicy.RefuseName(Scope(), image),
+            ExplainStack = stack => LifetimeRights.RefuseSuspended(current(), user.Spec, stack),
         };
 
         DeployerScope Scope() => current() is var state && cached is { } known && ReferenceEquals(known.State, state)

@@ -7,8 +7,6 @@ namespace Orchestrator.Manager.State;
 /// <param name="ExpiresAt">The time of the last deploy, plus the lifetime.</param>
 internal sealed record StackLifetime(string Stack, TimeSpan ExpireAfter, DateTimeOffset ExpiresAt)
 {
-    internal static readonly TimeSpan MinExpireAfter = TimeSpan.FromSeconds(1), MaxExpireAfter = TimeSpan.FromDays(365);
-
     /// <summary>The log index of the last deploy, or of the start of the removal. The leader's commands name it.</summary>
     public ulong Revision { get; init; }
 
@@ -23,7 +21,7 @@ internal sealed record StackLifetime(string Stack, TimeSpan ExpireAfter, DateTim
 
     /// <summary>
     /// The cluster has gone on from a state that may be old. The name may have been an ordinary stack's since, so the preview does not
-    /// expire until a deploy states its lifetime again.
+    /// expire until an admin's deploy states its lifetime again.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsSuspended { get; init; }
 

@@ -22,6 +22,9 @@ public sealed class ApiUser(ClusterUser user)
     /// <summary>The reason why a deployer may not give an image this name; null if it may.</summary>
     public required Func<string, string?> RefuseImageName { get; init; }
 
+    /// <summary>Returns the refusal for a stack that has ceased to be the deployer's; null for any other.</summary>
+    public Func<string, string?>? ExplainStack { get; init; }
+
     /// <summary>Whether the response hides confidential values (<see cref="Model.Problems.Confidential"/>).</summary>
     public bool IsRedacted { get; private set; } = true;
 
@@ -41,7 +44,7 @@ public sealed class ApiUser(ClusterUser user)
         if (!Spec.HasStack(name))
         {
             var reason = Spec.ExplainPattern(name) is [_, ..] text ? text : $", only {string.Join(", ", Spec.Stacks)}";
-            throw new ApiException(403, $"user {Spec.Name} may not use stack {name}{reason}");
+            throw new ApiException(403, ExplainStack?.Invoke(name) ?? $"user {Spec.Name} may not use stack {name}{reason}");
         }
     }
 

@@ -30,7 +30,7 @@ public sealed partial class LimitTableTests
         ["FileImageWriter.MaxNameBytes", "FileImageWriter.MaxLinkBytes"],
         ["StackDeployApi.MaxStackBytes"],
         ["StackEnv.MaxVariables", "StackEnv.MaxCharacters"],
-        ["StackLifetime.MaxExpireAfter"],
+        ["PreviewRules.MaxExpireAfter"],
         ["ServiceEntry.TaskTimeout"],
         ["OneOffPermit.MaxCount", "OneOffRunner.Grace"],
         ["PayloadValidation.MaxSecretBytes"],

@@ -19,10 +19,8 @@ internal static class PreviewDeploy
     /// <exception cref="CommandException">The duration or the stack's name is not one for a preview.</exception>
     internal static TimeSpan? ReadLifetime(Invocation call, Option<string?> flag, string? stack)
     {
-        if (FlagValues.Parse(call, flag, GoDurations.Parse) is not { } lifetime)
+        if (FlagValues.Parse(call, flag, ParseLifetime) is not { } lifetime)
             return null;
-        if (lifetime <= TimeSpan.Zero)
-            throw new CommandException("--expire needs a duration above zero, such as 12h or 7d");
         if (string.IsNullOrEmpty(stack))
             throw new CommandException("--expire needs the preview's own name, as in: orch stack deploy --expire 7d pr-17");
         return new PreviewNames(stack).FindMistake() is { } mistake ? throw new CommandException(mistake) : lifetime;
@@ -47,7 +45,7 @@ internal static class PreviewDeploy
             return null;
         return variables.Stored is { ExpireAfter: not null, ExpiresAt: null }
             ? throw new CommandException($"preview {stack.Name} has stopped expiring, because the cluster was restored and its data may be "
-                + "another stack's. If the data may expire, deploy with --expire")
+                + "another stack's. If the data may expire, an admin deploys it with --expire")
             : variables.Stored.ExpireAfter;
     }
 
@@ -65,5 +63,13 @@ internal static class PreviewDeploy
             await call.Shell.Out.WriteLineAsync($"{url}");
         else if (file.ExpireAfter is not null)
             await call.WarnAsync([$"Preview {stack} has no route, and so no URL. To reach it, run: orch forward {stack}_SERVICE:PORT"]);
+    }
+
+    private static Parsed<TimeSpan> ParseLifetime(string text)
+    {
+        var (min, max, parsed) = (PreviewRules.MinExpireAfter, PreviewRules.MaxExpireAfter, GoDurations.Parse(text));
+        return parsed.Error is null && parsed.Value >= min && parsed.Value <= max
+            ? parsed
+            : Parsed<TimeSpan>.Not($"'{text}' is not a duration from {min.Seconds}s to {max.Days}d, such as 12h or 7d");
     }
 }

@@ -105,5 +105,7 @@ internal static class StackCommands
 
     /// <summary>As in Docker, this is not a failure: scripts remove a stack without asking whether it exists.</summary>
     internal static async Task ReportMissingAsync(Invocation call, string name, CancellationToken stop) =>
-        await call.Shell.WriteErrorAsync(await call.WithHintAsync($"Nothing found in stack: {ControlCharacters.Escape(name)}", stop));
+        await call.Shell.WriteErrorAsync(await call.WithHintAsync(DescribeMissing(name), stop));
+
+    internal static string DescribeMissing(string name) => $"Nothing found in stack: {ControlCharacters.Escape(name)}";
 }

@@ -83,7 +83,7 @@ internal static class StackRemoveCommand
         catch (EngineException e) when (e.Status == 404)
         {
             if (data.IsEmpty)
-                await StackCommands.ReportMissingAsync(call, name, stop);
+                await ReportNoDataAsync(call, name);
         }
 
         await data.DeleteAsync(stop);
@@ -104,7 +104,7 @@ internal static class StackRemoveCommand
         }
         catch (EngineException e) when (e.Status == 404)
         {
-            await StackCommands.ReportMissingAsync(call, name, stop); // it has expired, or its first deploy has failed
+            await ReportNoDataAsync(call, name); // it has expired, or its first deploy has failed
             return;
         }
 
@@ -118,6 +118,10 @@ internal static class StackRemoveCommand
         else
             throw new CommandException($"preview {name} is not completely removed: {removal.Error}. The cluster keeps trying");
     }
+
+    /// <summary>It suggests no similar name: that of an expired preview is similar to those of other people's previews.</summary>
+    private static async Task ReportNoDataAsync(Invocation call, string name) =>
+        await call.Shell.WriteErrorAsync(StackCommands.DescribeMissing(name));
 
     /// <summary>A pattern gives no ordinary stack, so a name without a preview has nothing that this user could remove.</summary>
     private static async Task<bool> HasOnlyAsPreviewAsync(Invocation call, string name, CancellationToken stop)

@@ -27,6 +27,8 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, 
         deploy = deploy with { Spec = deploy.Spec with { DataFrom = null } };
         var trial = new PlannedRequest(access, request, deploy);
         var plan = new DataSourcePlan(trial.Before, (trial.DryRun ?? await trial.PreviewAsync()).State, deploy.Name, source);
+        if (!plan.HasSourceStack)
+            throw new ApiException(409, $"--data-from {source}: there is no such stack. Nothing was changed");
         var targets = plan.ListTargets();
         var fills = await ListFillsAsync(trial.Before, plan, targets.FindAll(target => target.IsNew), source);
         if (fills.Count == 0 && !targets.Exists(target => target is { IsNew: false, HasFileBackups: true }))

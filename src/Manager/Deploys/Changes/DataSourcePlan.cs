@@ -33,6 +33,9 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
     private List<OwnedVolume> Sources =>
         field ??= [.. before.Volumes.Values.Where(volume => !volume.IsPlacement && IsOfStack(before, volume.Name, volume.Options, source))];
 
+    /// <summary>The volumes of a removed stack are still sources.</summary>
+    internal bool HasSourceStack => Sources.Count > 0 || before.ServiceIndex.InStack(source).Any();
+
     internal List<DataTarget> ListTargets() =>
     [
         .. mounts.Where(use => !PathMounts.IsPlacement(use.Volume.Mount) && SlotVolumes.MayOwn(use.Service, use.Volume.Mount))

@@ -16,6 +16,8 @@ internal static class DeployRequestSteps
     internal static StackReply? Begin(Draft draft, DeployStack command)
     {
         LifetimeSteps.Renew(draft, command.Name, command.Spec.ExpireAfter);
+        if (draft.Refused is not null)
+            return null;
         if (command.IsDryRun || !draft.Has(ClusterCapabilities.Deploys))
             return StackSteps.Deploy(draft, command);
         var before = draft.Finish();

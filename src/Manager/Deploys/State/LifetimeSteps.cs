@@ -20,8 +20,7 @@ internal static class LifetimeSteps
         var stored = draft.State.Lifetimes.GetValueOrDefault(stack);
         if (!draft.Has(ClusterCapabilities.Previews) || (wanted ?? stored?.ExpireAfter) is not { } duration)
             return;
-        var refusal = stored is null ? RefuseName(draft.State, stack) : RefuseServices(draft.State, stored, isStated: wanted is not null);
-        if (refusal is not null)
+        if (RefuseDeploy(draft.State, stack, wanted) is { } refusal)
         {
             draft.Refuse(RefusalKind.Conflict, refusal);
             return;
@@ -32,6 +31,14 @@ internal static class LifetimeSteps
             ExpireAfter = duration, ExpiresAt = draft.At + duration, Revision = draft.Version.Index,
             IsSuspended = wanted is null && stored!.IsSuspended,
         });
+    }
+
+    /// <summary>The reason why the name cannot have this lifetime now, whatever else the deploy asks for; null if it can.</summary>
+    internal static string? RefuseDeploy(ClusterState state, string stack, TimeSpan? wanted)
+    {
+        if (state.Lifetimes.GetValueOrDefault(stack) is { } stored)
+            return RefuseServices(state, stored, isStated: wanted is not null);
+        return wanted is null ? null : RefuseName(state, stack);
     }
 
     /// <summary>The deploy has found nothing to change, and the preview may have been removed since.</summary>

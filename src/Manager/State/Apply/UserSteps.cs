@@ -43,7 +43,10 @@ internal static class UserSteps
 
         if (RightsFence.IsInForce(command.Rules) && !command.IsDryRun)
             return;
-        foreach (var problem in UserPolicy.Check(user, command, before, draft.State, draft.Changes()))
+        var problems = LifetimeRights.Refuse(before, user, command) is { } denial
+            ? [new("", denial)]
+            : UserPolicy.Check(user, command, before, draft.State, draft.Changes());
+        foreach (var problem in problems)
             draft.Refuse(RefusalKind.Denied, problem.Message, problem.Where);
     }
 

@@ -8,6 +8,7 @@ using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Previews;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Model.Volumes.Csi;
@@ -21,7 +22,10 @@ namespace Orchestrator.Manager.State.Proposals;
 /// </summary>
 internal static class Preflight
 {
-    internal static Refusal? Check(ClusterState state, Command command)
+    internal static Refusal? Check(ClusterState state, Command command) =>
+        PreviewAdmission.CheckLifetime(state, command) ?? CheckSpecs(state, command);
+
+    private static Refusal? CheckSpecs(ClusterState state, Command command)
     {
         var problems = command switch
         {
@@ -220,8 +224,8 @@ internal static class Preflight
             problems.AddRange(ClusterCapabilities.Deploys.Check(state.NodeIndex.Outdated.Values, "OnFailure"));
         if (deploy.Spec.IsProtected is not null)
             problems.AddRange(ClusterCapabilities.ChangePlans.Check(state.NodeIndex.Outdated.Values, "IsProtected"));
-        if (deploy.Spec.ExpireAfter < StackLifetime.MinExpireAfter || deploy.Spec.ExpireAfter > StackLifetime.MaxExpireAfter)
-            problems.Add(new("", $"a preview's lifetime must be from 1 second to {StackLifetime.MaxExpireAfter.Days} days"));
+        if (deploy.Spec.ExpireAfter < PreviewRules.MinExpireAfter || deploy.Spec.ExpireAfter > PreviewRules.MaxExpireAfter)
+            problems.Add(new("", $"a preview's lifetime must be from 1 second to {PreviewRules.MaxExpireAfter.Days} days"));
         if (deploy.Spec.ExpireAfter is not null)
             problems.AddRange(ClusterCapabilities.Previews.Check(state.NodeIndex.Outdated.Values));
         foreach (var network in deploy.Spec.Networks)

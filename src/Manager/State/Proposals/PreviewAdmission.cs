@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Previews;
 
@@ -28,6 +29,19 @@ internal static class PreviewAdmission
         if (command is RestoreStack restore && after.Deploys.GetValueOrDefault(restore.Name)?.Pending is { } waiting)
             changed.AddRange(waiting.Spec.Services.SelectMany(spec => Check(after, restore.Name, spec), At));
         return [.. changed.Distinct()];
+    }
+
+    /// <summary>A deploy that the stack's lifetime refuses has no other problem: its specs were made for another kind of stack.</summary>
+    internal static Refusal? CheckLifetime(ClusterState state, Command command)
+    {
+        if (command is not DeployStack deploy)
+            return null;
+        var user = deploy.UserId is { } id ? state.Users.GetValueOrDefault(id)?.User.Spec : null;
+        if (user is not null && LifetimeRights.Refuse(state, user, deploy) is { } denial)
+            return new(RefusalKind.Denied, [new("", denial)]);
+        return LifetimeSteps.RefuseDeploy(state, deploy.Name, deploy.Spec.ExpireAfter) is { } conflict
+            ? new(RefusalKind.Conflict, [new("", conflict)])
+            : null;
     }
 
     /// <summary>For a refused command: the likely cause, if a client that knows no previews has sent production's specs.</summary>

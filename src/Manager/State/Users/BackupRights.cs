@@ -50,7 +50,8 @@ internal static class BackupRights
     internal static string? RefuseChange(ClusterState state, UserSpec user, string volume) =>
         new DeployerScope(state, user).HasVolume(volume)
             ? null
-            : $"volume {volume} is not part of a stack of user {user.Name}. The name of a new volume begins with {user.Stacks[0]}_";
+            : $"volume {volume} is not part of a stack of user {user.Name}. "
+                + $"The name of a new volume begins with {user.ChooseExampleStack()}_";
 
     /// <summary>The node of the source is no choice: only it can read a repository that is a folder.</summary>
     private static bool IsOwnNode(ClusterState state, RestoreVolume restore) =>

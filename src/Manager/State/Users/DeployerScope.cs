@@ -69,7 +69,7 @@ internal sealed class DeployerScope(ClusterState state, UserSpec deployer)
         var (stack, named) = (labels.GetValueOrDefault(StackSpec.NamespaceLabel), StackOf(name));
         if (stack is null || !user.HasStack(stack))
         {
-            var wanted = named is not null && user.HasStack(named) ? named : user.Stacks.FirstOrDefault("STACK");
+            var wanted = named is not null && user.HasStack(named) ? named : user.ChooseExampleStack();
             yield return new("Labels", $"{noun} {name} must be part of a stack of user {user.Name}: "
                 + $"deploy it with the stack, or give it the label {StackSpec.NamespaceLabel}={wanted}");
         }

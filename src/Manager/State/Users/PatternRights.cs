@@ -17,12 +17,12 @@ internal static class PatternRights
     /// <param name="created">The stack that the judged command makes a preview.</param>
     internal static UserSpec WithPreviews(UserSpec user, ClusterState state, string? created = null) => !user.HasPatterns
         ? user
-        : user with { Covers = stack => StackLifetime.IsPreview(state, stack) || (stack == created && IsUnused(state, user, stack)) };
+        : user with { Covers = stack => IsCovered(state, stack) || (stack == created && IsUnused(state, user, stack)) };
 
     /// <summary>For reads, and for the builds, files, secrets and variables that come before a first deploy.</summary>
     internal static UserSpec WithUnusedNames(UserSpec user, Func<ClusterState> current) => !user.HasPatterns
         ? user
-        : user with { Covers = stack => current() is var state && (StackLifetime.IsPreview(state, stack) || IsUnused(state, user, stack)) };
+        : user with { Covers = stack => current() is var state && (IsCovered(state, stack) || IsUnused(state, user, stack)) };
 
     /// <summary>The stacks that the user has by name, and those with versions that it has through a pattern.</summary>
     internal static IEnumerable<string> ListStacks(ClusterState state, UserSpec user) => !user.HasPatterns
@@ -35,7 +35,7 @@ internal static class PatternRights
         if (!user.HasPatterns)
             return [];
         var bound = WithUnusedNames(user, () => state);
-        var names = state.StackHistories.Keys.Concat(state.Owners.Values.Select(owner => owner.Stack))
+        var names = state.StackHistories.Keys.Concat(state.Lifetimes.Keys).Concat(state.Owners.Values.Select(owner => owner.Stack))
             .Concat(state.Users.Values.SelectMany(stored => stored.User.Spec.Stacks)).Concat(state.Repositories.Keys.Select(FolderOf));
         return [.. names.Where(user.MatchesPattern).Distinct(StringComparer.Ordinal).Where(name => !bound.HasStack(name))];
     }
@@ -48,6 +48,9 @@ internal static class PatternRights
     internal static IEnumerable<Repository> ListRepositories(ClusterState state, string stack) =>
         state.Repositories.Values.Where(repository => FolderOf(repository.Name) == stack);
 
+    /// <summary>A suspended preview may have the data of an ordinary stack.</summary>
+    private static bool IsCovered(ClusterState state, string stack) => state.Lifetimes.GetValueOrDefault(stack) is { IsSuspended: false };
+
     private static string FolderOf(string repository) => repository.Split('/')[0];
 
     /// <summary>Passes over several tables, but only for a matching name that is no preview and has no services.</summary>
@@ -57,6 +60,7 @@ internal static class PatternRights
 
     /// <summary>The records of owners outlast the stack.</summary>
     private static bool HasRun(ClusterState state, string stack) => StackNames.HasServices(state, stack) || state.Deploys.ContainsKey(stack)
+        || StackLifetime.IsPreview(state, stack)
         || state.ServiceIndex.Removing.Values.Any(service => StackSteps.InStack(service.Spec.Labels, stack))
         || state.Networks.Values.Any(network => StackSteps.InStack(network.Labels, stack))
         || state.Owners.Values.Any(owner => owner.Stack == stack);

@@ -36,10 +36,9 @@ internal static class UserPolicy
             or ReplacePayload or RemoveStack)
             return CheckCommand(preparing, command, before, after, changes);
         user = PatternRights.WithPreviews(user, before);
-        if (command is not DeployStack { Name: var stack } deploy || user.HasStack(stack) || !preparing.HasStack(stack))
+        if (command is not DeployStack { Name: var stack, Spec.ExpireAfter: { } lifetime }
+            || user.HasStack(stack) || !preparing.HasStack(stack))
             return CheckCommand(user, command, before, after, changes);
-        if (deploy.Spec.ExpireAfter is not { } lifetime)
-            return [new("", $"user {user.Name} may create stack {stack} only as a preview, which expires: add --expire 7d")];
 
         // The rules about shared names have to see the new stack as the deployer's.
         after = after with { Lifetimes = after.Lifetimes.SetItem(stack, new(stack, lifetime, command.At)) };

@@ -34,8 +34,10 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
         if (source != name && request.Deployer is { } deployer && BackupRights.RefuseChange(state, deployer.Spec, name) is { } foreign)
             throw new ApiException(403, foreign);
         RequireRight(state, request, source);
+        var isOfPreview = StackLifetime.IsOfPreview(state, state.Volumes.GetValueOrDefault(source)?.Options?.Labels);
+        var advice = isOfPreview ? "it is of a preview. An admin can " : "set 'backup' in its x-orch, or ";
         var policy = BackupSources.Find(state, name, source, given) ?? throw (state.Volumes.ContainsKey(source)
-            ? new ApiException(400, $"volume {source} has no backups: set 'backup' in its x-orch, or name a repository with --from")
+            ? new ApiException(400, $"volume {source} has no backups: {advice}name a repository with --from")
             : new ApiException(404, $"the cluster knows no volume {source}: name its repository with --from and --password"));
         var primary = (state.Volumes.GetValueOrDefault(name) ?? state.Volumes.GetValueOrDefault(source))?.Primary;
         var isReady = primary is { } id

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -37,7 +38,10 @@ public sealed class VolumeRemovalAccess(ISwarmNode node, TimeProvider time)
     {
         await access.FreshAsync(request.Stop);
         var (state, user) = (access.State, request.Deployer!.Spec);
-        var previews = state.Lifetimes.Values.Where(one => user.HasStack(one.Stack)).Select(one => new ExpiringVolumes(one)).ToList();
+        ApiUser.Demand(state.Lifetimes.Values.Where(one => new ExpiringVolumes(one).HasName(name))
+            .Select(one => LifetimeRights.RefuseSuspended(state, user, one.Stack)));
+        var previews = state.Lifetimes.Values.Where(one => !one.IsSuspended && user.HasStack(one.Stack))
+            .Select(one => new ExpiringVolumes(one)).ToList();
         var lists = previews.Count > 0 && access.Manager.NodeVolumes is { } nodes
             ? await nodes.ListAsync(state, [.. state.Nodes.Values], request.Stop)
             : [];

@@ -117,11 +117,16 @@ internal static class VolumeBackupSteps
                 : null);
     }
 
+    internal static string ExplainNoBackups(ClusterState state, OwnedVolume volume) =>
+        StackLifetime.IsOfPreview(state, volume.Options?.Labels)
+            ? $"volume {volume.Name} is of a preview, and a preview has no backups"
+            : $"volume {volume.Name} has no backup setting: add x-orch.backup to it in compose.orch.yml";
+
     /// <summary>Refuses the command unless the primary can open the volume's repository.</summary>
     private static bool IsReady(Draft draft, OwnedVolume volume, string done)
     {
         if (volume.Policy.Backup is not { } policy)
-            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has no backup setting: add x-orch.backup to it in compose.orch.yml");
+            draft.Refuse(RefusalKind.Conflict, ExplainNoBackups(draft.State, volume));
         else if ((VolumeReasons.FindMissingSecret(draft.State, policy) ?? CheckPrimary(draft, volume)) is { } problem)
             draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} cannot be {done}: {problem}");
         return draft.Refused is null;

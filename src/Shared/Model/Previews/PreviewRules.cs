@@ -14,6 +14,8 @@ namespace Orchestrator.Shared.Model.Previews;
 /// </summary>
 public sealed class PreviewRules(PreviewNames names)
 {
+    public static readonly TimeSpan MinExpireAfter = TimeSpan.FromSeconds(1), MaxExpireAfter = TimeSpan.FromDays(365);
+
     private const string Container = "TaskTemplate.ContainerSpec";
     private const string Routes = "Orch.Routes";
 

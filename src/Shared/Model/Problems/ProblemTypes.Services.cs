@@ -170,7 +170,8 @@ public static partial class ProblemTypes
     public static ProblemType PreviewSuspended { get; } = Add(new(
         Warning, "preview {name} does not expire", "the cluster has gone on from an earlier state, so its data may be another stack's")
     {
-        Advice = "deploy it again with --expire, or remove it with --volumes",
+        Advice = "an admin resumes it with \"orch stack deploy --expire 7d {name}\", "
+            + "or deletes it with \"orch stack rm --volumes {name}\"",
     });
 
     public static ProblemType UpdateRolledBack { get; } = Add(new(

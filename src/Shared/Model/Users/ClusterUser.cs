@@ -61,6 +61,9 @@ public sealed record UserSpec
 
     public bool MatchesPattern(string stack) => Stacks.Any(entry => StackPattern.Matches(entry, stack));
 
+    /// <summary>A stack for an example in a message. A pattern is no name, so a placeholder stands for it.</summary>
+    public string ChooseExampleStack() => Stacks.FirstOrDefault(entry => !StackPattern.IsPattern(entry), "STACK");
+
     /// <summary>The end of a refusal for a stack whose name begins like a pattern; empty for any other.</summary>
     public string ExplainPattern(string stack)
     {

@@ -91,8 +91,9 @@ public sealed class DataSourceTests
     [InlineData("prod", "data", "--grant-add data-from:prod", 403)]
     [InlineData("shop", "cache", "stack shop has no backup for any volume of stack pr-17", 409)]
     [InlineData("shop", "eu_data", "pr-17_eu_data: stack shop has no such volume", 409)]
-    [InlineData("shop2", "data", "stack shop2 has no backup", 409)]
+    [InlineData("shop2", "data", "--data-from shop2: there is no such stack", 409)]
     [InlineData("shop3", "data", "the backups of shop3_data are dumps", 409)]
+    [InlineData("nope", "data", "--grant-add data-from:nope", 403)]
     [InlineData("pr-17", "data", "names another stack", 400)]
     public async Task A_deploy_without_the_grant_or_without_any_backup_changes_nothing(
         string source, string key, string refusal, int status)

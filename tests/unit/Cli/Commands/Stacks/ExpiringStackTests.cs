@@ -50,4 +50,15 @@ public sealed class ExpiringStackTests
         Assert.Contains(text, ran.Error, StringComparison.Ordinal);
         Assert.Equal(code, ran.Code);
     }
+
+    [Fact]
+    public async Task A_removal_with_data_suggests_no_other_stack()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /services", $"[{ListedService.Json}]").On("GET /orch/stacks", $$"""[{{{Preview}}}]""")
+            .On("GET /orch/whoami", """{"Name":"ci","Role":"deployer","Stacks":["hel*"]}""");
+
+        Assert.Contains("Did you mean hello?", (await engine.RunAsync("stack", "rm", "helo")).Error, StringComparison.Ordinal);
+        Assert.Equal("Nothing found in stack: helo\n", (await engine.RunAsync("stack", "rm", "--volumes", "--force", "helo")).Error);
+    }
 }

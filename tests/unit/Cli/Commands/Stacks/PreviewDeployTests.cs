@@ -98,8 +98,9 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     [Theory]
     [InlineData("needs the preview's own name", "--expire", "7d")]
     [InlineData("cannot name a preview", "--expire", "7d", "PR_17")]
-    [InlineData("above zero", "--expire", "0", "pr-17")]
-    [InlineData("has no unit", "--expire", "7", "pr-17")]
+    [InlineData("--expire: '0' is not a duration from 1s", "--expire", "0", "pr-17")]
+    [InlineData("--expire: '400d' is not a duration from 1s to 365d", "--expire", "400d", "pr-17")]
+    [InlineData("such as 12h or 7d", "--expire", "7", "pr-17")]
     public Task Wrong_arguments_are_refused(string reason, params string[] arguments) => AssertRefusedAsync(reason, arguments);
 
     private static async Task ReplyAsync<T>(HttpContext http, T value) => await http.Response.Body.WriteAsync(ModelJson.Write(value));
