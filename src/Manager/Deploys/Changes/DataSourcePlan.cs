@@ -75,7 +75,7 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
 
     /// <summary>
     /// The newest snapshot of the source's present data. Of volumes that are backed up together, it is the newest that all of them have:
-    /// a backup may be under way, or may have failed for one of them. Null if there is none.
+    /// a backup may be under way, or may have failed for one of them. Null without such a backup.
     /// </summary>
     /// <param name="usable">The <see cref="ListUsable"/> snapshots of each source volume.</param>
     internal BackupSnapshot? ChooseSnapshot(OwnedVolume volume, IReadOnlyDictionary<string, List<BackupSnapshot>> usable)

@@ -54,16 +54,21 @@ internal static class PatternRights
     private static string FolderOf(string repository) => repository.Split('/')[0];
 
     /// <summary>Passes over several tables, but only for a matching name that is no preview and has no services.</summary>
-    private static bool IsUnused(ClusterState state, UserSpec user, string stack) => !HasRun(state, stack) && !HasVolumes(state, stack)
-        && !state.Users.Values.Any(stored => stored.User.Spec.Stacks.Contains(stack, StringComparer.Ordinal))
-        && !HasOthersSettings(state, stack) && !HasOlderImages(state, user, stack);
+    private static bool IsUnused(ClusterState state, UserSpec user, string stack)
+    {
+        if (HasObjects(state, stack) || HasRecords(state, stack) || HasVolumes(state, stack))
+            return false;
+        var isNamedByUser = state.Users.Values.Any(stored => stored.User.Spec.Stacks.Contains(stack, StringComparer.Ordinal));
+        return !isNamedByUser && !HasOthersSettings(state, stack) && !HasOlderImages(state, user, stack);
+    }
+
+    private static bool HasObjects(ClusterState state, string stack) => StackNames.HasServices(state, stack)
+        || state.ServiceIndex.Removing.Values.Any(service => StackSteps.InStack(service.Spec.Labels, stack))
+        || state.Networks.Values.Any(network => StackSteps.InStack(network.Labels, stack));
 
     /// <summary>The records of owners outlast the stack.</summary>
-    private static bool HasRun(ClusterState state, string stack) => StackNames.HasServices(state, stack) || state.Deploys.ContainsKey(stack)
-        || StackLifetime.IsPreview(state, stack)
-        || state.ServiceIndex.Removing.Values.Any(service => StackSteps.InStack(service.Spec.Labels, stack))
-        || state.Networks.Values.Any(network => StackSteps.InStack(network.Labels, stack))
-        || state.Owners.Values.Any(owner => owner.Stack == stack);
+    private static bool HasRecords(ClusterState state, string stack) =>
+        state.Deploys.ContainsKey(stack) || StackLifetime.IsPreview(state, stack) || state.Owners.Values.Any(owner => owner.Stack == stack);
 
     /// <summary>Also those of no stack, such as <c>prometheus_data</c> for <c>pr*</c>.</summary>
     private static bool HasVolumes(ClusterState state, string stack)

@@ -10,7 +10,7 @@ public static class StackPattern
         IsPattern(entry) && stack.StartsWith(entry[..^1], StringComparison.Ordinal)
         && stack.Skip(entry.Length - 1).All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-');
 
-    /// <summary>The matching stack that a name such as <c>pr-17_web</c> is named after; null if there is none.</summary>
+    /// <summary>The stack that begins an object's name, as in <c>pr-17_web</c>; null unless the pattern matches it.</summary>
     public static string? FindStack(string entry, string name)
     {
         var end = IsPattern(entry) && name.Length >= entry.Length ? name.IndexOf('_', entry.Length - 1) : -1;

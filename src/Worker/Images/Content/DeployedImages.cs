@@ -28,7 +28,7 @@ internal sealed class DeployedImages(string folder)
         Append(PathOf(imageId, Built), tags.Except(BuiltTags(imageId), StringComparer.Ordinal));
     }
 
-    /// <summary>The image keeps the build cache of previews. This mark outlasts the image, and is none of <see cref="List"/>.</summary>
+    /// <summary>The image keeps the build cache of previews. The mark outlasts the image, and <see cref="List"/> omits it.</summary>
     internal void MarkForPreviews(string imageId) => Append(PathOf(imageId, ForPreviews), []);
 
     internal void UnmarkForPreviews(string imageId) => File.Delete(PathOf(imageId, ForPreviews));

@@ -47,7 +47,7 @@ public sealed class PackedFiles : IDisposable
     /// <exception cref="ImageException">The image has no list, or one that is not a tree.</exception>
     public FileManifest Manifest => field ??= FileManifestCheck.Demand(ModelJson.Read<FileManifest>(ReadManifestJson()));
 
-    /// <summary>The user who has the top folder on the client's machine.</summary>
+    /// <summary>The uid of the top folder's owner on the client's machine.</summary>
     public uint Owner => Find(new("", FileEntryKind.Directory)).Header.Uid;
 
     internal StoredImage Image { get; }
