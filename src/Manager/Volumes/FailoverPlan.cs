@@ -13,6 +13,9 @@ internal static class FailoverPlan
     /// <summary>A loss is noted only when its revocation is committed: in a later turn, which has a later time.</summary>
     private static readonly TimeSpan RevocationDelay = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A lost leader has been silent for Raft's shortest timeout before the election. No lease depends on this.</summary>
+    private static readonly TimeSpan MinElectionTime = TimeSpan.FromMilliseconds(640);
+
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
     {
         var state = group.State;
@@ -43,14 +46,14 @@ internal static class FailoverPlan
     internal static DateTimeOffset? FencedAt(ClusterState state, OwnedVolume volume) =>
         volume switch
         {
-            { Loss: not null } when HadNoLeaseInTerm(state, volume) => state.LeadsSince + LeasePlan.Wait(volume),
+            { Loss: not null } when IsUnheard(state, volume) => state.LeadsSince + LeasePlan.Wait(volume),
             { Loss: { } loss } => state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume),
             { LeaseRevokedAt: not null } => null,
             _ => volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null : DateTimeOffset.MinValue,
         };
 
     /// <summary>The primary has not reached this leader, so its last lease began before the election.</summary>
-    private static bool HadNoLeaseInTerm(ClusterState state, OwnedVolume volume) =>
+    private static bool IsUnheard(ClusterState state, OwnedVolume volume) =>
         state.Nodes.GetValueOrDefault(volume.Primary)?.Status is { State: NodeState.Down, Message: NodeLoss.Unheard };
 
     private static DateTimeOffset? NotedFrom(ClusterState state, OwnedVolume volume) =>
@@ -60,9 +63,10 @@ internal static class FailoverPlan
     private static DateTimeOffset AwaitedUntil(ClusterState state, OwnedVolume volume)
     {
         var after = FailoverPolicy.After(volume) ?? NodeLoss.Timeout(state);
-        return volume.LeaseRevokedAt is { } revoked
-            ? state.CountedFrom(revoked) + after - FailoverPolicy.DiskTimeout
-            : NodeLoss.DownFor(state, state.Nodes.GetValueOrDefault(volume.Primary), after) ?? default;
+        if (volume.LeaseRevokedAt is { } revoked)
+            return state.CountedFrom(revoked) + after - FailoverPolicy.DiskTimeout;
+        var remaining = IsUnheard(state, volume) ? after - MinElectionTime : after;
+        return NodeLoss.DownFor(state, state.Nodes.GetValueOrDefault(volume.Primary), remaining) ?? default;
     }
 
     private static bool IsLost(ClusterState state, OwnedVolume volume) => volume.PrimaryIfUp(state) is null || volume.HasLostData;

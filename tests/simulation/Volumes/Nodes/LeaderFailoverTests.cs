@@ -6,7 +6,7 @@ public sealed class LeaderFailoverTests
     [Theory]
     [InlineData("10s", 10)]
     [InlineData(null, 30)]
-    public void The_time_until_the_failover_counts_from_the_election(string? after, int seconds)
+    public void The_time_until_the_failover_includes_the_election_and_the_grace_period(string? after, int seconds)
     {
         using var db = LeadingDatabase(1, after);
         var former = db.Primary;
@@ -16,7 +16,7 @@ public sealed class LeaderFailoverTests
 
         db.Lab.Until(_ => db.Primary != former && db.Primary.Writers == 1, TimeSpan.FromMinutes(1), "the standby has taken over");
 
-        Assert.InRange((db.Lab.Now - electedAt).TotalSeconds, seconds, seconds + 1);
+        Assert.InRange((db.Lab.Now - electedAt).TotalSeconds, seconds - 1, seconds + 0.5);
     }
 
     /// <summary>The grace period of a new leader ends 6 s after its election, and the failover is due 4 s later.</summary>
