@@ -46,7 +46,7 @@ internal sealed class RecordCases(AdviceLab lab, SortedSet<string> zone) : IAddr
         var (settings, reconciler) = (lab.State.Swarm!.Spec.Acme, new AddressReconciler(this, new(), new()));
         lab.EachTurn(() =>
         {
-            // The leader begins anew when the settings change.
+            // The leader starts this work again when the settings change.
             if (settings != lab.State.Swarm.Spec.Acme)
                 (settings, reconciler) = (lab.State.Swarm.Spec.Acme, new(this, new(), new()));
             foreach (var command in reconciler.Turn(lab.State, lab.Now, CancellationToken.None).Commands)
