@@ -4,7 +4,7 @@ using System.Xml.Linq;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>The allowed dependencies between projects: the table of ARCHITECTURE.md, "Who may know whom".</summary>
+/// <summary>The allowed dependencies between projects: the table of ARCHITECTURE.md, "Allowed dependencies".</summary>
 public sealed class DependencyTests
 {
     [Theory]

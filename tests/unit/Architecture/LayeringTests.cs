@@ -4,7 +4,7 @@ using Orchestrator.Manager.State.Tables;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>ARCHITECTURE.md, "Who may know whom", held against the compiled assemblies.</summary>
+/// <summary>ARCHITECTURE.md, "Allowed dependencies", checked against the compiled assemblies.</summary>
 public sealed partial class LayeringTests
 {
     private static readonly ImmutableArray<Mention> Manager =
