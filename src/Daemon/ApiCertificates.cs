@@ -43,7 +43,7 @@ internal sealed class ApiCertificates(TlsFiles files, TlsCertificates first, Tim
 
                 Conditions?.Set(ConditionTypes.CertificateStale, "API", problems.Count == 0
                     ? null
-                    : $"the API keeps its former certificates, because the new files cannot be used: {string.Join("; ", problems)}");
+                    : $"the API keeps its previous certificates, because the new files cannot be used: {string.Join("; ", problems)}");
                 return parts;
             }
         }

@@ -48,9 +48,9 @@ internal sealed class SwarmImages(ImageStore store, INodeImages? fetcher, NodeRe
         // The image of an old version may have given way on a full disk.
         var missed = images.Count == 0 ? [] : images.Except(ServiceImages.ListOldVersions(state), StringComparer.Ordinal).ToList();
         var warning = missed is [var first, ..]
-            ? $"the snapshot lacks {missed.Count} of the cluster's images, such as {first}: "
+            ? $"the snapshot is missing {missed.Count} of the cluster's images, such as {first}: "
                 + reasons.GetValueOrDefault(first, "it was removed")
-            : blobs is [var reason, ..] ? $"the snapshot lacks {blobs.Count} blobs of the cluster's registry: {reason}"
+            : blobs is [var reason, ..] ? $"the snapshot is missing {blobs.Count} blobs of the cluster's registry: {reason}"
             : null;
         return (wanted.Count - images.Count, warning);
     }

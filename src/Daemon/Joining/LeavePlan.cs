@@ -19,7 +19,8 @@ internal static class LeavePlan
         var reachable = view!.Members.Count(m => m is { Votes: true, Reachable: true } && m.Node != view.Self);
         const string warning = "You are attempting to leave the swarm on a node that is participating as a manager.";
         return reachable > others / 2
-            ? $"{warning} Demote it first (\"orch node demote {self}\" on a manager), or use the \"--force\" option: the other {others} managers go on without it."
+            ? $"{warning} Demote it first (\"orch node demote {self}\" on a manager), or use the \"--force\" option: "
+                + $"the other {others} managers continue without it."
             : $"{warning} Removing this node leaves {reachable} reachable managers out of {others}, which is not a majority: the swarm could only be recovered with \"--force-new-cluster\". Use the \"--force\" option to leave anyway.";
     }
 }

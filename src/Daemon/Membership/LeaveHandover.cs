@@ -18,7 +18,7 @@ internal static class LeaveHandover
                 throw new ApiException(409,
                     $"This node has the newest data of volume {string.Join(", ", names.Order(StringComparer.Ordinal))}, which could not be "
                     + "moved to a standby: \"orch volume ls\" on a manager shows the copies. Drain the node first. A drain leaves a "
-                    + "volume that no service uses: take that away with \"orch volume move\" or \"orch volume rm\". Or use the "
+                    + "volume that no service uses: move or remove it with \"orch volume move\" or \"orch volume rm\". Or use the "
                     + "\"--force\" option to leave anyway.");
             }
 

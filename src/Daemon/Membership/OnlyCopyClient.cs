@@ -33,10 +33,10 @@ internal sealed class OnlyCopyClient(NodeMembership membership)
     /// <exception cref="ApiException">The node must not leave.</exception>
     internal async Task CheckLeaveAsync(IReadOnlyList<string> inUse, CancellationToken stop)
     {
-        const string Force = "use \"--force\" to let the swarm go on without that data";
+        const string Force = "use \"--force\" to let the swarm continue without that data";
         var dropped = new OnlyCopyList { Volumes = inUse };
         var remedy = "Drain the node and wait until the data has moved. A drain leaves a volume that no service uses: "
-            + $"take that away with \"orch volume move\" or \"orch volume rm\", or {Force}";
+            + $"move or remove it with \"orch volume move\" or \"orch volume rm\", or {Force}";
         try
         {
             dropped = await AskAsync(new(DataAct.Leave), stop) ?? dropped;

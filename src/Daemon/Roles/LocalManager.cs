@@ -72,7 +72,7 @@ internal sealed class LocalManager(
         { locked: true } => "Swarm is encrypted and needs to be unlocked before it can be used. "
             + "Please use \"orch swarm unlock\" (or \"docker swarm unlock\") to unlock it.",
         { damage: { } found } => $"This manager has stopped until its daemon is restarted: {found}. Containers keep running.",
-        { Outage: { } reason } => $"This manager rests, and starts again by itself: {reason}. Containers keep running.",
+        { Outage: { } reason } => $"This manager is paused, and restarts automatically: {reason}. Containers keep running.",
         _ => null,
     };
 

@@ -55,7 +55,7 @@ internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string>
         {
             if (process.Ended.IsCompleted)
                 throw new IOException(
-                    $"it has ended at its start: {File.ReadLines(Launch.LogPath).LastOrDefault()} (see {Launch.LogPath})");
+                    $"it exited at startup: {File.ReadLines(Launch.LogPath).LastOrDefault()} (see {Launch.LogPath})");
             await Task.Delay(PollInterval, time, stop);
         }
 

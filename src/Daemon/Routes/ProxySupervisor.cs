@@ -224,7 +224,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
         }
         catch (IOException failure)
         {
-            upgradeFailure = $"the proxy still runs its former program or libraries, because the new one failed: {failure.Message}";
+            upgradeFailure = $"the proxy still runs its previous program or libraries, because the new one failed: {failure.Message}";
         }
     }
 

@@ -21,10 +21,10 @@ public sealed record BuildCacheOptions
     [
         new("--builder-gc", "builder.gc.enabled", SettingKind.Switch, "Keep the build cache within its limits (default true)",
             (o, v) => o with { BuildCache = o.BuildCache with { IsLimited = v[0] == "true" } }) { IsLive = true },
-        Size(ReservedFlag, "defaultReservedSpace", "Size of the build cache that always stays", (c, v) => c with { Reserved = v }),
+        Size(ReservedFlag, "defaultReservedSpace", "Amount of build cache that is always kept", (c, v) => c with { Reserved = v }),
         Size(KeepFlag, "defaultKeepStorage", $"Older name of {ReservedFlag}", (c, v) => c with { Keep = v }),
-        Size(MaxUsedFlag, "defaultMaxUsedSpace", "Largest size of the build cache", (c, v) => c with { MaxUsed = v }),
-        Size(FreeFlag, "defaultMinFreeSpace", "Free disk space below which the build cache shrinks", (c, v) => c with { Free = v }),
+        Size(MaxUsedFlag, "defaultMaxUsedSpace", "Maximum size of the build cache", (c, v) => c with { MaxUsed = v }),
+        Size(FreeFlag, "defaultMinFreeSpace", "Prune the build cache when free disk space falls below this", (c, v) => c with { Free = v }),
     ];
 
     /// <inheritdoc cref="EngineSettings.BuildCache"/>

@@ -22,12 +22,12 @@ public sealed record CleanupOptions
         new("--cleanup", "cleanup.enabled", SettingKind.Switch, "Remove unused images and build cache when the disk fills (default true)",
             (o, v) => o with { Cleanup = o.Cleanup with { IsEnabled = v[0] == "true" } }) { IsLive = true },
         new(HighFlag, "cleanup.high-mark", SettingKind.Text,
-            $"Used share of the data root's disk at which the clean-up begins (default {CleanupMarks.DefaultHigh}%)",
+            $"Disk usage of the data root at which the clean-up starts (default {CleanupMarks.DefaultHigh}%)",
             (o, v) => o with { Cleanup = o.Cleanup with { High = v[0] } }) { HelpName = "percent", IsLive = true },
         new(LowFlag, "cleanup.low-mark", SettingKind.Text,
-            $"Used share at which the clean-up ends (default {CleanupMarks.DefaultGap}% below the high mark)",
+            $"Disk usage at which the clean-up stops (default {CleanupMarks.DefaultGap}% below the high mark)",
             (o, v) => o with { Cleanup = o.Cleanup with { Low = v[0] } }) { HelpName = "percent", IsLive = true },
-        new(AgeFlag, "cleanup.min-age", SettingKind.Duration, "Time after its last use for which the clean-up keeps anything (default 2m)",
+        new(AgeFlag, "cleanup.min-age", SettingKind.Duration, "Minimum time since last use before the clean-up removes data (default 2m)",
             (o, v) => o with { Cleanup = o.Cleanup with { MinAge = GoDuration.Parse(v[0]) } }) { HelpName = "duration", IsLive = true },
     ];
 

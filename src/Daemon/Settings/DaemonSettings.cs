@@ -17,7 +17,7 @@ public static class DaemonSettings
             HelpName = "path",
         },
         new("--exec-root", "exec-root", SettingKind.Text,
-            $"Root directory of sockets and other state that ends with a reboot (default {DaemonOptions.DefaultExecRoot})",
+            $"Root directory of sockets and other state that does not survive a reboot (default {DaemonOptions.DefaultExecRoot})",
             (o, v) => o with { ExecRoot = v[0] })
         {
             HelpName = "path",
@@ -67,7 +67,7 @@ public static class DaemonSettings
         {
             HelpName = "pool",
         },
-        new("--ip", "ip", SettingKind.Text, "Host IP for the published ports of containers and services that name none (default 0.0.0.0)",
+        new("--ip", "ip", SettingKind.Text, "Default host IP for the published ports of containers and services (default 0.0.0.0)",
             (o, v) => o with { Ip = v[0] })
         {
             HelpName = "ip",
@@ -188,12 +188,12 @@ public static class DaemonSettings
         {
             HelpName = "int",
         },
-        new("--backup-passphrase-file", "backup-passphrase-file", SettingKind.Text, "File with the passphrase that seals the backups",
+        new("--backup-passphrase-file", "backup-passphrase-file", SettingKind.Text, "File with the passphrase that encrypts the backups",
             (o, v) => o with { BackupPassphraseFile = v[0] })
         {
             HelpName = "file",
         },
-        new("--backup-key", "backup-key", SettingKind.Text, "Public key that seals the backups: only its private key opens them",
+        new("--backup-key", "backup-key", SettingKind.Text, "Public key that encrypts the backups: only its private key decrypts them",
             (o, v) => o with { BackupKey = v[0] })
         {
             HelpName = "pem-file",

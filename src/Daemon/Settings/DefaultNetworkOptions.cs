@@ -41,12 +41,12 @@ public sealed record DefaultNetworkOptions
             HelpName = "cidr",
         },
         new("--default-gateway", "default-gateway", SettingKind.Text,
-            "Address in the subnet of bip by which the default network's containers leave it (default: the bridge)",
+            "Default gateway of the default network's containers, in the subnet of bip (default: the bridge)",
             (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Router = v[0] } })
         {
             HelpName = "ip", IsLenient = true,
         },
-        new("--default-gateway-v6", "default-gateway-v6", SettingKind.Text, "The same for IPv6, in the subnet of bip6",
+        new("--default-gateway-v6", "default-gateway-v6", SettingKind.Text, "Default IPv6 gateway, in the subnet of bip6",
             (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Router6 = v[0] } })
         {
             HelpName = "ip", IsLenient = true,
@@ -186,7 +186,7 @@ public sealed record DefaultNetworkOptions
         if (rangeText.Length > 0 && range is null)
             yield return new(cidr, $"'{rangeText}' is not an {family} range with {sizes}, such as {part}");
         if (bridge is not null && range is not null && !IpSubnet.From(bridge.Prefix).Contains(IpSubnet.From(range.Prefix)))
-            yield return new(cidr, $"'{rangeText}' is not a part of {bridge.Prefix}, the subnet of {bip}");
+            yield return new(cidr, $"'{rangeText}' is not within {bridge.Prefix}, the subnet of {bip}");
     }
 
     private static Subnet? Join(Subnet? bridge, Subnet? range) =>

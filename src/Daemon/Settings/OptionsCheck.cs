@@ -68,7 +68,7 @@ internal sealed class OptionsCheck(DaemonOptions options)
         parent.Split('/').Contains("..") || (!parent.StartsWith('/') && parent.Split('/').Contains("."))
             ? $"'{parent}' must be a path from the cgroup root, such as /orch"
         : !parent.StartsWith('/') && parent.EndsWith(".slice", StringComparison.Ordinal)
-            ? $"'{parent}' is a systemd slice, and orch manages cgroups by itself: use a path such as /orch"
+            ? $"'{parent}' is a systemd slice, and orch manages cgroups directly: use a path such as /orch"
         : null;
 
     private void Add(string flag, string? problem)

@@ -44,7 +44,7 @@ internal sealed class SettingsReload(DaemonStartup startup, LoadedSettings inFor
     {
         log.NotReloaded(problems);
         Conditions.Set(
-            ConditionTypes.SettingsNotApplied, "", $"the changed settings are not valid, so the former ones stay in force: {problems}");
+            ConditionTypes.SettingsNotApplied, "", $"the changed settings are not valid, so the previous ones stay in effect: {problems}");
     }
 
     private void Use(LoadedSettings next)
@@ -61,7 +61,7 @@ internal sealed class SettingsReload(DaemonStartup startup, LoadedSettings inFor
             log.NeedsRestart(string.Join(", ", plan.AfterRestart));
         Conditions.Set(ConditionTypes.SettingsNotApplied, "", plan.AfterRestart.IsEmpty
             ? null
-            : $"these settings keep their former values until the daemon is restarted: {string.Join(", ", plan.AfterRestart)}");
+            : $"these settings keep their previous values until the daemon is restarted: {string.Join(", ", plan.AfterRestart)}");
     }
 
     /// <summary>The event <c>daemon reload</c>, with the settings that are in force now, as Docker writes them.</summary>

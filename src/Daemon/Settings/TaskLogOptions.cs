@@ -14,9 +14,9 @@ public sealed record TaskLogOptions
 
     internal static IEnumerable<DaemonSetting> Settings =>
     [
-        new(AgeFlag, "task-logs.max-age", SettingKind.Duration, "Time for which the log of an ended task is kept (default 168h)",
+        new(AgeFlag, "task-logs.max-age", SettingKind.Duration, "How long the log of a stopped task is kept (default 168h)",
             (o, v) => o with { TaskLogs = o.TaskLogs with { MaxAge = GoDuration.Parse(v[0]) } }) { HelpName = "duration", IsLive = true },
-        new(SizeFlag, "task-logs.max-size", SettingKind.Text, "Largest size of the logs of all ended tasks on this node (default 1GiB)",
+        new(SizeFlag, "task-logs.max-size", SettingKind.Text, "Maximum total size of the logs of stopped tasks on this node (default 1GiB)",
             (o, v) => o with { TaskLogs = o.TaskLogs with { MaxSize = v[0] } }) { HelpName = "bytes", IsLive = true },
     ];
 

@@ -18,7 +18,7 @@ internal static class VolumeCopyPlan
             return new(Refusal: $"the node of volume {volume.Name} has left the cluster: see \"orch volume ls\"");
         var isChanging = volume.Move is not null || volume.Reset is not null || volume.Restore is not null;
         return writes && isChanging
-            ? new(Refusal: $"volume {volume.Name} is being moved or replaced: copy the files when that has ended")
+            ? new(Refusal: $"volume {volume.Name} is being moved or replaced: copy the files when that has finished")
             : new(volume.Primary);
     }
 

@@ -49,8 +49,8 @@ internal static class ImageCheckPlan
         Summary = added is [var only]
             ? $"service {only.Name} has a newer image"
             : FormattableString.Invariant($"{added.Count} services have newer images"),
-        Reason = $"the tag has moved for {List(added)}{(unknown.Count == 0 ? "" : $"; that is unknown for {List(unknown)}")}",
-        Advice = "nothing updates by itself: deploy the stack with --pull when it suits you",
+        Reason = $"the tag points to a newer image for {List(added)}{(unknown.Count == 0 ? "" : $"; that is unknown for {List(unknown)}")}",
+        Advice = "images are not updated automatically: deploy the stack with --pull when you are ready",
         Command = "orch stack outdated",
     };
 

@@ -99,7 +99,7 @@ internal sealed class NodeApi(ClusterAccess access)
     {
         var node = ClusterLookup.Node(access.State, request.Argument("id"));
         if (node.Status.State == NodeState.Down && !request.Flag("force"))
-            RequireOtherCopies(node, DataAct.Remove, "force", "Bring the node back, or use \"--force\" to go on without that data");
+            RequireOtherCopies(node, DataAct.Remove, "force", "Bring the node back, or use \"--force\" to continue without that data");
         await access.ProposeAsync(new RemoveNode(node.Id, request.Flag("force")) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }

@@ -16,7 +16,7 @@ internal sealed class DeployFilesPlan(ClusterState state, IReadOnlyList<Service>
     internal DeployFailure? FindFailure() => (
         from volume in Volumes
         where volume.Status.Files is { Error: not null } && IsConfirmed(volume)
-        select new DeployFailure($"volume {volume.Name} keeps its former files: {volume.Status.Files!.Error}")).FirstOrDefault();
+        select new DeployFailure($"volume {volume.Name} keeps its previous files: {volume.Status.Files!.Error}")).FirstOrDefault();
 
     internal bool IsDone() => Volumes.All(volume => IsConfirmed(volume) && volume.Status.Files?.Error is null && !AwaitsSuccessor(volume));
 

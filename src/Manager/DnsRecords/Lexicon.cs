@@ -34,7 +34,7 @@ internal sealed class Lexicon(string? image, IReadOnlyList<string> ownClient, Ti
         if (image is null)
         {
             return [ChildEnvironment.FindProgram("lexicon", SearchPath)
-                ?? throw new DnsException($"{subject} needs lexicon, which the leading manager lacks: {Advice}")];
+                ?? throw new DnsException($"{subject} needs lexicon, which is not installed on the leader: {Advice}")];
         }
 
         var passed = variables.Except(ChildEnvironment.Create().Keys, StringComparer.Ordinal).Select(name => $"--env={name}");

@@ -48,7 +48,7 @@ internal static class UpdateMessage
         {
             0 => null,
             2 => "it has failed (SERVFAIL): its log has the reason",
-            4 => "it takes no updates (NOTIMP)",
+            4 => "it accepts no updates (NOTIMP)",
             5 => "it does not allow this update with this key (REFUSED)",
             9 => "the key's name, secret or algorithm is wrong, the clocks differ, or it does not have the zone (NOTAUTH)",
             var code => FormattableString.Invariant($"its response has the code {code}"),

@@ -35,7 +35,7 @@ internal sealed class NextAttempts(ClusterState state)
             return "a run is retried only with max_attempts";
         return task.Spec.RestartPolicy?.MaxAttempts is { } max and > 0
             ? $"{max} of {max} restart attempts are used up"
-            : "its file asks for no restart. Deploy again, or give it restart: on-failure";
+            : "its Compose file asks for no restart. Deploy again, or give it restart: on-failure";
     }
 
     private static ServiceTask At(ServiceTask task, DateTimeOffset next) =>

@@ -55,9 +55,9 @@ internal static class OutageProblems
 
     private static string DescribeWait(ServiceTask task) => task.Status switch
     {
-        { RunsHooks: true } => "the post_start hook of its new task has not ended",
+        { RunsHooks: true } => "the post_start hook of its new task has not finished",
         { State: TaskState.Starting } => "its new task has started, and has not become healthy or ready",
-        { State: TaskState.Preparing } => "its new task is still being prepared, as by the download of its image",
+        { State: TaskState.Preparing } => "its new task is still being prepared, for example by pulling its image",
         _ => $"its new task is still {task.Status.State.ToWireName()}",
     };
 }

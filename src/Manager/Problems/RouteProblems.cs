@@ -166,7 +166,8 @@ internal static class RouteProblems
     /// <summary>A server at zero replicas has no problem of its own, but it closes the routes of another service.</summary>
     private static string? FindServerProblem(ClusterState state, Service server) =>
         ReplicaCount.For(server) == 0 && AutoscaleOptions.Effective(server.Spec) is null
-            ? $"it admits no request, because its forward authentication asks {server.Spec.Name}, which has 0 replicas: scale that service up"
+            ? $"it rejects all requests, because its forward authentication uses {server.Spec.Name}, which has 0 replicas: "
+                + "scale that service up"
             : RouteTargets.FindProblem(state, server);
 
     private static ClusterProblem Found(

@@ -18,14 +18,14 @@ internal static class AddressOutcomePlan
         {
             var named = string.Join(", ", names.Take(MaxNamed)) + (names.Count() > MaxNamed ? ", …" : "");
             yield return names.Key is { } reason
-                ? new(WhatIfVerdict.Degraded, $"some visitors of {named} would go on trying a lost node, because {reason}")
-                : new(WhatIfVerdict.Survives, $"the lost addresses would leave the DNS records of {named}");
+                ? new(WhatIfVerdict.Degraded, $"some visitors of {named} would keep trying a lost node, because {reason}")
+                : new(WhatIfVerdict.Survives, $"the lost addresses would be removed from the DNS records of {named}");
         }
     }
 
     private static string? FindBlocker(WhatIfRun run, AddressRecords records) => records switch
     {
-        { Owner: not RecordOwner.Cluster } => "the cluster does not keep those DNS records",
+        { Owner: not RecordOwner.Cluster } => "the cluster does not manage those DNS records",
         { Problem: not null } => "the changes of DNS records fail",
         _ => run.Quorum.Holds ? null : "no leader would change DNS",
     };

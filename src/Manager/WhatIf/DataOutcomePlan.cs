@@ -31,7 +31,7 @@ internal static class DataOutcomePlan
 
         if (volume.IsReplaceable && run.Scenario.Lost.Contains(volume.Primary))
         {
-            var next = after.Primary == volume.Primary ? "" : $", and would begin again on {to}";
+            var next = after.Primary == volume.Primary ? "" : $", and would start empty on {to}";
             var note = new WhatIfFinding(WhatIfVerdict.Survives, $"{volume.Title} has no data{next}");
             return new(null, note with { Service = user?.Spec.Name, Volume = volume.Name });
         }
@@ -42,7 +42,8 @@ internal static class DataOutcomePlan
             : WhatIfVerdict.Fails;
         if (volume.IsPlacement)
         {
-            var away = new WhatIfFinding(withoutData, $"{volume.Title} would be away with {from}: it has no standby copy and no backup");
+            var away = new WhatIfFinding(
+                withoutData, $"{volume.Title} would be unavailable without {from}: it has no standby copy and no backup");
             return run.Scenario.Lost.Contains(volume.Primary) ? new(null, away with { Service = user?.Spec.Name }) : null;
         }
 
@@ -52,7 +53,7 @@ internal static class DataOutcomePlan
             var copies = run.Quorum.Holds ? "no standby copy could take over" : "no standby copy takes over without a quorum";
             var saved = backup is { } at ? $"its last backup is {Age(run, at)}" : "it has no backup";
             return run.Scenario.Lost.Contains(volume.Primary)
-                ? Outcome(WhatIfVolumeOutcome.Away, withoutData, backup, $"would be away with {from}: {copies}, and {saved}")
+                ? Outcome(WhatIfVolumeOutcome.Away, withoutData, backup, $"would be unavailable without {from}: {copies}, and {saved}")
                 : null;
         }
 
@@ -61,7 +62,7 @@ internal static class DataOutcomePlan
         if (after.Origin.Kind == VolumeOriginKind.Failover)
         {
             var instant = volume.CopyOn(after.Primary)?.SnapshotTime;
-            return Outcome(WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives, instant, $"would go on from its standby copy on {to}"
+            return Outcome(WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives, instant, $"would fail over to its standby copy on {to}"
                 + $"{(instant is { } copied ? $", which is {Age(run, copied)}" : "")}: later writes would be lost");
         }
 

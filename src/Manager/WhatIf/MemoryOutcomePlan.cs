@@ -31,7 +31,7 @@ internal static class MemoryOutcomePlan
         var where = nodes.Count == 1 ? nodes[0] : string.Create(CultureInfo.InvariantCulture, $"{nodes.Count} nodes, such as {nodes[0]}");
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{tasks[0].ServiceName} would probably lack memory on {where}: its tasks use up to "
+            $"{tasks[0].ServiceName} would probably run out of memory on {where}: its tasks use up to "
             + $"{TaskMemory.Estimate(run.After, tasks[0]) >> 20} MiB each, so tasks there may be killed");
     }
 }

@@ -41,7 +41,7 @@ internal static class ServiceOutcomePlan
         else if (counts.After < majority)
             yield return new(WhatIfVerdict.Fails, $"{name} would lose its quorum, with {counts.After} {members}: {reason}");
         else if (waiting.Count > 0)
-            yield return new(WhatIfVerdict.Degraded, $"{name} would lack {Tasks(waiting.Count)}: {reason}");
+            yield return new(WhatIfVerdict.Degraded, $"{name} would be missing {Tasks(waiting.Count)}: {reason}");
 
         if (hadTasks && counts is { Lowest: 0, After: > 0 })
             yield return new(WhatIfVerdict.Survives, $"{name}{Routes(counts)} would be down {Until(run, slots)}");
@@ -65,8 +65,8 @@ internal static class ServiceOutcomePlan
         return away.FirstOrDefault(volume => !UnwrittenVolumeRules.BeginsAgain(run.After, volume)) switch
         {
             null => slot.Task.Reason,
-            { NodePath: { } path } => $"its path {path} would be away",
-            { Name: var name } => $"its volume {name} would be away",
+            { NodePath: { } path } => $"its path {path} would be unavailable",
+            { Name: var name } => $"its volume {name} would be unavailable",
         };
     }
 
@@ -83,7 +83,7 @@ internal static class ServiceOutcomePlan
         var timeout = NodeLoss.Timeout(run.Before);
         var wait = lost.SelectMany(old => TaskVolumes.Used(run.Before, old)).Where(volume => volume.Standbys.Count > 0)
             .Select(volume => FailoverPolicy.After(volume) ?? timeout).DefaultIfEmpty(timeout).Max();
-        var cause = wait == timeout ? "the node counts as lost" : "a standby takes over";
+        var cause = wait == timeout ? "the node is considered lost" : "a standby takes over";
         return $"until {cause} ({HumanDuration.Format(wait).ToLowerInvariant()}) and a new task has started";
     }
 

@@ -54,7 +54,7 @@ internal static class WhatIfReportPlan
         if (!holds)
         {
             yield return new(WhatIfVerdict.Fails, $"the quorum would be lost, with {count}: "
-                + "tasks on the other nodes would run on, but no task would move and nothing could be changed");
+                + "tasks on the other nodes would keep running, but no task would move and nothing could be changed");
         }
 
         if (HasProxy(run.Before) && !HasProxy(run.After))

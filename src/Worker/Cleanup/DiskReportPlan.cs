@@ -48,7 +48,7 @@ internal static class DiskReportPlan
                 item.IsOwned ? $"\"orch volume move {name} NODE\" takes it to another node" : "delete data in it, or enlarge the disk",
                 $"volume {item.Name}"),
             DiskItemKind.FormerCopy => new(
-                "former copies of volumes", $"\"orch volume rm {name}\" deletes it", $"the former copy {item.Name}"),
+                "old copies of volumes", $"\"orch volume rm {name}\" deletes it", $"the old copy {item.Name}"),
             DiskItemKind.StandbyCopy => new(
                 "standby copies", "enlarge the disk, or lower the \"copies\" of that volume", $"the copy of volume {original}"),
             DiskItemKind.BackupBase => new(

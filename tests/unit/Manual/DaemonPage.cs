@@ -11,9 +11,10 @@ internal static class DaemonPage
         var dockers = IgnoredDockerSettings.Names.Order(StringComparer.Ordinal).Select(name => IgnoredDockerSettings.Find(name)!)
             .ToLookup(key => key.IsSecuritySetting is not null);
         return Markdown.Title("daemon.json") + """
-            The keys of `/etc/orch/daemon.json`, each with the flag of `orch daemon` that sets the same. A flag wins over the file. A dot
-            leads into an inner object: `proxies.no-proxy` is `{"proxies": {"no-proxy": "…"}}`. The keys marked under *reload* take effect
-            with `systemctl reload orch`, and the others with a restart. [Operations](operations.md#configure-a-daemon) has the steps.
+            These are the settings of the daemon's configuration file, `/etc/orch/daemon.json`. Each key has an equivalent flag of
+            `orch daemon`, which overrides the file. A dot in a key means a nested object: `proxies.no-proxy` is
+            `{"proxies": {"no-proxy": "…"}}`. Keys with "yes" under *reload* take effect with `systemctl reload orch`. All other keys need
+            a restart of the daemon. [Operations](operations.md#configure-a-daemon) has the steps.
 
 
             """
@@ -23,7 +24,7 @@ internal static class DaemonPage
             + """
             ## Docker's keys that can prevent the start
 
-            The daemon does not start if one of these keys asks for protection that orch does not give. Other values have no effect.
+            The daemon refuses to start if one of these keys enables a security feature that orch does not have. Other values are ignored.
 
 
             """
@@ -31,7 +32,7 @@ internal static class DaemonPage
             + """
             ## Docker's keys without effect
 
-            The daemon's log names such a key, unless its value says what orch does anyway.
+            The daemon ignores these keys. It logs each one that is set, unless the value matches what orch does anyway.
 
 
             """

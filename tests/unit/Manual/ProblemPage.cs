@@ -20,9 +20,11 @@ internal static partial class ProblemPage
             : type.Code.StartsWith("Task", StringComparison.Ordinal) ? "Tasks"
             : "The cluster, nodes, services and routes");
         return Markdown.Title("Problems")
-            + "These are the codes that [`orch problems`](alerts.md) shows. Words in capitals stand for arguments, and ERROR for\n"
-            + "the text of a node or a program. A problem of tasks is critical while its service gets no traffic. A past problem ends\n"
-            + "when it is acknowledged, and an event is a past problem that is announced once.\n"
+            + "These are the codes that [`orch problems`](alerts.md) shows. Words in capitals are placeholders. ERROR is the error\n"
+            + "message of a node or a program.\n\n"
+            + "- A problem in the section Tasks is critical while its service gets no traffic.\n"
+            + "- A problem marked *past* reports something that has already happened. You clear it with `orch problems ack`.\n"
+            + "- An *event* is a past problem that is announced only once.\n\n"
             + "[Monitoring](monitoring.md#conditions) says when a node raises each condition.\n\n"
             + string.Concat(groups.OrderBy(group => group.Key, StringComparer.Ordinal).Select(
                 group => $"## {group.Key}\n\n"

@@ -51,7 +51,7 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
                     log.MetricsNotTakenAgain(settings.ToString(), memory.Problems + 1, outcome.Problem);
                 Conditions?.Set(ConditionTypes.ExportFailing, "", outcome.Problem is null
                     ? null
-                    : $"the collector at {settings} does not take the metrics: {outcome.Problem}");
+                    : $"the collector at {settings} does not accept the metrics: {outcome.Problem}");
                 (memory, wait) = (plan.State, plan.Wait);
             }, stop);
             await Task.Delay(wait.RoundedUp(), time, stop);

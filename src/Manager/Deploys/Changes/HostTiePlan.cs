@@ -19,7 +19,7 @@ namespace Orchestrator.Manager.Deploys.Changes;
 internal sealed class HostTiePlan(ClusterState state, string stack, StackPaths paths, NodeId server, SocketToolPlan tools)
 {
     internal const string DialectKey = "\"x-orch: {dialect: compose}\"";
-    private const string WayOut = "a service with deploy.placement is placed by itself";
+    private const string WayOut = "a service with deploy.placement is placed independently";
 
     private readonly List<string> lines = [], warnings = [];
 

@@ -213,7 +213,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
     private string Advise(SourceChange change, IReadOnlyList<StatedSource> stated)
     {
         if (IsRollback)
-            return "to keep the data, deploy the earlier version's file with the present mount";
+            return "to keep the data, deploy the earlier version's file with the current mount";
         if (command is UpdateService)
             return "an unfinished deploy has changed that mount, so only a deploy or a rollback of the stack can decide that";
         if (ImageVolumePlan.IsUnrecorded(before, change.Record))
@@ -228,7 +228,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         {
             null => "to keep the data, mount it again",
             MountKind.NodePath => $"to keep the data, copy it to {change.Successor.NodePath}, and give that mount {key}",
-            _ when isPart => "it is only a part of its source, so stop the stack, and take it along with \"orch volume cp\"",
+            _ when isPart => "it is only a part of its source, so stop the stack, and copy the data with \"orch volume cp\"",
             MountKind.Anonymous => $"to keep the data, mount a named volume there with {key}",
             _ => $"to keep the data, give the new mount {key}",
         };

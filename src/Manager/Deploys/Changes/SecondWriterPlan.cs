@@ -69,7 +69,7 @@ internal sealed class SecondWriterPlan(ClusterState before, ClusterState after, 
             ? $"Remove it first: orch service rm {name}"
             : $"Stop it first: orch service scale {name}=0";
         if (EarlyServices.Contains(writer.Spec.Name))
-            return $"which runs until the deploy's migration has ended. {stop}";
+            return $"which runs until the deploy's migration has finished. {stop}";
         return !next.PendingDelete && next.Spec.Orch?.DependsOn.Any(need => need.Service == writer.Spec.Name) == true
             ? $"whose update waits for it. {stop}"
             : null;

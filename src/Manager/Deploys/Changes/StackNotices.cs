@@ -24,7 +24,7 @@ internal static class StackNotices
         from change in after.Networks.ChangesSince(before.Networks)
         where change is { Before: { } old, After: not null } && after.NetworkNamed(old.Name)?.Id is { } id && id != old.Id
         select $"network {change.Before!.Name} gets another subnet, so old and new tasks cannot reach each other during the update. "
-            + $"The former network stays for a rollback, as {change.After!.Name}";
+            + $"The old network stays for a rollback, as {change.After!.Name}";
 
     private static IEnumerable<string> ListStopped(ClusterState before, ClusterState after) =>
         from change in after.Services.ChangesSince(before.Services)

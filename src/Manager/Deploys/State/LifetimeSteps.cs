@@ -114,7 +114,7 @@ internal static class LifetimeSteps
         { Removal.Status.Error: { } error } => $"preview {lifetime.Stack} is being removed, so its name is not free yet: {error}",
         { Removal: not null } => $"preview {lifetime.Stack} is being removed, so its name is not free yet: try again in a minute",
         _ when isStated || lifetime.IsDeployed(state) => null,
-        _ => $"the removed preview {lifetime.Stack} has left data that expires: deploy with --expire to go on with it, "
+        _ => $"the removed preview {lifetime.Stack} has left data that expires: deploy with --expire to reuse it, "
             + $"or free the name with \"orch stack rm --volumes {ShellQuoting.Quote(lifetime.Stack)}\"",
     };
 

@@ -45,7 +45,7 @@ internal sealed class ServerRetry(JournalOptions options, string name, Func<Exce
             {
                 disconnect();
                 if (lost != 0) // one broken connection is no outage
-                    options.Outage.Reason = $"the journal {name} takes no writes ({e.Message.TrimEnd('.')}): check its database server";
+                    options.Outage.Reason = $"the journal {name} accepts no writes ({e.Message.TrimEnd('.')}): check its database server";
                 if (lost == 0)
                 {
                     lost = options.Time.GetTimestamp();

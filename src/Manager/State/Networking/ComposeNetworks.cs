@@ -43,6 +43,6 @@ internal static class ComposeNetworks
         if (others.Any() || state.Attachments.Values.Any(attachment => attachment.Container.NetworkId == old.Id))
             yield return $"network {old.Name} cannot get another subnet while services or containers outside of this deploy use it";
         if (Subnets(wanted.Ipam).Any(subnet => Subnets(old.Ipam).Any(subnet.Overlaps)))
-            yield return $"network {old.Name} cannot get a subnet that overlaps its present one: remove the stack first; its data stays";
+            yield return $"network {old.Name} cannot get a subnet that overlaps its current one: remove the stack first; its data stays";
     }
 }

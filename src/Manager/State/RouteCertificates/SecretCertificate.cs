@@ -52,6 +52,6 @@ internal sealed record SecretCertificate(CertificateChain? Chain, string? Proble
         Encoding.UTF8.GetString(data).Replace("-----BEGIN ", "\n-----BEGIN ", StringComparison.Ordinal).Replace('\uFEFF', '\n');
 
     private static string List(IReadOnlyList<string> names) => names.Count == 0
-        ? "no DNS name (it lacks a subjectAltName)"
+        ? "no DNS name (it has no subjectAltName)"
         : ControlCharacters.Escape(string.Join(", ", names.Take(MaxNamesShown)) + (names.Count > MaxNamesShown ? " and others" : ""));
 }

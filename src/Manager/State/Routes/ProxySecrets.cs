@@ -11,7 +11,7 @@ internal static class ProxySecrets
         if (state.Swarm?.Spec.Acme is { } acme && (acme.DnsEnv == secret || acme.EabKey == secret))
             yield return "the orders of certificates";
         if (state.Swarm?.Spec.Notifications?.Receivers.Any(receiver => receiver.Mail?.Secret == secret) == true)
-            yield return "the alerts by mail";
+            yield return "the alerts by email";
     }
 
     /// <summary>The index of the last change of the settings or secrets that every order depends on.</summary>

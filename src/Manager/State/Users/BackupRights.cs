@@ -23,7 +23,7 @@ internal static class BackupRights
                 .. restore.Parts().Select(part => RefuseChange(state, user, part.Name)),
                 .. restore.Parts().Select(part => part.SourceVolume).OfType<string>().Select(name => RefuseRead(state, user, name)),
             ],
-            BackUpVolume { IsInit: true } => ["only an admin can go on without the snapshots that have vanished"],
+            BackUpVolume { IsInit: true } => ["only an admin can continue without the snapshots that have vanished"],
             _ => [RefuseChange(state, user, command.Name)],
         };
         return refusals.OfType<string>();

@@ -53,7 +53,7 @@ internal static class FailoverRules
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
             return $"node {name} has no copy of volume {missing.Name} yet, which its tasks use too";
         if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.SnapshotTime).Count() > 1 && ShareSnapshots(state, unit[0], standby))
-            return $"the copies of {string.Join(" and ", unit.Select(volume => volume.Name))} on node {name} are of different instants";
+            return $"the copies of {string.Join(" and ", unit.Select(volume => volume.Name))} on node {name} are from different times";
         var wentBack = unit.Exists(volume => volume.Status.WentBack);
         return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, wentBack, now))
             .FirstOrDefault(blocker => blocker is not null);
@@ -116,7 +116,7 @@ internal static class FailoverRules
         if (volume.NodePath is null && status?.VolumeDiskFailedAt is { } failed && (failed < lastWrite || status.SilentSince is null))
             lastWrite = failed;
         return volume.CopyOn(standby)!.SnapshotTime is { } instant && lastWrite - instant > maxAge
-            ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is of {ProblemType.Time(instant)}, "
+            ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is from {ProblemType.Time(instant)}, "
                 + FormattableString.Invariant($"which is older than failover.max_age ({maxAge.TotalSeconds:0}s) allows")
             : null;
     }

@@ -70,7 +70,7 @@ internal static class SeededVolumes
     private static string Exclusion(ClusterState state, Node holder, SlotVolume mounted)
     {
         var node = VolumeReasons.Hostname(state, holder.Id);
-        return $"volume {mounted.Name} has files on node {node}, which the service's placement excludes: go on from them with "
+        return $"volume {mounted.Name} has files on node {node}, which the service's placement excludes: switch to them with "
             + $"\"orch volume promote {mounted.Name} --from {node}\", or delete them with \"orch volume rm --node {node} {mounted.Name}\"";
     }
 }

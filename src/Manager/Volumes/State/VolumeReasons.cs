@@ -37,7 +37,7 @@ internal static class VolumeReasons
         if (UnwrittenVolumeRules.BeginsAgain(state, volume) || volume is { IsPlacement: true, Reset: not null })
         {
             return new(
-                $"{volume.Title} begins again when its tasks have left node {Hostname(state, volume.Primary)}, and a node can take them",
+                $"{volume.Title} starts empty when its tasks have left node {Hostname(state, volume.Primary)}, and a node can run them",
                 TaskVolumeUnavailable);
         }
 
@@ -45,7 +45,7 @@ internal static class VolumeReasons
         {
             var change = reset.Origin.Kind == VolumeOriginKind.Restore ? "restored" : reset.Origin.IsRequested ? "promoted" : "emptied";
             return new(
-                $"volume {volume.Name} is about to be {change}: that needs its tasks to have ended, and a node that is ready for them",
+                $"volume {volume.Name} is about to be {change}: its tasks must stop first, and a node must be ready for them",
                 TaskVolumeUnavailable);
         }
 
@@ -99,7 +99,7 @@ internal static class VolumeReasons
             : volume.Progress?.Error
                 ?? (move is { FailingSince: null } and ({ StalledUntil: null } or { IsRestart: true })
                     ? null
-                    : "the move has failed there, and is tried again");
+                    : "the move has failed there, and is being retried");
         return reason is null ? null : VolumeMoveFailing.On(
             Subject(volume), ("target", Hostname(state, move.Target)), ("error", reason.TrimEnd('.')),
             ("kept", ListKept(state, volume, move.Target)));
@@ -112,7 +112,7 @@ internal static class VolumeReasons
         if (volume.NodePath is { } path)
         {
             return $"the path {path} is on node {node}, and cannot move: give its mount \"x-orch: {{data: follow}}\" to make it a volume, "
-                + $"or go on without its files with \"orch volume abandon {volume.Name}\"";
+                + $"or continue without its files with \"orch volume abandon {volume.Name}\"";
         }
 
         if (!volume.IsOnOlderNode(state))
@@ -121,9 +121,9 @@ internal static class VolumeReasons
                 + "and moves only to an active node of release 0.11.0 or later that can take all its tasks";
         }
 
-        var restore = volume.Policy.Backup is not { Dump: null } ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ";
+        var restore = volume.Policy.Backup is not { Dump: null } ? "" : $"restore a backup with \"orch volume restore {volume.Name}\", or ";
         return $"{volume.Title} is on node {node}, whose release cannot move it: upgrade that node, or {restore}"
-            + $"give the data up with \"orch volume abandon {volume.Name}\"";
+            + $"discard the data with \"orch volume abandon {volume.Name}\"";
     }
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>

@@ -63,7 +63,7 @@ internal static class VolumeRequestSteps
         else if (volume.FormerCopies.Any(copy => volume.IsLeftInPlace(copy)))
             VolumeSteps.Put(draft, volume with { FormerCopies = [.. volume.FormerCopies.Where(copy => !volume.IsLeftInPlace(copy))] });
         else
-            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has nothing to give up: its tasks can use its data on node "
+            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has nothing to abandon: its tasks can use its data on node "
                 + $"{VolumeReasons.Hostname(draft.State, volume.Primary)}. To delete the data, remove its services and then the volume");
         draft.RecordChange(new VolumeAction("abandon", volume.Name));
     }

@@ -9,7 +9,7 @@ public static class TaskFaults
     public static string? Describe(ServiceTaskStatus status) => status.Err is { Length: > 0 } error ? error
         : status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch } ? mismatch.Describe()
         : status is { State: TaskState.Starting or TaskState.Running, OomKills: > 0 and var kills }
-            ? $"out of memory: {kills} {(kills == 1 ? "process" : "processes")} killed; the task runs on"
+            ? $"out of memory: {kills} {(kills == 1 ? "process" : "processes")} killed; the task keeps running"
         : null;
 
     /// <summary>The lost processes of a task that runs on, with the limit that they have met.</summary>
@@ -20,7 +20,7 @@ public static class TaskFaults
 
     /// <summary>The reason of a task for which <see cref="HasFailed"/> holds.</summary>
     public static string FailureReason(ServiceTask task) => task.Status.Err is { Length: > 0 } error ? error
-        : task.Status.State == TaskState.Complete ? "the program ends by itself, but the service must keep running"
+        : task.Status.State == TaskState.Complete ? "the program exits, but the service must keep running"
         : task.Status.Message ?? "the task failed";
 
     /// <summary>The task has ended with an error, or although it was not meant to end.</summary>

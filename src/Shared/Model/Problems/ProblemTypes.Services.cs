@@ -19,7 +19,7 @@ public static partial class ProblemTypes
     public static ProblemType TaskExited { get; } = OfTasks("the program exits with an error", "log variable", Logs);
 
     public static ProblemType TaskEnded { get; } =
-        OfTasks("give the service a command that keeps running, or restart: on-failure if it is meant to end", "command log", Logs)
+        OfTasks("give the service a command that keeps running, or restart: on-failure if it is meant to exit", "command log", Logs)
             .Depends(Resources.None);
 
     public static ProblemType TaskOutOfMemory { get; } =
@@ -28,10 +28,10 @@ public static partial class ProblemTypes
 
     /// <summary>The node or its kernel has killed the task below the task's own limit.</summary>
     public static ProblemType TaskNodeOutOfMemory { get; } = OfTasks(
-        "its node lacked memory. If the program keeps growing, find out why. Otherwise add memory, or a node", "log nodes resources")
+        "its node ran out of memory. If the program keeps growing, find out why. Otherwise add memory, or a node", "log nodes resources")
         .Depends(Resources.Memory, Resources.Peers);
 
-    public static ProblemType TaskProgramMissing { get; } = OfTasks("the image lacks the program of the command", "command image")
+    public static ProblemType TaskProgramMissing { get; } = OfTasks("the command's executable is not in the image", "command image")
         .Depends(Resources.None);
 
     public static ProblemType TaskUnhealthy { get; } = OfTasks("the program runs, but its health check fails", "log healthCheck", Logs, 10);
@@ -60,20 +60,20 @@ public static partial class ProblemTypes
     public static ProblemType TaskNotStarted { get; } = OfTasks("", "log restart", Logs);
 
     public static ProblemType RequestsFailing { get; } = Add(new(
-        Warning, "[percent?service {name} has failing requests][percent!a replica of service {name} takes no requests]",
+        Warning, "[percent?service {name} has failing requests][percent!a replica of service {name} accepts no requests]",
         "[percent?{percent}% of its requests have failed][both?; ]{error}[program?, with a status of 500 or more]"
-        + "[idle?; it names service {idle}, which runs no task]")
+        + "[idle?; it refers to service {idle}, which runs no task]")
     {
         Advice = "[ended?if it needs that service, run \"orch service restart {idle}\", and give that one restart: always. Otherwise ]"
             + "[zero?if it needs that service, run \"orch service scale {idle}=1\". Otherwise ]"
-            + "[error?its container runs, but the program has ended or hangs. A health check would replace such a task]"
+            + "[error?its container runs, but the program has exited or hangs. A health check would replace such a task]"
             + "[program?its log may say why, and \"orch route logs {name}\" shows the requests]",
         Command = "orch service logs {name}", Remedies = "log [error?restart healthCheck] versions",
         Needs = Resources.Tasks | Resources.Routes | Resources.WorkingHost | Resources.Peers | Resources.Network,
     });
 
     public static ProblemType TaskWrongPort { get; } =
-        OfTasks("a published port or a route leads to a port on which the program does not listen", "routePort ports log", Logs)
+        OfTasks("a published port or a route points to a port on which the program does not listen", "routePort ports log", Logs)
             .Depends(Resources.None, Resources.Listener);
 
     public static ProblemType TaskOnLocalhost { get; } = OfTasks("make the program listen on 0.0.0.0", "variable command", Logs)
@@ -87,16 +87,16 @@ public static partial class ProblemTypes
         Warning, "the data of service {name} is split",
         "the replicas of service {name} run on {count} nodes, and each node has its own volume {volume}")
     {
-        Advice = "run \"orch service scale {name}=1\". Fetch the files of each other node among {nodes} with "
-            + "\"orch volume cp --node OTHER {volume}:/. DIRECTORY\", and bring them to the replica's node with "
+        Advice = "run \"orch service scale {name}=1\". Download the files from each other node among {nodes} with "
+            + "\"orch volume cp --node OTHER {volume}:/. DIRECTORY\", and upload them to the replica's node with "
             + "\"orch volume cp --node KEPT DIRECTORY/. {volume}:/\". "
-            + "Then remove the service and deploy it again, because its replicas would return to their former nodes. "
-            + "If each node may have its own, give the volume \"data: local\"",
+            + "Then remove the service and deploy it again, because its replicas would return to their previous nodes. "
+            + "If each node may have its own data, give the volume \"data: local\"",
     });
 
     public static ProblemType ServiceDataLeft { get; } = Add(new(
         Warning, "service {name} has left data behind",
-        "service {name} has written {source} on node {node}, and now runs on another node, which has its own")
+        "service {name} has written {source} on node {node}, and now runs on another node, which has separate data")
     {
         Advice = "bring the service back to that node, and give the mount \"data: follow\" in its x-orch to make it a volume. "
             + "If every node has the data, or none needs it, give the mount \"data: local\"",
@@ -107,7 +107,8 @@ public static partial class ProblemTypes
     public static ProblemType TaskFailed { get; } = OfTasks("", "log restart", Logs);
 
     public static ProblemType TaskNodeDown { get; } =
-        OfTasks("tasks start on other nodes when their node counts as lost, unless their data is there", "nodes").Depends(Resources.Host);
+        OfTasks("tasks start on other nodes when their node is considered lost, unless their data is on that node", "nodes")
+            .Depends(Resources.Host);
 
     public static ProblemType TaskNodesUnavailable { get; } =
         Unplaced("the nodes are drained, paused or down. Activate one, or add a node", "activate");
@@ -118,7 +119,7 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskReplicaLimit { get; } = Unplaced("scale down, or add a node", "scale");
 
-    public static ProblemType TaskPortTaken { get; } = Unplaced("another task has this port. Choose another one", "ports scale");
+    public static ProblemType TaskPortTaken { get; } = Unplaced("another task uses this port. Choose another one", "ports scale");
 
     public static ProblemType TaskPlatformUnsupported { get; } = Unplaced("the image is for another CPU architecture", "image")
         .Depends(Resources.None);
@@ -143,7 +144,8 @@ public static partial class ProblemTypes
     public static ProblemType PortsBlocked { get; } = Add(new(
         Critical, "service {name} is down", "no node can [routes!publish its ports][routes?open the proxy's ports for its routes]")
     {
-        Advice = "stop the program that holds them, or [routes!publish others][routes?give the proxy others with \"orch swarm update\"]",
+        Advice = "stop the program that uses them, or [routes!publish other ports]"
+            + "[routes?give the proxy other ports with \"orch swarm update\"]",
         Command = "[routes!orch node ls][routes?orch route ls]", Remedies = "[routes!ports] nodes",
         Delay = TimeSpan.FromSeconds(10), Needs = Resources.Port,
     });
@@ -164,11 +166,11 @@ public static partial class ProblemTypes
 
     public static ProblemType PreviewRemovalStuck { get; } = Add(new(Warning, "preview {name} is not completely removed", "{error}")
     {
-        Advice = "[down?bring the node back, or remove it from the cluster][down!remove the cause], and the removal goes on by itself",
+        Advice = "[down?bring the node back, or remove it from the cluster][down!fix the cause], and the removal continues automatically",
     });
 
     public static ProblemType PreviewSuspended { get; } = Add(new(
-        Warning, "preview {name} does not expire", "the cluster has gone on from an earlier state, so its data may be another stack's")
+        Warning, "preview {name} does not expire", "the cluster was reset to an earlier state, so the data may belong to another stack")
     {
         Advice = "an admin resumes it with \"orch stack deploy --expire 7d {name}\", "
             + "or deletes it with \"orch stack rm --volumes {name}\"",
@@ -207,7 +209,7 @@ public static partial class ProblemTypes
         Remedies = "file run", Aspect = "schedule",
     });
 
-    public static ProblemType AutoscalingBlocked { get; } = Add(new(Warning, "service {name} cannot follow its load", "{error}")
+    public static ProblemType AutoscalingBlocked { get; } = Add(new(Warning, "service {name} cannot be autoscaled", "{error}")
     {
         Remedies = "file nodes", Aspect = "autoscaling",
     });
@@ -217,46 +219,46 @@ public static partial class ProblemTypes
 
     public static ProblemType RouteUserLockedOut { get; } = Add(new(Warning, "a user of route {name}{path} cannot log in", "{error}")
     {
-        Advice = "make the user's line with \"htpasswd -nB NAME\"", Command = "orch route ls", Remedies = "secrets route",
+        Advice = "create the user's line with \"htpasswd -nB NAME\"", Command = "orch route ls", Remedies = "secrets route",
     });
 
-    public static ProblemType AddressRecordsFailing { get; } = Add(new(Warning, "the address records of {name} are not kept", "{error}")
+    public static ProblemType AddressRecordsFailing { get; } = Add(new(Warning, "the DNS records of {name} are not updated", "{error}")
     {
-        Advice = "visitors may be sent to a node that is down. Check the provider and its secret, which \"orch swarm update\" names",
+        Advice = "visitors may be sent to a node that is down. Check the provider and its secret, which are set with \"orch swarm update\"",
         Command = "orch route ls", Remedies = "route",
         Breaks = Resources.DnsProvider, Needs = Resources.DnsProvider,
     });
 
     public static ProblemType AddressRecordsNotAdopted { get; } = Add(new(
-        Warning, "the address records of {name} are not kept", "they lead to nodes, but the cluster has not made them")
+        Warning, "the DNS records of {name} are not updated", "they point to nodes, but the cluster did not create them")
     {
         Command = "orch swarm update --dns-records adopt", Remedies = "route",
         Breaks = Resources.DnsProvider, Needs = Resources.DnsProvider,
     });
 
     public static ProblemType AddressRecordsLackNode { get; } = Add(new(
-        Warning, "the address records of {name} lack a node", "no public address of node {node} is known")
+        Warning, "the DNS records of {name} are missing a node", "no public address of node {node} is known")
     {
-        Advice = "run \"orch node update --label-add orch.public-address=ADDRESS {node}\". A private address is accepted there, "
-            + "and none leaves the node out",
+        Advice = "run \"orch node update --label-add orch.public-address=ADDRESS {node}\". ADDRESS may be a private address, "
+            + "or \"none\" to leave the node out",
         Remedies = "route", Breaks = Resources.DnsProvider, Needs = Resources.DnsProvider,
     });
 
-    public static ProblemType AddressRecordsForeign { get; } = Add(new(Warning, "the address records of {name} are not kept", "{error}")
+    public static ProblemType AddressRecordsForeign { get; } = Add(new(Warning, "the DNS records of {name} are not updated", "{error}")
     {
-        Advice = "delete the name's records at the provider, and the cluster makes its own. If the name has to lead there, "
-            + "as to a load balancer, run \"orch problems silence {code} {name} --for 8760h\"",
+        Advice = "delete the name's records at the provider, and the cluster creates its own. If the name must point elsewhere, "
+            + "for example to a load balancer, run \"orch problems silence {code} {name} --for 8760h\"",
         Remedies = "route",
     });
 
     public static ProblemType DashboardWithoutUsers { get; } = Route(
-        "the dashboard's logins are the tokens of users, and the cluster has none", "run \"orch user create --role admin NAME\"", "");
+        "the dashboard needs a user's token to log in, and the cluster has no users", "run \"orch user create --role admin NAME\"", "");
 
     public static ProblemType RouteWithheld { get; } =
         Route("it is not served, because a label that may protect it is not understood", "", "file");
 
     public static ProblemType RouteWithoutAuthService { get; } = Route(
-        "it is not served, because its forward authentication names {service}, which is not exactly one service",
+        "it is not served, because its forward authentication refers to {service}, which matches no service or several",
         "deploy that service, or give the route its full name", "file");
 
     public static ProblemType RouteInMaintenance { get; } = Add(new(
@@ -269,7 +271,7 @@ public static partial class ProblemTypes
 
     public static ProblemType RoutePortUnknown { get; } = Route(
         "the program listens on [ports?the ports {ports}][ports!no TCP port below 32768 at 0.0.0.0]",
-        "name [ports?one][ports!its port] in the route", "routePort file").Depends(Resources.Listener);
+        "specify [ports?one][ports!its port] in the route", "routePort file").Depends(Resources.Listener);
 
     public static ProblemType RoutePortClosed { get; } = Route("the program {error}", "", "routePort file").Depends(Resources.Listener);
 
@@ -319,7 +321,8 @@ public static partial class ProblemTypes
         new(severity, summary, "{error}")
         {
             Advice = "[secret?it comes from a secret, so the cluster does not renew it]"
-                + "[acme?the name must lead to this cluster, and the certificate authority must reach it on port 80, unless the route has challenge: dns]",
+                + "[acme?the name must point to this cluster, and the certificate authority must reach it on port 80, "
+                + "unless the route has challenge: dns]",
             Command = "orch route ls", Remedies = "[secret?certificate] route", Aspect = "",
         },
         code);

@@ -13,13 +13,13 @@ public static partial class ProblemTypes
     private const string BringBack = "[rejoin?join its host again and run \"orch volume move {name} NODE\" with the id of the new node]"
         + "[rejoin!bring the node back]";
 
-    private const string GiveUp = "[backup?go on from a backup with \"orch volume restore {name}\", or ]"
-        + "give the data up with \"orch volume abandon {name}\"";
+    private const string GiveUp = "[backup?restore a backup with \"orch volume restore {name}\", or ]"
+        + "discard the data with \"orch volume abandon {name}\"";
 
-    private const string Promote = "go on without the last writes with \"orch volume promote {name}\"";
-    private const string LeavePath = "give up the files in {path} with \"orch volume abandon {tie}\"";
+    private const string Promote = "fail over without the last writes with \"orch volume promote {name}\"";
+    private const string LeavePath = "discard the files in {path} with \"orch volume abandon {tie}\"";
     private const string Upgrade = "upgrade node {node} to release 0.11.0 or later";
-    private const string LastBackup = "[last?the last one is of {last}][last!it has none]";
+    private const string LastBackup = "[last?the last one is from {last}][last!it has none]";
     private const string Inspect = "orch volume inspect {name}";
 
     public static ProblemType VolumeNodeLost { get; } =
@@ -29,13 +29,14 @@ public static partial class ProblemTypes
         OnLostNode + ", and no standby copy takes over: {reason}",
         $"{BringBack}, or [tie!{Promote}][tie?{LeavePath}, so that the copy can take over without the last writes]", "[rejoin?move]");
 
-    public static ProblemType VolumeFailoverWaits { get; } =
-        Unavailable(OnLostNode, "a standby copy takes over when [idle!the node counts as lost, or after failover.after][idle?a task needs the volume]", "");
+    public static ProblemType VolumeFailoverWaits { get; } = Unavailable(
+        OnLostNode,
+        "a standby copy takes over when [idle!the node is considered lost, or after failover.after][idle?a task needs the volume]", "");
 
     public static ProblemType VolumeNotInPlace { get; } = Add(new(
         Critical, Title + " is not available", Title + " is not in place on node {node}: {error}")
     {
-        Advice = "[replaced?\"orch volume move {name} {node}\" goes back to the former data]",
+        Advice = "[replaced?\"orch volume move {name} {node}\" goes back to the previous data]",
         Remedies = "[replaced?move] [backup?restore] volume",
         Breaks = Resources.Data, Needs = Resources.Disk,
     });
@@ -49,7 +50,7 @@ public static partial class ProblemTypes
 
     public static ProblemType VolumeMoveFailing { get; } = Volume(
         "cannot move",
-        Title + " cannot be moved to node {target}: {error}[kept?. That node keeps former copies: {kept}]",
+        Title + " cannot be moved to node {target}: {error}[kept?. That node keeps old copies: {kept}]",
         "\"orch volume move {name} NODE\" chooses another node", "move").Depends(Resources.WorkingHost, Resources.Move);
 
     public static ProblemType VolumeHoldsTasks { get; } = Volume(
@@ -59,13 +60,13 @@ public static partial class ProblemTypes
         "cannot be read", "a service that reads " + Title + " cannot run on node {node}, which has the data",
         "change its constraints", "");
 
-    public static ProblemType VolumeFilesFailed { get; } = Add(new(Warning, "volume {name} cannot get the files of its version", "{error}")
+    public static ProblemType VolumeFilesFailed { get; } = Add(new(Warning, "volume {name} cannot get the deployed files", "{error}")
     {
-        Advice = "it keeps its former files. Fix the cause, and deploy again", Command = "orch volume inspect {name}",
+        Advice = "it keeps its previous files. Fix the cause, and deploy again", Command = "orch volume inspect {name}",
     });
 
     public static ProblemType VolumeFilesDiffer { get; } = Add(new(
-        Warning, "volume {name} has other files than its version", "{name} keeps {files}, which the application has written")
+        Warning, "volume {name} differs from the deployed files", "{name} keeps {files}, which the application has written")
     {
         Advice = "copy the project's files over them with \"orch volume cp FILE {name}:PATH\", or copy them into the project and deploy",
         Command = "orch volume inspect {name}",
@@ -73,13 +74,13 @@ public static partial class ProblemTypes
 
     public static ProblemType VolumeWritesLost { get; } = Event(
         Critical, "has lost its last writes",
-        "volume {name} went on from a standby copy: the writes between {from} and {until} are missing",
-        "[snapshot?snapshot {snapshot} of {saved} has some of them, and no retention removes it]")
+        "volume {name} failed over to a standby copy: the writes between {from} and {until} are missing",
+        "[snapshot?snapshot {snapshot} from {saved} has some of them, and is exempt from retention]")
         .Depends(Resources.FormerPrimary, Resources.Writes);
 
     public static ProblemType VolumeCopyDamaged { get; } = Event(
-        Critical, "may have damaged data", "volume {name} went on from a standby copy that is damaged, at least in {damage}",
-        "check the data and the disk of node {node}, or go on from a backup with \"orch volume restore {name}\"");
+        Critical, "may have damaged data", "volume {name} failed over to a standby copy that is damaged, at least in {damage}",
+        "check the data and the disk of node {node}, or restore a backup with \"orch volume restore {name}\"");
 
     public static ProblemType VolumeCopyRepaired { get; } = Event(
         Warning, "had a damaged copy", "the copy of volume {name} on node {node} was damaged, and was repaired at {at}",
@@ -88,14 +89,14 @@ public static partial class ProblemTypes
     public static ProblemType BackupSecretMissing { get; } = Backup("volume {name} cannot be backed up: {reason}", "", "secrets");
 
     public static ProblemType BackupUnsupported { get; } = Backup(
-        "volume {name} gets no backups[settings? as its settings ask]", "upgrade node {node} to release {release} or later", "nodes");
+        "volume {name} gets no backups[settings? with these settings]", "upgrade node {node} to release {release} or later", "nodes");
 
     public static ProblemType BackupRepositoryMissing { get; } = Add(new(
         Critical, "volume {name} has lost its backups",
         "the repository of volume {name} is missing or has none of its snapshots, as node {node} sees it. "
         + "The last one was {snapshot}[from?, made on node {from}]")
     {
-        Advice = "mount the repository's storage there, or copy the repository back; or go on without those snapshots with "
+        Advice = "mount the repository's storage there, or copy the repository back; or continue without those snapshots with "
             + "\"orch volume backup --init {name}\"",
         Remedies = "volume", Aspect = "backup",
     });
@@ -133,21 +134,22 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType StandbyImpossible { get; } = Volume(
-        "lacks a standby copy", "volume {name} has {count} of {copies} standby copies",
+        "is missing a standby copy", "volume {name} has {count} of {copies} standby copies",
         $"[older?{Upgrade}][older!add an active node of release 0.11.0 or later that satisfies the constraints of its services]", "nodes")
         .Depends(Resources.SpareNode);
 
     /// <summary>Enough nodes qualify, so the leader normally adds one at once.</summary>
     public static ProblemType StandbyMissing { get; } = Add(new(
-        Warning, "volume {name} lacks a standby copy", "volume {name} has {count} of {copies} standby copies, and no node takes another")
+        Warning, "volume {name} is missing a standby copy",
+        "volume {name} has {count} of {copies} standby copies, and no node can store another")
     {
-        Advice = "check the free resources of the other nodes, and their former copies of the volume", Command = Inspect,
+        Advice = "check the free resources of the other nodes, and their old copies of the volume", Command = Inspect,
         Remedies = "nodes volume", Delay = TimeSpan.FromMinutes(1),
     });
 
     public static ProblemType StandbyStale { get; } = Volume(
         "has an outdated standby copy",
-        "the standby copy of volume {name} on node {node} [last?is of {last}][last!is not complete]: "
+        "the standby copy of volume {name} on node {node} [last?is from {last}][last!is not complete]: "
         + "[away?that node is not ready]{error}[slow?the copies do not keep up]",
         "[slow?check the network and the disks, or make \"every\" longer]", "").Depends(Resources.Copy | Resources.WorkingHost);
 
@@ -161,19 +163,19 @@ public static partial class ProblemTypes
         "");
 
     public static ProblemType VolumeDiverged { get; } = Add(new(
-        Warning, "volume {name} has a second history",
-        "node {node} has other data of volume {name}, which may hold writes that no other copy has")
+        Warning, "volume {name} has a diverged copy",
+        "node {node} has an old copy of volume {name}, which may contain writes that no other copy has")
     {
-        Advice = "[kept?take what you need from its volume {kept}, then remove that with \"orch volume rm --node {node} {kept}\"]"
-            + "[copy?; or go on from it with \"orch volume promote {name} --from {node}:{copy}\"]"
-            + "[kept!it becomes a volume with another name when that node reports]",
+        Advice = "[kept?copy what you need from its volume {kept}, then remove it with \"orch volume rm --node {node} {kept}\"]"
+            + "[copy?; or switch to it with \"orch volume promote {name} --from {node}:{copy}\"]"
+            + "[kept!the copy becomes a volume with another name when that node next reports]",
         Remedies = "[kept?keptCopy] volume acknowledge",
         IsAcceptable = true, Breaks = Resources.SnapshotTime, Needs = Resources.Writes | Resources.Copy | Resources.SnapshotTime,
     });
 
     public static ProblemType VolumeLeftBehind { get; } = Add(new(
-        Critical, "volume {name} lacks data",
-        "a task started on an empty or older volume {name}: the data on node {primary} lacks what was written on node {node}")
+        Critical, "volume {name} is missing data",
+        "a task started on an empty or older volume {name}: the data on node {primary} is missing what was written on node {node}")
     {
         Advice = "place the task there again, or accept this with \"orch volume abandon {name}\". "
             + "After \"orch swarm update --volumes follow\", data moves with its task",
@@ -186,8 +188,8 @@ public static partial class ProblemTypes
 
     public static ProblemType VolumeFilesPassedOver { get; } = Volume(
         "has unused files on another node",
-        "node {node} has a volume {name} with other files than the one in use on node {primary}",
-        "[tie!go on from them with \"orch volume promote {name} --from {node}\", or ]"
+        "node {node} has a volume {name} whose files differ from those in use on node {primary}",
+        "[tie!switch to them with \"orch volume promote {name} --from {node}\", or ]"
         + "delete them with \"orch volume rm --node {node} {name}\"",
         "");
 

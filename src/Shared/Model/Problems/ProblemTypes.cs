@@ -6,14 +6,15 @@ namespace Orchestrator.Shared.Model.Problems;
 /// <summary>The table of problems. A row's name is its code, which scripts read: a released code stays.</summary>
 public static partial class ProblemTypes
 {
-    private const string DeployAgain = "if that was not meant, deploy the stack with all of its files, or roll it back";
+    private const string DeployAgain = "if that was not intended, deploy the stack with all of its files, or roll it back";
 
     /// <summary>For the settings that a rollback keeps.</summary>
-    private const string DeployAllFiles = "if that was not meant, deploy the stack with all of its files";
+    private const string DeployAllFiles = "if that was not intended, deploy the stack with all of its files";
 
-    private const string FailoverOutcome = "[serving?the failover has brought back {serving}; ][unserved?no replica of {unserved} serves; ]"
+    private const string FailoverOutcome = "[serving?the failover has brought back {serving}; ]"
+        + "[unserved?no replica of {unserved} is serving; ]"
         + "the writes between {from} and {until} are missing in volume[many?s] {volumes}"
-        + "[earlier?; before that, failovers of this node have lost the writes of {earlier}]";
+        + "[earlier?; earlier failovers of this node lost the writes of {earlier}]";
 
     // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
     private static Dictionary<string, ProblemType>? rows;
@@ -25,24 +26,24 @@ public static partial class ProblemTypes
         Critical, "manager {name} finds no leader", "it reaches {reachable} of {managers} managers")
     {
         Advice = "without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other managers, or "
-            + "go on without them with \"orch swarm init --force-new-cluster\"",
+            + "continue without them with \"orch swarm init --force-new-cluster\"",
         Remedies = "nodes", Aspect = "leader",
     });
 
     public static ProblemType QuorumAtRisk { get; } = Add(new(
-        Warning, "the quorum has no manager to spare", "{reachable} of {managers} managers remain")
+        Warning, "the quorum is at risk", "{reachable} of {managers} managers remain")
     {
-        Advice = "the loss of another one stops all changes", Command = "orch node ls", Remedies = "nodes", Aspect = "quorum",
-        Delay = ElectionTime, Needs = Resources.Manager,
+        Advice = "if one more manager fails, the cluster accepts no changes", Command = "orch node ls", Remedies = "nodes",
+        Aspect = "quorum", Delay = ElectionTime, Needs = Resources.Manager,
     });
 
     public static ProblemType BackupPasswordShared { get; } = Add(new(
-        Warning, "the password of the swarm's backups is shared",
-        "the swarm's backups hold all secrets and the key of the CA, and share their password with {user}, where workers and deployers "
-        + "can get it")
+        Warning, "the password of the cluster's backups is shared",
+        "the cluster's backups contain all secrets and the CA key, and share their password with {user}, where workers and deployers "
+        + "can read it")
     {
-        Advice = "give the swarm a repository and a password of its own with "
-            + "\"orch swarm update --backup-to REPOSITORY --backup-password SECRET\", and delete its snapshots in the former repository",
+        Advice = "give the cluster its own repository and password with "
+            + "\"orch swarm update --backup-to REPOSITORY --backup-password SECRET\", and delete its snapshots in the old repository",
         Remedies = "secrets",
     });
 
@@ -50,8 +51,8 @@ public static partial class ProblemTypes
         Warning, "the cluster's registry trusts the workers",
         "root on a worker can replace any image in the registry, and sees the token of a user who logs in there")
     {
-        Advice = "give pushes on workers a login, and let users log in with the output of \"orch user registry-token\". To keep the "
-            + "registry as it is, use --strict=false",
+        Advice = "log in before you push on a worker, and let users log in with the output of \"orch user registry-token\". To keep "
+            + "the registry as it is, use --strict=false",
         Command = "orch registry enable --strict",
     });
 
@@ -69,7 +70,7 @@ public static partial class ProblemTypes
         "[stopped?it was stopped on purpose at {stopped}, and ][down?the node is down: the managers no longer hear from it][disconnected?the node has lost its connection to the managers]"
         + "[unknown?the node has not connected to the leader yet][ready?the other managers do not reach this manager]")
     {
-        Advice = "[down?start the host or its daemon, or remove the node if it is gone for good][down!check its daemon and the network]",
+        Advice = "[down?start the host or its daemon, or remove the node if it is gone permanently][down!check its daemon and the network]",
         Command = "orch node ps {name}", Remedies = "[down?removeNode] node", Aspect = "", Delay = ElectionTime,
         Breaks = Resources.Node, Needs = Resources.Disk,
     });
@@ -78,7 +79,7 @@ public static partial class ProblemTypes
     public static ProblemType NodeFailedOver { get; } = Add(new(
         Warning, "node {name} has failed over[recovered?, and its services run again]", FailoverOutcome)
     {
-        Advice = "[snapshot?a backup has some of those writes, which \"orch problems --all\" names; ]"
+        Advice = "[snapshot?a backup has some of those writes, and \"orch problems --all\" shows which backup; ]"
             + "[kept?look for the writes in {kept} on that node if you need them, then ]acknowledge the failover, which deletes nothing",
         Remedies = "acknowledge volumes", Effect = FailoverOutcome, IsPast = true, Breaks = Resources.FormerPrimary, Needs = Resources.Host,
     });
@@ -86,7 +87,7 @@ public static partial class ProblemTypes
     /// <summary>It has the key of <see cref="NodeDown"/>, which it becomes if the node stays away.</summary>
     public static ProblemType NodeRestarting { get; } = Add(new(
         Notice, "node {name} [back?has restarted][back!was stopped on purpose]",
-        "[back?it is back since {back}, and its tasks and copies are catching up][back!it counts as down if it is not back by {until}]")
+        "[back?it came back at {back}, and its tasks and copies are catching up][back!it is marked down if it is not back by {until}]")
     {
         Remedies = "node", Aspect = "", Breaks = Resources.Node,
     });
@@ -105,23 +106,23 @@ public static partial class ProblemTypes
     /// <summary>The conditions of nodes. Each node words the cause and the remedy itself.</summary>
     public static IReadOnlyList<ProblemType> Conditions { get; } =
     [
-        Condition(ConditionTypes.AddressConflict, "has a container with a foreign address"),
-        Condition(ConditionTypes.AddressNotLocal, "lacks the address that it advertises"),
+        Condition(ConditionTypes.AddressConflict, "has a container with an unassigned address"),
+        Condition(ConditionTypes.AddressNotLocal, "does not have its advertised address"),
         Condition(ConditionTypes.AppArmorFailed, "runs containers without AppArmor", "drain"),
         Condition(ConditionTypes.BackupFailing, "cannot back up the cluster", "[part?backUpCluster]", needs: Resources.Disk),
         Condition(ConditionTypes.BehindNat, "is behind NAT, and other nodes cannot reach it"),
         Condition(ConditionTypes.CdiSpecInvalid, "has a CDI file that cannot be used"),
         Condition(ConditionTypes.CertificateStale, "cannot renew or use its certificate", needs: Resources.Disk),
-        Condition(ConditionTypes.CleanupBlocked, "cannot free its disk", needs: Resources.Disk | Resources.DiskReserve),
+        Condition(ConditionTypes.CleanupBlocked, "cannot free disk space", needs: Resources.Disk | Resources.DiskReserve),
         Condition(ConditionTypes.ClockSkew, "has a wrong clock"),
         Condition(ConditionTypes.ContainerFillsDisk, "has a container that fills its disk"),
         Condition(ConditionTypes.CsiPluginDown, "has a CSI plugin that does not respond"),
         Add(
             new(Critical, "node {name} has a failed disk", "{error}")
             {
-                Advice = "read the kernel's log on the host (dmesg). Repair its file system or replace its disk, and restart the host. "
-                    + "The node takes tasks again when the disk works[volume?. Volume {volume} does not fail over by itself: "
-                    + "\"orch volume promote {volume}\" goes on from its standby copy, without the last writes]",
+                Advice = "read the kernel log on the host (dmesg). Repair its file system or replace its disk, and restart the host. "
+                    + "The node accepts tasks again when the disk works[volume?. Volume {volume} does not fail over automatically: "
+                    + "\"orch volume promote {volume}\" switches to its standby copy, and the last writes are lost]",
                 Command = "orch node ps {name}", Remedies = "node",
                 Breaks = Resources.Node | Resources.Disk,
             },
@@ -130,74 +131,74 @@ public static partial class ProblemTypes
         Disk(ConditionTypes.DiskPressure, "is running out of disk space", Resources.DiskReserve, Resources.DiskSpace),
         Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain", Resources.Network),
         Condition(ConditionTypes.ExportFailing, "cannot export metrics or logs"),
-        Condition(ConditionTypes.FilesNotApplied, "runs a task without the files of its version"),
+        Condition(ConditionTypes.FilesNotApplied, "runs a task without the deployed files"),
         Condition(
             ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain", Resources.Network | Resources.Firewall,
             Resources.Firewall),
         Condition(
-            ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work", breaks: Resources.Manager,
+            ConditionTypes.ManagerDegraded, "has a degraded manager", breaks: Resources.Manager,
             needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
-        Condition(ConditionTypes.MemoryPressure, "is short of memory", breaks: Resources.Memory),
+        Condition(ConditionTypes.MemoryPressure, "is low on memory", breaks: Resources.Memory),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain", Resources.Network),
         Condition(ConditionTypes.NodeCloned, "has a clone"),
-        Condition(ConditionTypes.NodeWentBack, "has gone back in time"),
+        Condition(ConditionTypes.NodeWentBack, "was reverted to a snapshot"),
         Condition(ConditionTypes.NotificationFailing, "cannot send alerts"),
         Condition(ConditionTypes.PluginDown, "cannot start a plugin"),
         Add(
             new(Warning, "node {name} cannot open a published port", "{error}")
             {
-                Advice = "stop the program that holds the port, and the node opens it by itself. Or publish another port",
+                Advice = "stop the program that uses the port, and the node opens it automatically. Or publish another port",
                 Remedies = "ports node", Breaks = Resources.Port, Needs = Resources.Port, ImpairsNode = true,
             },
             ConditionTypes.PortConflict),
         Condition(ConditionTypes.ProxyFailing, "has a failing proxy", "routes", breaks: Resources.Port, needs: Resources.Disk),
         Condition(ConditionTypes.RecordsUnreadable, "runs without records that it could not read"),
-        Condition(ConditionTypes.RecoveryIncomplete, "has not taken over everything from its previous daemon"),
+        Condition(ConditionTypes.RecoveryIncomplete, "has not fully recovered after a daemon restart"),
         Condition(ConditionTypes.RegistryDown, "cannot serve the cluster's registry", needs: Resources.Disk),
-        Condition(ConditionTypes.RepeatedFailure, "has work that keeps failing", needs: Resources.Disk | Resources.DiskSpace),
-        Condition(ConditionTypes.SettingsNotApplied, "runs with other settings than its file has"),
+        Condition(ConditionTypes.RepeatedFailure, "has an operation that keeps failing", needs: Resources.Disk | Resources.DiskSpace),
+        Condition(ConditionTypes.SettingsNotApplied, "has not applied its changed settings"),
         Condition(ConditionTypes.SocketLost, "has a container that has lost the daemon's socket"),
         Condition(
-            ConditionTypes.TunnelDown, "lacks a tunnel to another node", "drain", Resources.Network | Resources.Tunnels,
+            ConditionTypes.TunnelDown, "has no tunnel to another node", "drain", Resources.Network | Resources.Tunnels,
             Resources.Firewall | Resources.Tunnels),
         Condition(ConditionTypes.UserPortClosed, "cannot open the port for users"),
         Condition(ConditionTypes.VolumeStillMounted, "cannot unmount a cluster volume"),
-        Condition(ConditionTypes.VolumeStuck, "cannot retire its former copy of a volume", needs: Resources.Disk | Resources.DiskSpace),
-        Condition(ConditionTypes.VolumeWriteMissed, "has found a write that earlier copies of a volume lack"),
+        Condition(ConditionTypes.VolumeStuck, "cannot retire its old copy of a volume", needs: Resources.Disk | Resources.DiskSpace),
+        Condition(ConditionTypes.VolumeWriteMissed, "has found a write that earlier copies of a volume missed"),
     ];
 
     public static IEnumerable<ProblemType> All => rows!.Values;
 
     // The losses of a change. The message of a loss is true before the change and after it.
     public static ProblemType BackupsEnded { get; } = Loss(
-        "has taken backups from " + Title,
+        "has stopped or reduced the backups of " + Title,
         Title + " [all?gets no more backups][schedule?gets no more scheduled backups][keep?keeps fewer snapshots of its backups]",
         DeployAllFiles);
 
     public static ProblemType StandbysRemoved { get; } = Loss(
-        "has taken standby copies from " + Title,
+        "has removed standby copies of " + Title,
         Title + " has {copies} standby copies instead of {former}[until?; it keeps the others until {until}]", DeployAllFiles);
 
     public static ProblemType VolumeUnmounted { get; } = Loss(
-        $"has left {Title} behind",
+        $"has left {Title} unmounted",
         "no service mounts " + Title + ": its data stays on its node[backup?, and gets no more scheduled backups]");
 
     public static ProblemType DataLeftBehind { get; } = Loss(
-        "has taken its data from service {name}", "service {name} no longer has its data at {part}, which stays in {source}",
-        "if that was not meant, mount that source again");
+        "has disconnected service {name} from its data", "service {name} no longer has its data at {part}, which stays in {source}",
+        "if that was not intended, mount that source again");
 
     public static ProblemType FilesNotRolledBack { get; } = Loss(
-        "has left files of a later version in volume {name}", "volume {name} keeps {files}, which the application may have written",
+        "has left files of a newer version in volume {name}", "volume {name} keeps {files}, which the application may have written",
         "copy the version's files over them with \"orch volume cp FILE {name}:PATH\"");
 
     public static ProblemType RouteUnprotected { get; } = Loss(
-        "has opened route {name}{path}", "route {name}{path} is served without {protections}", DeployAllFiles);
+        "has removed protection from route {name}{path}", "route {name}{path} is served without {protections}", DeployAllFiles);
 
     public static ProblemType HostRemoved { get; } = Loss("has removed the host name {name}", "no route serves {name}");
 
     public static ProblemType FileDropped { get; } = Loss(
-        "has dropped {part} from stack {name}", "stack {name} lacks the settings of {part}, with which it was deployed");
+        "has dropped {part} from stack {name}", "stack {name} no longer has the settings of {part}, with which it was deployed");
 
     public static ProblemType ReplicasReset { get; } = Loss(
         "has undone the scaling of service {name}",
@@ -209,13 +210,14 @@ public static partial class ProblemTypes
 
     public static ProblemType DatabaseDowngraded { get; } = Loss(
         "has rolled back the image of service {name}",
-        "service {name} runs its earlier image {image} on {data}, whose files the present image may have upgraded",
+        "service {name} runs its earlier image {image} on {data}, whose files the newer image may have upgraded",
         "if it does not start, go back to the newer image, or restore a backup of that time");
 
     public static ProblemType MigrationLasts { get; } = Add(new(
-        Warning, "migration {name} does not end", "it has run since {since}, and holds back every other change of its stack")
+        Warning, "migration {name} has not finished", "it has been running since {since}, and blocks every other change to its stack")
     {
-        Advice = "its log may show a wait for a lock. To end it, run \"orch service run --cancel {name}\"[unlimited?; x-orch.timeout gives it a limit]",
+        Advice = "its log may show that it waits for a lock. To stop it, run \"orch service run --cancel {name}\""
+            + "[unlimited?; x-orch.timeout sets a time limit]",
         Command = "orch service logs {name}", Remedies = "log", Aspect = "migration",
     });
 
@@ -226,14 +228,14 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType MigrationOutdated { get; } = Add(new(
-        Warning, "the schema may be older than the code", "volume {volume} has gone back to before the last run of migration {name}")
+        Warning, "the schema may be older than the code", "volume {volume} has data from before the last run of migration {name}")
     {
         Advice = "if the stack runs the version that you want, run the migration. The next deploy runs it too",
         Command = "[job?orch service run {name}][job!orch service restart {name}]", Remedies = "[job?run][job!restart]", Aspect = "schema",
     });
 
     public static ProblemType StackStopped { get; } = Add(new(
-        Notice, "stack {name} is stopped", "an operator has stopped {services}, and the next deploy starts what it sends")
+        Notice, "stack {name} is stopped", "an operator has stopped {services}, and the next deploy starts the services that it includes")
     {
         Command = "orch stack start {name}",
     });
@@ -254,14 +256,14 @@ public static partial class ProblemTypes
     public static ProblemType ServiceStalled { get; } = Add(new(
         Warning, "service {name} makes no progress", "it has made no progress for {time}[error?: {error}]")
     {
-        Advice = "the cluster goes on waiting. Remove the cause, or roll the change back", Command = "orch service ps {name}",
+        Advice = "the cluster keeps waiting. Fix the cause, or roll the change back", Command = "orch service ps {name}",
         Remedies = "log versions", Needs = Resources.Tasks,
     });
 
     public static ProblemType VolumeStalled { get; } = Add(new(
         Warning, Title + " makes no progress", "the {operation} of " + Title + " has made no progress since {since}")
     {
-        Advice = "the cluster goes on trying. \"orch volume move {name} {node}\" cancels a move, or the download of a restore",
+        Advice = "the cluster keeps retrying. \"orch volume move {name} {node}\" cancels a move, or the download of a restore",
         Command = "orch volume inspect {name}", Remedies = "move volume",
         Needs = Resources.WorkingHost,
     });

@@ -46,12 +46,12 @@ public static partial class RouteKeys
     private static Key[] MiddlewareKeys() =>
     [
         Key.Create("challenge", Choice("auto", "http", "dns", "wildcard"), r => (int)r.Challenge,
-            (r, v) => r with { Challenge = (ChallengeChoice)(v ?? 0) }, "[the proof](certificates.md#dns-challenges) for a certificate"),
+            (r, v) => r with { Challenge = (ChallengeChoice)(v ?? 0) }, "the [ACME challenge](certificates.md#dns-challenges) type"),
         Key.Create("timeout", Timeout, r => r.Timeout, (r, v) => r with { Timeout = v },
-            "the silence after which a request ends, or `none`; `2m` by default"),
+            "the idle timeout of a request, or `none`; `2m` by default"),
         Key.Create("compress", Flag, r => r.Compress, (r, v) => r with { Compress = v == true }, "compress text with Brotli or gzip"),
         Key.Create("raw_path", Flag, r => r.RawPath, (r, v) => r with { RawPath = v == true }, "forward the path as the client sent it"),
-        Key.TextOrMapping("rewrite", "the path that tasks get in place of `path`") with { Property = nameof(HttpRoute.Rewrites) },
+        Key.TextOrMapping("rewrite", "the path that is sent to the tasks instead of `path`") with { Property = nameof(HttpRoute.Rewrites) },
         Rule("rewrite.pattern", r => r.Rewrites, rule => rule.Pattern,
             (r, v) => r with { Rewrites = [Only(r.Rewrites) with { Pattern = v }] },
             "a regular expression for the part of the path that is replaced"),
@@ -64,7 +64,7 @@ public static partial class RouteKeys
         Rule("redirect_regex.to", r => r.RedirectRules, rule => rule.To,
             (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { To = v }] }, "the replacement") with { IsRequired = true },
         Key.Create("redirect_regex.permanent", Flag, r => r.RedirectRules.Any(rule => rule.IsPermanent),
-            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { IsPermanent = v == true }] }, "301 in place of 302"),
+            (r, v) => r with { RedirectRules = [Only(r.RedirectRules) with { IsPermanent = v == true }] }, "301 instead of 302"),
         .. ForwardAuthKeys(),
         .. CorsKeys(),
         Key.Create("satisfy", Choice("all", "any"), r => (int)r.Satisfy, (r, v) => r with { Satisfy = (SatisfyRule)(v ?? 0) },
@@ -78,24 +78,24 @@ public static partial class RouteKeys
 
     private static Key[] ForwardAuthKeys() =>
     [
-        Key.TextOrMapping("forward_auth", "the service that [admits or refuses](routes.md#single-sign-on) each request")
+        Key.TextOrMapping("forward_auth", "the service that [allows or denies](routes.md#single-sign-on) each request")
             with { IfEmpty = IfOpen },
         Key.Create("forward_auth.service", Text, r => r.ForwardAuth?.Service, (r, v) => With(r, Auth(r) with { Service = v! }),
             "a service of the file, or the full name of another one") with { IsRequired = true, IfEmpty = IfOpen },
         Key.Create("forward_auth.port", SettingSyntax.Count(1), r => r.ForwardAuth?.Port, (r, v) => With(r, Auth(r) with { Port = v }),
             "its port; by default the one that the program opens"),
         Key.Create("forward_auth.path", Text, r => r.ForwardAuth?.Path, (r, v) => With(r, Auth(r) with { Path = v }),
-            "the path that is asked; `/` by default"),
+            "the path to request; `/` by default"),
         Key.Create("forward_auth.protocol", Choice("http", "h2c", "https"), r => (int?)r.ForwardAuth?.Protocol,
-            (r, v) => With(r, Auth(r) with { Protocol = (BackendProtocol)(v ?? 0) }), "toward that service; `http` by default"),
+            (r, v) => With(r, Auth(r) with { Protocol = (BackendProtocol)(v ?? 0) }), "the protocol to that service; `http` by default"),
         Names("forward_auth.headers", r => Auth(r).Headers, (r, v) => With(r, Auth(r) with { Headers = v }),
             "the headers of its response that the task gets"),
         Names("forward_auth.cookies", r => Auth(r).Cookies, (r, v) => With(r, Auth(r) with { Cookies = v }),
-            "the cookies that it may set for a client that it admits"),
+            "the cookies that it may set for a client that it allows"),
         Key.Create("forward_auth.login", Text, r => r.ForwardAuth?.Login, (r, v) => With(r, Auth(r) with { Login = v }),
             "the URL to which a browser is sent if the service responds with 401"),
         Key.Create("forward_auth.preserve_host", Flag, r => r.ForwardAuth?.PreserveHost,
-            (r, v) => With(r, Auth(r) with { PreserveHost = v == true }), "it gets the request's `Host` in place of its own name"),
+            (r, v) => With(r, Auth(r) with { PreserveHost = v == true }), "send it the request's `Host` instead of its own name"),
     ];
 
     private static Key[] CorsKeys() =>
@@ -109,13 +109,13 @@ public static partial class RouteKeys
         {
             List = r => Cors(r).OriginPatterns.Select(pattern => KeyValuePair.Create("cors.origin_patterns", pattern)),
         },
-        Names("cors.methods", r => Cors(r).Methods, (r, v) => With(r, Cors(r) with { Methods = v }), "their methods; by default any"),
-        Names("cors.headers", r => Cors(r).Headers, (r, v) => With(r, Cors(r) with { Headers = v }), "their headers; by default any"),
+        Names("cors.methods", r => Cors(r).Methods, (r, v) => With(r, Cors(r) with { Methods = v }), "allowed methods; by default any"),
+        Names("cors.headers", r => Cors(r).Headers, (r, v) => With(r, Cors(r) with { Headers = v }), "allowed headers; by default any"),
         Names("cors.expose", r => Cors(r).Expose, (r, v) => With(r, Cors(r) with { Expose = v }), "the headers that scripts may read"),
         Key.Create("cors.credentials", Flag, r => r.Cors?.Credentials, (r, v) => With(r, Cors(r) with { Credentials = v == true }),
-            "requests may have cookies"),
+            "allow requests with cookies"),
         Key.Create("cors.max_age", SettingSyntax.Duration("a duration such as 10m", _ => true), r => r.Cors?.MaxAge,
-            (r, v) => With(r, Cors(r) with { MaxAge = v }), "the time for which a browser caches a preflight"),
+            (r, v) => With(r, Cors(r) with { MaxAge = v }), "how long a browser caches a preflight response"),
     ];
 
     /// <summary>The row of a list of words.</summary>

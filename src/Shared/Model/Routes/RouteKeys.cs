@@ -12,7 +12,7 @@ public static partial class RouteKeys
 
     // Elsewhere an unset variable leaves its key out. Here that would open the route to everybody.
     private const string IfOpen = "give it a value, or remove it to serve all clients";
-    private const string IfUnconditional = "give it a value, or remove it to take all requests";
+    private const string IfUnconditional = "give it a value, or remove it to match all requests";
 
     private static readonly SettingSyntax<string?> Text = SettingSyntax.Text();
 
@@ -35,12 +35,12 @@ public static partial class RouteKeys
         Key.Create("path", Text, r => r.Path, (r, v) => r with { Path = RouteOptions.NormalizePath(v!, r.Match) },
             "only this path and the paths below it"),
         Key.Create("match", Choice("segments", "prefix", "exact"), r => (int)r.Match, (r, v) => r with { Match = (PathMatch)(v ?? 0) },
-            "the comparison of paths; `segments` by default"),
+            "how paths are matched; `segments` by default"),
         .. ConditionKeys(),
         Key.Create("port", SettingSyntax.Count(1), r => r.Port, (r, v) => r with { Port = v },
             "the port of the tasks; by default the one that the program opens"),
         Key.Create("protocol", Choice("http", "h2c", "https"), r => (int)r.Protocol,
-            (r, v) => r with { Protocol = (BackendProtocol)(v ?? 0) }, "toward the tasks; `http` by default"),
+            (r, v) => r with { Protocol = (BackendProtocol)(v ?? 0) }, "the protocol to the tasks; `http` by default"),
         Key.Create("tls", Choice("true", "false", "optional") with { Shape = SettingShape.Word }, r => (int)r.Schemes,
             (r, v) => r with { Schemes = (RouteSchemes)(v ?? 0) }, "`true` by default"),
         Key.Create("certificate", Text, r => r.Certificate, (r, v) => r with { Certificate = v },
@@ -61,16 +61,16 @@ public static partial class RouteKeys
         new("basic_auth.users", Text, null)
             { List = r => r.BasicAuth?.Users.Count is > 0 and var n ? [new("basic_auth.users", $"{n}")] : [] },
         Key.Create("basic_auth.realm", Text, r => r.BasicAuth?.Realm,
-            (r, v) => r with { BasicAuth = (r.BasicAuth ?? new()) with { Realm = v } }, "the realm that the browser is given"),
+            (r, v) => r with { BasicAuth = (r.BasicAuth ?? new()) with { Realm = v } }, "the realm that is sent to the browser"),
         Items("allow", r => r.Allow, (r, v) => RouteOptions.Split(v) is [_, ..] items ? r with { Allow = [.. r.Allow, .. items] } : null,
             "'allow' is empty: name addresses or ranges such as 10.0.0.0/8, or remove it to serve all clients",
-            "the addresses and ranges of the clients that are admitted") with { IfEmpty = IfOpen },
-        Key.Create("max_body", Size, r => r.MaxBody, (r, v) => r with { MaxBody = v }, "the largest request"),
-        Key.TextOrMapping("rate_limit", "requests of one client on one node, such as `100/s`"),
+            "the allowed client IP addresses and ranges") with { IfEmpty = IfOpen },
+        Key.Create("max_body", Size, r => r.MaxBody, (r, v) => r with { MaxBody = v }, "the maximum size of a request body"),
+        Key.TextOrMapping("rate_limit", "the rate limit per client and node, such as `100/s`"),
         Key.Create("rate_limit.rate", Rate, r => r.RateLimit, (r, v) => r with { RateLimit = v! with { Burst = r.RateLimit?.Burst } },
-            "the requests of one client on one node") with { IsRequired = true },
+            "the allowed request rate per client and node") with { IsRequired = true },
         Key.Create("rate_limit.burst", SettingSyntax.Count(1), r => r.RateLimit?.Burst,
-            (r, v) => r with { RateLimit = (r.RateLimit ?? new()) with { Burst = v } }, "the requests that may come at once"),
+            (r, v) => r with { RateLimit = (r.RateLimit ?? new()) with { Burst = v } }, "the number of requests allowed in a burst"),
         Key.Create("sticky", SettingSyntax.Text("true, false or a word") with { Shape = SettingShape.Word },
             r => r.StickyCookie == DefaultStickyCookie ? "true" : r.StickyCookie,
             (r, v) => r with { StickyCookie = bool.TryParse(v, out var isOn) ? (isOn ? DefaultStickyCookie : null) : v },

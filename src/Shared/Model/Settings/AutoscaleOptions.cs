@@ -27,22 +27,24 @@ public static class AutoscaleOptions
 
     public static ServiceSetting<AutoscaleConfig> Table { get; } = new(
     [
-        Key.Mapping("autoscale", "[the replicas follow the load](autoscaling.md)"),
+        Key.Mapping("autoscale", "[scales the replicas with the load](autoscaling.md)"),
         Key.Create("autoscale.min", SettingSyntax.Count(0), c => Saturate(c.Min), (c, v) => c with { Min = (ulong?)v },
-            "the least number of replicas; 1 by default. With 0, a routed service stops while it has no requests."),
+            "the minimum number of replicas; 1 by default. With 0, a routed service stops while it has no requests."),
         Key.Create("autoscale.max", SettingSyntax.Count(1, (int)ServiceSpecValidation.MaxTasks) with { Parse = ParsePositive },
-            c => Saturate(c.Max), (c, v) => c with { Max = (ulong)(v ?? 0) }, "the greatest number of replicas") with { IsRequired = true },
+            c => Saturate(c.Max), (c, v) => c with { Max = (ulong)(v ?? 0) }, "the maximum number of replicas") with { IsRequired = true },
         Key.Create("autoscale.cpu", Percent, c => c.Cpu, (c, v) => c with { Cpu = v },
-            "the CPU for each replica, such as `70%` of its reservation, else of its limit, else of one CPU") with { IsRemovable = true },
+            "the target CPU usage per replica, such as `70%` of its reservation, else of its limit, else of one CPU")
+                with { IsRemovable = true },
         Key.Create("autoscale.memory", Memory, c => c.MemoryBytes is { } bytes ? ByteSize.Format(bytes) : c.Memory?.ToString(@"0\%"),
             (c, v) => c with { Memory = Percent.Parse(v ?? ""), MemoryBytes = ParseSize(v) },
-            "the memory for each replica: a size, or a share of its reservation, else of its limit") with { IsRemovable = true },
+            "the target memory usage per replica: a size, or a percentage of its reservation, else of its limit")
+                with { IsRemovable = true },
         Key.Create("autoscale.requests", Rate, c => c.Requests, (c, v) => c with { Requests = v },
-            "the requests a second for each replica through the service's routes") with { IsRemovable = true },
+            "the target requests per second for each replica, through the service's routes") with { IsRemovable = true },
         Key.Create("autoscale.cooldown", Time(1), c => c.Cooldown, (c, v) => c with { Cooldown = v },
-            "the time for which the load must be lower before replicas are removed; 2 minutes by default"),
+            "how long the load must stay lower before replicas are removed; 2 minutes by default"),
         Key.Create("autoscale.warmup", Time(0), c => c.Warmup, (c, v) => c with { Warmup = v },
-            "the time in which a new task's CPU and memory cannot add replicas; 15 seconds by default"),
+            "how long a new task's CPU and memory usage cannot trigger a scale-up; 15 seconds by default"),
     ])
     {
         Noun = "autoscaling", Blank = new(), Strict = ["min", "cpu", "memory", "requests", "cooldown", "warmup"],

@@ -28,16 +28,16 @@ public static class CanaryOptions
 
     public static ServiceSetting<CanaryConfig> Table { get; } = new(
     [
-        Key.Mapping("canary", "gives a new version to [some replicas first](deploys.md#canary)"),
+        Key.Mapping("canary", "rolls a new version out to [some replicas first](deploys.md#canary)"),
         Key.Create("canary.replicas", Replicas, c => c.Replicas, (c, v) => c with { Replicas = v ?? 1 },
             "the number of tasks that get a new version before the others; 1 by default"),
         Key.Create("canary.for", SettingSyntax.Duration("a duration of up to 365 days, such as 90s or 5m", time => time <= MaxTime),
             c => c.For, (c, v) => c with { For = v ?? default },
-            "the time until the other tasks follow; with 0, the default, they wait for `orch service promote`"),
+            "the time until the other tasks are updated; with 0, the default, they wait for `orch service promote`"),
         Key.Create("canary.weight", Weight, c => c.Weight, (c, v) => c with { Weight = v },
             "the canary's share of the requests to the service's routes, such as `10%`") with { IsRemovable = true },
         Key.Create("canary.max_errors", Share, c => c.MaxErrorShare, (c, v) => c with { MaxErrorShare = v },
-            "the share of failed requests above which the update fails, such as `5%`")
+            "the error rate of requests above which the update fails, such as `5%`")
             with { IsRemovable = true, Property = nameof(CanaryConfig.MaxErrorShare) },
     ])
     {

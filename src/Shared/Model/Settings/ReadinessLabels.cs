@@ -16,16 +16,16 @@ public static class ReadinessLabels
 
     public static ServiceSetting<HealthConfig> Table { get; } = new(
     [
-        Key.Mapping("readiness", "a check that [takes traffic away](stateful-services.md#readiness) and kills nothing"),
+        Key.Mapping("readiness", "a check that [stops traffic to a task](stateful-services.md#readiness) without killing it"),
         Key.Create("readiness.test", Test, null, (c, v) => c with { Test = v! },
             "the command that must succeed for a task to get traffic") with { IsRequired = true, Flag = "readiness-cmd" },
         Key.Create("readiness.interval", Time, null, (c, v) => c with { Interval = v ?? default },
             "the time between checks of a ready task"),
-        Key.Create("readiness.timeout", Time, null, (c, v) => c with { Timeout = v ?? default }, "the time that one check may take"),
+        Key.Create("readiness.timeout", Time, null, (c, v) => c with { Timeout = v ?? default }, "the timeout of one check"),
         Key.Create("readiness.retries", SettingSyntax.Count(0), null, (c, v) => c with { Retries = v ?? 0 },
-            "the failures in a row that take traffic away"),
+            "the consecutive failures after which a task gets no traffic"),
         Key.Create("readiness.start_period", Time, null, (c, v) => c with { StartPeriod = v ?? default },
-            "the further time that a deploy waits for a task to become ready"),
+            "the extra time that a deploy waits for a task to become ready"),
         Key.Create("readiness.start_interval", Time, null, (c, v) => c with { StartInterval = v ?? default },
             "the time between checks of a task that is not ready"),
     ])

@@ -17,7 +17,7 @@ public sealed record SnapshotChoice(BackupSnapshot? Snapshot, string? Notice)
             return LatestSnapshot.Find([.. all.Where(s => !s.IsIncomplete).OrderBy(s => s.Order)], own);
         return all.Where(s => wanted.Length > 0 && s.Id.StartsWith(wanted, StringComparison.Ordinal)).ToList() switch
         {
-            [var one] => new(one, one.IsIncomplete ? $"snapshot {one.ShortId} lacks files that restic could not read" : null),
+            [var one] => new(one, one.IsIncomplete ? $"snapshot {one.ShortId} is missing files that restic could not read" : null),
             [] => new(null, $"the repository has no snapshot '{wanted}' of it"),
             _ => new(null, $"several snapshots begin with '{wanted}': give more of the id"),
         };

@@ -38,7 +38,7 @@ public static class VolumeCopies
         var list = string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
         return names.Count == 0 ? null
             : $"the node has the only up-to-date copy of the volume{(names.Count == 1 ? "" : "s")} {list}. Move the data away "
-                + "(\"orch volume move\"), remove it there (\"orch volume rm\"), or use \"--force\" to go on without it";
+                + "(\"orch volume move\"), remove it there (\"orch volume rm\"), or use \"--force\" to continue without it";
     }
 
     /// <summary>

@@ -42,7 +42,7 @@ public static class VolumeKeys
         Key.Create("failover.after", SettingSyntax.Duration("a duration from 10s to 1h", FailoverPolicy.IsValidAfter), null, (p, _) => p,
             "the time from the node's last heartbeat until a standby takes over; by default the cluster's `--node-lost-after`"),
         Key.Create("failover.max_age", SettingSyntax.Duration("a duration, such as 10m or 2h", _ => true), null, (p, _) => p,
-            "the age of the oldest copy that takes over by itself; by default three times `every` and 30 s, or `3m30s` without `every`"),
+            "the maximum age of a copy for automatic failover; by default three times `every` and 30 s, or `3m30s` without `every`"),
 
         // BackupPolicyValidation checks these values, also for restores and for the swarm's own backups.
         Key.Mapping("backup", "[backups with restic](backups.md)"),
@@ -54,17 +54,17 @@ public static class VolumeKeys
             with { NamesSecret = true },
         .. Hook("before", "a command that runs in a task before the backup, such as a checkpoint",
             (b, v) => b with { Before = v }, (b, v) => b with { BeforeService = v }),
-        .. Hook("dump", "a command whose [output is saved](backups.md#save-a-dump) in place of the files",
+        .. Hook("dump", "a command whose [output is saved](backups.md#save-a-dump) instead of the files",
             (b, v) => b with { Dump = v }, (b, v) => b with { DumpService = v }),
         Backup("verify", Text, (b, v) => b with { Verify = v }, "the schedule of [test restores](backups.md#verify-the-backups)"),
-        Key.Mapping("backup.keep", "the snapshots that stay; without it, all do") with { IsOpen = true, Set = WithKept },
-        Keep("last", "the number of newest scheduled snapshots"),
-        Keep("hourly", "the number of hours whose last snapshot stays"),
-        Keep("daily", "the same for days"),
-        Keep("weekly", "the same for weeks"),
-        Keep("monthly", "the same for months"),
-        Keep("yearly", "the same for years"),
-        Keep(VolumeBackupPolicy.Requested, "the number of newest snapshots that were made on request; without it, all such snapshots stay"),
+        Key.Mapping("backup.keep", "the retention policy; without it, all snapshots are kept") with { IsOpen = true, Set = WithKept },
+        Keep("last", "the number of most recent scheduled snapshots to keep"),
+        Keep("hourly", "the number of hours for which the last snapshot is kept"),
+        Keep("daily", "the number of days for which the last snapshot is kept"),
+        Keep("weekly", "the number of weeks for which the last snapshot is kept"),
+        Keep("monthly", "the number of months for which the last snapshot is kept"),
+        Keep("yearly", "the number of years for which the last snapshot is kept"),
+        Keep(VolumeBackupPolicy.Requested, "the number of most recent on-demand snapshots to keep; without it, all of them are kept"),
     ]);
 
     private static Key Backup(
@@ -80,7 +80,7 @@ public static class VolumeKeys
         return
         [
             command,
-            new($"{command.Name}.command", Command, "a line for the shell, or a list of words") { Set = command.Set, IsRequired = true },
+            new($"{command.Name}.command", Command, "a shell command, or a list of arguments") { Set = command.Set, IsRequired = true },
             Backup($"{name}.service", Text, setService, "the service whose task runs it; by default one that writes the volume"),
         ];
     }

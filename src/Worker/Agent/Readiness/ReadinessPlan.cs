@@ -134,7 +134,7 @@ internal static class ReadinessPlan
 
     internal static string OverdueMessage(IReadOnlyCollection<ContainerPort> missing, TimeSpan waited) =>
         $"the program has not listened on {(missing.Count == 0 ? "any port" : $"port {List(missing)}")} in "
-        + $"{GoDuration.Format(TimeSpan.FromSeconds(Math.Floor(waited.TotalSeconds)))}, although the former task listened";
+        + $"{GoDuration.Format(TimeSpan.FromSeconds(Math.Floor(waited.TotalSeconds)))}, although the previous task listened";
 
     /// <summary>The time without CPU use after which a program counts as idle.</summary>
     internal static TimeSpan IdleThreshold(AgentOptions options) => options.IdleListenTimeout / 2;

@@ -15,7 +15,7 @@ internal sealed class CopyTracking(VolumeContext volume)
         Missed = path => volume.Services.Conditions.Set(
             ConditionTypes.VolumeWriteMissed, volume.Name,
             $"volume {volume.Name}: /{path} has changed without a write that the kernel reported, so copies and backups of the last day "
-            + "may lack changes. New ones read every changed file in full. Check the node's disk and memory, then restart the daemon"),
+            + "may miss changes. New ones read every changed file in full. Check the node's disk and memory, then restart the daemon"),
     };
 
     internal static string? KeyOf(VolumeRole role) =>

@@ -49,9 +49,9 @@ internal static class GroupPlan
             return null;
         return new(VolumeStepKind.Wait)
         {
-            Error = $"the standby copies of {string.Join(", ", copies.Select(copy => copy!.Volume))} on this node are not of one instant, "
-                + $"so a database may not start on them. 'orch volume promote {record.Name} --from NODE' goes on from them all the same, "
-                + "or from the data of another node",
+            Error = $"the standby copies of {string.Join(", ", copies.Select(copy => copy!.Volume))} on this node differ in age, "
+                + $"so a database may not start on them. 'orch volume promote {record.Name} --from NODE' switches to them anyway, "
+                + "or to the data of another node",
         };
     }
 }

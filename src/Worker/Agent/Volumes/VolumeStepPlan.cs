@@ -65,8 +65,9 @@ internal static class VolumeStepPlan
     internal static string Moving(OwnedVolume record) => $"{record.Title} is moving to another node";
 
     private static string Outdated(VolumeRole role) =>
-        "its data there has gone back in time, and takes no writes while a standby has a newer copy. That copy takes over when its node "
-        + $"is ready. 'orch volume promote {role.Record.Name} --from {role.Node}:{role.Record.Name}' goes on with the old data instead";
+        "its data there was reverted to an older state, and accepts no writes while a standby has a newer copy. That copy takes over "
+        + "when its node is ready. "
+        + $" 'orch volume promote {role.Record.Name} --from {role.Node}:{role.Record.Name}' continues with the old data instead";
 
     private static bool IsAwaited(VolumeFacts facts, StoredVolume staged) =>
         facts is { IsActive: false, Role.IsPrimary: true }
@@ -129,7 +130,7 @@ internal static class VolumeStepPlan
         { IsPlacement: true } => new(VolumeStepKind.Wait)
         {
             Error = "the node's disk is not the one that its tasks have used. Put the files back if they are missing; "
-                + $"'orch volume abandon {facts.Name}' then goes on with the files that the path has",
+                + $"'orch volume abandon {facts.Name}' then continues with the files that the path has",
         },
         _ => new(VolumeStepKind.Wait) { Error = facts.HasEarlierEpoch ? Reverted(facts) : Vanished(facts) },
     };
@@ -213,7 +214,7 @@ internal static class VolumeStepPlan
 
     /// <summary>It names no copy, because a copy may go while the error lasts. The list reads the nodes' disks.</summary>
     private static string Remedy(VolumeFacts facts) =>
-        $"'orch volume promote {facts.Name} --from COPY' goes on from a copy that 'orch volume ls --all' lists, "
+        $"'orch volume promote {facts.Name} --from COPY' continues from a copy that 'orch volume ls --all' lists, "
         + (facts.Role?.Record.Policy.Backup is { Dump: null } ? $"'orch volume restore {facts.Name}' from a backup, " : "")
         + $"and 'orch volume abandon {facts.Name}' from an empty volume";
 }

@@ -153,7 +153,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         var confirmed = blocked.Where(one => time.GetElapsedTime(droppedSince[one.Subject], now) >= ConfirmDelay).ToList();
         options.Conditions.SetAll(
             ConditionTypes.FirewallBlocks,
-            confirmed.Select(one => (one.Subject, $"the host's firewall drops {one.What}; to mend it: {one.Command}")));
+            confirmed.Select(one => (one.Subject, $"the host's firewall drops {one.What}; to fix it: {one.Command}")));
         return confirmed.Count < blocked.Length ? ConfirmDelay : blocked.IsEmpty && failure is null ? null : RetryDelay;
     }
 

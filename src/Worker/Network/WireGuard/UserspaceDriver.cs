@@ -59,7 +59,7 @@ internal sealed class UserspaceDriver(string folder, string group) : IWireGuardD
         if (!children.TryGetValue(link, out var child))
             throw new IOException($"{Program} was stopped at its start");
         return PidFd.WaitForExit(child, TimeSpan.Zero)
-            ? throw new IOException($"{Program} has ended at its start: {Reason(link)}")
+            ? throw new IOException($"{Program} exited at startup: {Reason(link)}")
             : File.Exists(SocketPath(link));
     }
 

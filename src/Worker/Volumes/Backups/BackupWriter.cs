@@ -137,7 +137,7 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
 
     private ResticException Vanished(string state) => new(
         $"the repository {restic.Location} {state}, as {Environment.MachineName} sees it: mount its storage or put it back, "
-        + $"or go on without those snapshots with \"{InitCommand}\"");
+        + $"or continue without those snapshots with \"{InitCommand}\"");
 
     private async Task CreateAsync(CancellationToken stop)
     {

@@ -39,7 +39,7 @@ internal static class KeptVolumePlan
             {
                 { Kind: FormerCopyKind.Source } =>
                     $"the data has moved to another node; orch deletes this copy within {SourceRetention.TotalHours:0} hours",
-                { IsEqual: true } => "the failover has lost none of its writes; orch deletes it with the other former copies of its group",
+                { IsEqual: true } => "the failover has lost none of its writes; orch deletes it with the other old copies of its group",
                 _ => "it may have writes that no other copy has; orch never deletes it",
             },
         },

@@ -148,7 +148,7 @@ public sealed class MountResolver
             return source with { Settings = Empty.Map };
         var reason = $"its data is in the volume {folder.Record.Volume} of {folder.Place}";
         if (first.Place != folder.Place)
-            context.Warnings.Add($"the x-orch of {first.Place} holds for more than that path, because {reason}");
+            context.Warnings.Add($"the x-orch of {first.Place} applies to more than that path, because {reason}");
         foreach (var other in asking.Where(path => path.Stated.Settings.Except(first.Stated.Settings).Any()))
             context.Problems.Add($"{other.Stated.At}: {other.Place} needs the same x-orch as {first.Place}, because {reason}");
         return source with { Settings = first.Stated.Settings };

@@ -65,7 +65,7 @@ internal static class HealthPlan
         if (printed.StartsWith("OCI runtime exec failed", StringComparison.Ordinal)
             && (printed.Contains("not found in $PATH", StringComparison.Ordinal) || printed.Contains("\": stat ", StringComparison.Ordinal))
             && printed.Split('"') is [var before, var program, ..] && before.EndsWith("exec: ", StringComparison.Ordinal))
-            printed = $"{check} needs {program}, which the image lacks";
+            printed = $"{check} needs {program}, which is not in the image";
         if (printed.Length > MaxFailureOutputLength)
             printed = printed[..MaxFailureOutputLength] + "…";
         return printed.Length > 0 ? printed : $"{check} exited with {probe.ExitCode} and printed nothing";

@@ -43,7 +43,7 @@ internal sealed class CopyChannel
 
     private static ReplicationException Lost(Exception? cause) => new(
         $"the connection between the nodes ended during the copy{(cause is null ? "" : $" ({cause.Message})")}. "
-        + "The next copy goes on from there; if this recurs, check the network and the other node's log", cause);
+        + "The next copy resumes from there; if this recurs, check the network and the other node's log", cause);
 
     // The streams of HTTP/2, TLS and pipes each fail with exceptions of their own, so both directions catch every kind.
     private int Read(Memory<byte> into)
