@@ -14,7 +14,7 @@ internal static partial class AlertText
     internal static Alert From(ClusterProblem problem, DateTimeOffset since)
     {
         var texts = problem.Rendered();
-        var reason = problem.Argument("givenUp") is { } why ? $"{texts.Message}; not retried: {why}" : texts.Message;
+        var reason = problem.Argument("givenUp") is { } why ? $"{texts.Message}; not tried again: {why}" : texts.Message;
         var effects = problem.Effects is { } lines ? $". As a result, {string.Join("; ", lines)}" : "";
         return new()
         {

@@ -19,7 +19,7 @@ internal static class AddressOutcomePlan
             var named = string.Join(", ", names.Take(MaxNamed)) + (names.Count() > MaxNamed ? ", …" : "");
             yield return names.Key is { } reason
                 ? new(WhatIfVerdict.Degraded, $"some visitors of {named} would keep trying a lost node, because {reason}")
-                : new(WhatIfVerdict.Survives, $"the lost addresses would be removed from the DNS records of {named}");
+                : new(WhatIfVerdict.Survives, $"the lost addresses would leave the DNS records of {named}");
         }
     }
 

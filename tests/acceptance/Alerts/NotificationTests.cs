@@ -48,7 +48,7 @@ public sealed class NotificationTests
         var (leader, _) = await lab.RolesAsync();
         await lab.CutAsync(leader);
         // It is critical if the receiver's service goes down with the leader.
-        await ArrivesOnceAsync(lab, $"(Warning|Critical): node {leader} is (down|unreachable) .*As a result, .*no manager to spare");
+        await ArrivesOnceAsync(lab, $"(Warning|Critical): node {leader} is (down|unreachable) .*As a result, .*the quorum is at risk");
         await lab.HealAsync();
         await ArrivesOnceAsync(lab, $"Resolved[^|]*: node {leader} is (down|unreachable)");
     }

@@ -87,7 +87,7 @@ public sealed class FolderReleaseTests
 
         app.Write("src/a", "2");
         app.Write("src/large", new('x', 5 << 20));
-        await app.RefusedAsync("app_src keeps its former files.*No space left");
+        await app.RefusedAsync("app_src keeps its previous files.*No space left");
         Assert.Equal(
             "same\n1", await app.ExecAsync("web", "cat /dev/shm/run /src/*; head -c 3000000 /dev/zero >/src/probe; rm /src/probe"));
 

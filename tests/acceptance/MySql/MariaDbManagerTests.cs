@@ -113,7 +113,7 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     private static async Task PausesAsync(OrchHost host)
     {
         var refused = await Shell.EventuallyAsync("a manager that rests", () => host.OrchAsync("config", "ls"),
-            r => r.Error.Contains("This manager rests, and starts again by itself", StringComparison.Ordinal));
+            r => r.Error.Contains("This manager is paused, and restarts automatically", StringComparison.Ordinal));
         Assert.Contains("check its database server", refused.Error, StringComparison.Ordinal);
         (await host.OrchAsync("ps")).Succeeded();
     }

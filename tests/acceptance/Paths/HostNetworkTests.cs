@@ -21,7 +21,7 @@ public sealed class HostNetworkTests
             """.Replace("\n", "; ", StringComparison.Ordinal));
         const string Conditions = "node inspect self --format '{{range .Status.Conditions}}{{.Message}}{{end}}'";
         await orch.EventuallyAsync(Conditions, @"to vpn0 \(table 52\)");
-        await host.RunAsync($"sh -ec '{(await orch.RunAsync(Conditions)).Split("to mend it: ")[1]}'");
+        await host.RunAsync($"sh -ec '{(await orch.RunAsync(Conditions)).Split("to fix it: ")[1]}'");
         await orch.EventuallyAsync(Conditions, "^$");
         await fetch.EventuallyAsync($"http://{lab.Address("host1")}", "here");
     }

@@ -19,7 +19,7 @@ public sealed class FailedDiskTests
         {
             await orch.EventuallyAsync("node ls", $"{first.Host} +Ready .*DiskFailed");
             Assert.NotEqual(first.Host, (await lab.RunningAsync(epoch: 2)).Host);
-            await orch.EventuallyAsync("volume ls", $"node {first.Host} has other data");
+            await orch.EventuallyAsync("volume ls", $"node {first.Host} has an old copy");
         }
         finally
         {

@@ -20,7 +20,7 @@ public sealed class StandbyTrustTests
         await RestartAsync($"rm -r {folder} && cp -a {image.At("data")} {folder}");
 
         var kept = await lab.UntilAsync("the kept copy", v => v.FormerCopies is [{ Kind: FormerCopyKind.Diverged, KeptAs: not null }]);
-        Assert.Contains(kept.Problems, problem => problem.Contains($"node {task.Host} has other data", StringComparison.Ordinal));
+        Assert.Contains(kept.Problems, problem => problem.Contains($"node {task.Host} has an old copy", StringComparison.Ordinal));
         Assert.Equal(standby, (await lab.RunningAsync(epoch: 2)).Host);
         Assert.Equal("later", await lab.ReadAsync(standby, "data", "row"));
 
@@ -51,7 +51,7 @@ public sealed class StandbyTrustTests
         var table = $"{lab.Hosts.DataRoot(first.Host)}/volumes/.owned/data/replica/data/table";
         (await Shell.RunAsync("sh", ["-ec", $"t=$(stat -c %y {table}); printf X 1<>{table}; touch -d \"$t\" {table}"])).Succeeded();
         await lab.Hosts.PowerOffAsync(VolumeLab.Other(first.Host));
-        await orch.EventuallyAsync("volume ls", "volume data went on from a standby copy that is damaged, at least in /table");
+        await orch.EventuallyAsync("volume ls", "volume data failed over to a standby copy that is damaged, at least in /table");
 
         Task HaveOneSnapshotAsync(ulong epoch) => Shell.EventuallyAsync(
             "one instant", () => lab.Hosts.ListAsync<VolumeOverview>(VolumeLab.Manager, "/orch/volumes"),

@@ -53,7 +53,7 @@ public sealed class MemberTests : IAsyncLifetime
         (await host.OrchAsync(
             "service", "create", "--detach", "--name", "hog", "--limit-memory", "32M", "--memory-swap", "32M",
             "--restart-condition", "none", "busybox:latest", "sh", "-c", script)).Succeeded();
-        await ShowsAsync("out of memory: 1 process killed; the task runs on", "service", "ps", "--no-trunc", "hog");
+        await ShowsAsync("out of memory: 1 process killed; the task keeps running", "service", "ps", "--no-trunc", "hog");
         var container = (await host.OrchAsync("ps", "-q")).Output.Trim();
         var state = await host.OrchAsync("inspect", "-f", "{{.State.Running}} {{.State.OOMKilled}}", container);
         Assert.Equal("true true", state.Output.Trim());

@@ -18,7 +18,7 @@ internal static class RouteCases
         Shows(RouteUserLockedOut, "eve", lab => GuardAsync(lab, "ann:{SHA}qUqP5cyxm6YcTAhz05Hph5gvu9M=\neve:plain")),
         Shows(RouteWithheld, "not understood", LabelAsync),
         Shows(RouteLabelIgnored, "unknown", LabelAsync),
-        Shows(RouteWithoutAuthService, "not exactly one service", lab => AuthenticateAsync(lab, "service rm app_auth")),
+        Shows(RouteWithoutAuthService, "matches no service", lab => AuthenticateAsync(lab, "service rm app_auth")),
         Shows(RouteUnreachable, "0 replicas", lab => AuthenticateAsync(lab, "service scale --detach app_auth=0")),
         Shows(RoutePortUnknown, "no TCP port", lab => RouteAsync(lab, Plain)),
         Shows(RoutePortClosed, "81/tcp", lab =>

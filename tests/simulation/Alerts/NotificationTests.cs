@@ -149,8 +149,8 @@ public sealed class NotificationTests
 
         Assert.Equal(
             [
-                "firing warning the quorum has no manager to spare", "firing critical manager host-1 finds no leader",
-                "resolved critical manager host-1 finds no leader", "resolved warning the quorum has no manager to spare",
+                "firing warning the quorum is at risk", "firing critical manager host-1 finds no leader",
+                "resolved critical manager host-1 finds no leader", "resolved warning the quorum is at risk",
             ],
             lab.Lines());
     }

@@ -146,8 +146,8 @@ public sealed class FailoverProblemTests
         var message = FailoverProblems.AddTo(scene.Scene.State, [first, second], scene.Scene.Now)[^1].Rendered().Message;
 
         Assert.Equal(
-            $"the writes between {second.Argument("from")} and {second.Argument("until")} are missing in volume other; before that, "
-            + $"failovers of this node have lost the writes of data between {first.Argument("from")} and {first.Argument("until")}",
+            $"the writes between {second.Argument("from")} and {second.Argument("until")} are missing in volume other; earlier "
+            + $"failovers of this node lost the writes of data between {first.Argument("from")} and {first.Argument("until")}",
             message);
     }
 

@@ -121,7 +121,7 @@ public sealed class SlotJudgeTests
     public void A_program_that_ends_by_itself_fails_a_service_but_not_a_job()
     {
         var task = Task("web", 1, TaskState.Complete);
-        Assert.Equal("web.1: the program ends by itself, but the service must keep running",
+        Assert.Equal("web.1: the program exits, but the service must keep running",
             Describe(Snapshot(services: [Service("web", 0, 1)], tasks: task)));
         var job = Service("web", 0, 0) with
         {

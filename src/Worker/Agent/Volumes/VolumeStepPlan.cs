@@ -67,7 +67,7 @@ internal static class VolumeStepPlan
     private static string Outdated(VolumeRole role) =>
         "its data there was reverted to an older state, and accepts no writes while a standby has a newer copy. That copy takes over "
         + "when its node is ready. "
-        + $" 'orch volume promote {role.Record.Name} --from {role.Node}:{role.Record.Name}' continues with the old data instead";
+        + $"'orch volume promote {role.Record.Name} --from {role.Node}:{role.Record.Name}' continues with the old data instead";
 
     private static bool IsAwaited(VolumeFacts facts, StoredVolume staged) =>
         facts is { IsActive: false, Role.IsPrimary: true }

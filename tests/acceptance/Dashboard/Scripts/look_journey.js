@@ -182,7 +182,7 @@ step('a manager is not demoted if it has the only copy of data, or is back', () 
     await page.getByText('3 of 4 managers').waitFor();
     await page.getByRole('button', { name: 'Remove node' }).click();
     const dialog = page.getByRole('dialog');
-    await dialog.getByText('volume shop_data would be away with <b>its node</b>').waitFor();
+    await dialog.getByText('volume shop_data would be unavailable without <b>its node</b>').waitFor();
     await dialog.getByLabel('Type node-5 to confirm').fill('node-5');
     for (const [state, refusal] of [['down', 'the only up-to-date copy'], ['ready', 'node-5 is back']]) {
         node.Status.State = state;

@@ -109,7 +109,7 @@ exports.volumes = ({ nodes, services }, isHealthy) => [{
     Names: { [nodes[0].ID]: 'node-1', [nodes[2].ID]: 'node-3', [services[2].ID]: 'shop_db' },
 }];
 
-const away = { Verdict: 'fails', Message: 'volume shop_data would be away with <b>its node</b>: no standby copy could take over' };
+const away = { Verdict: 'fails', Message: 'volume shop_data would be unavailable without <b>its node</b>: no standby copy could take over' };
 
 exports.survey = ({ nodes }, isHealthy) => ({
     Verdict: isHealthy ? 'survives' : 'fails', Unchecked: 0,

@@ -68,7 +68,7 @@ public sealed class BlockedTrafficTests
         Assert.Equal("4789/udp", await world.CheckAsync());
         Assert.Equal(
             "the host's firewall drops packets to port 4789/udp from 198.51.100.9 (networks across hosts need it); "
-            + "to mend it: nft insert rule inet host input udp dport 4789 accept",
+            + "to fix it: nft insert rule inet host input udp dport 4789 accept",
             Assert.Single(world.Messages));
 
         world.Run("nft add table inet host '{ flags dormant; }'");

@@ -46,7 +46,7 @@ internal sealed class FirewallWorld(NetworkWorld host, FirewallWorld.SkippingClo
     }
 
     /// <summary>Runs the commands that the conditions name.</summary>
-    internal void FollowAdvice() => Run(string.Join('\n', Messages.Select(message => message.Split("to mend it: ")[1])));
+    internal void FollowAdvice() => Run(string.Join('\n', Messages.Select(message => message.Split("to fix it: ")[1])));
 
     public ValueTask DisposeAsync() => host.DisposeAsync();
 

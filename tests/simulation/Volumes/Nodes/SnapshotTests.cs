@@ -45,7 +45,7 @@ public sealed class SnapshotTests
         db.Lab.RunFor(Minute * 10);
         Assert.Equal(written, db.WriteTimes.Count);
         Assert.Contains(
-            VolumeProblems.List(db.Lab.State, db.Volume, db.Lab.Now), p => p.Line.Contains("back in time", StringComparison.Ordinal));
+            VolumeProblems.List(db.Lab.State, db.Volume, db.Lab.Now), p => p.Line.Contains("older state", StringComparison.Ordinal));
 
         standby.Start();
         db.Lab.Until(_ => standby.Writers == 1, Minute, "the standby has taken over");

@@ -14,8 +14,8 @@ public sealed class ErrorTextTests
         "the image has no program \"sh\"")]
     [InlineData("exec: \"/no/such\": stat /no/such: no such file or directory", "the image has no program \"/no/such\"")]
     [InlineData(
-        "unhealthy container: the health check needs curl, which the image lacks",
-        "the health check needs curl, which the image lacks")]
+        "unhealthy container: the health check needs curl, which is not in the image",
+        "the health check needs curl, which is not in the image")]
     [InlineData("unhealthy container: connection refused", "unhealthy container: connection refused")]
     [InlineData("no suitable node (1 node not available (drained); a == b)", "no suitable node: 1 node not available (drained); a == b")]
     [InlineData(

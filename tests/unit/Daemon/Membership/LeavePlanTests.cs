@@ -23,8 +23,8 @@ public sealed class LeavePlanTests
     public void A_manager_that_the_others_can_do_without_is_asked_to_be_demoted_first()
     {
         Assert.Contains("orch node demote n0", Refusal("rrr"), StringComparison.Ordinal);
-        Assert.Contains("the other 2 managers go on", Refusal("rrr"), StringComparison.Ordinal);
-        Assert.Contains("the other 3 managers go on", Refusal("rrrs"), StringComparison.Ordinal);
+        Assert.Contains("the other 2 managers continue", Refusal("rrr"), StringComparison.Ordinal);
+        Assert.Contains("the other 3 managers continue", Refusal("rrrs"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -99,7 +99,7 @@ public sealed class SettingsTests
         Assert.Equal(5, options.Engine.Registries.MaxUploads);
         Assert.Equal(["https://mirror.example"], options.Engine.Registries.Mirrors);
         Assert.Equal(("http://proxy.example:3128", null, "localhost"), (options.HttpProxy, options.HttpsProxy, options.NoProxy));
-        Assert.Equal(["daemon.json:6:3: exec-opts has no effect: orch manages cgroups by itself, without systemd"], loaded.Warnings);
+        Assert.Equal(["daemon.json:6:3: exec-opts has no effect: orch manages cgroups directly, without systemd"], loaded.Warnings);
     }
 
     [Theory]

@@ -62,7 +62,7 @@ public sealed class SecretCertificateTests : AppliedApiScene, IDisposable
             (leaf + PemEncoding.WriteString("PRIVATE KEY", [1, 2, 3]), "the key is damaged, or is neither an RSA nor an ECDSA key"),
             (PemEncoding.WriteString("CERTIFICATE", [1, 2, 3]) + own, "a certificate is damaged"),
             (string.Concat(Enumerable.Repeat(leaf, 11)) + own, "the chain has 11 certificates, and the limit is 10"),
-            (Pem(), $"the certificate is for no DNS name (it lacks a subjectAltName), not for {Host}"),
+            (Pem(), $"the certificate is for no DNS name (it has no subjectAltName), not for {Host}"),
         ];
         Assert.All(cases, one => Assert.Equal($"secret tls: {one.Problem}", Read(one.Text).Problem));
     }

@@ -48,7 +48,7 @@ public sealed class AlertApiTests
         await users.AdminAsync("POST", Update(users), Mail);
 
         var removal = await users.SendAsync(null, "DELETE", "/secrets/smtp");
-        Assert.Contains("in use by the alerts by mail", removal.Text, StringComparison.Ordinal);
+        Assert.Contains("in use by the alerts by email", removal.Text, StringComparison.Ordinal);
         foreach (var path in new[] { "/swarm", "/orch/alerts" })
             Assert.DoesNotContain("ann@", (await users.SucceedAsync("eve", "GET", path)).Text, StringComparison.Ordinal);
     }

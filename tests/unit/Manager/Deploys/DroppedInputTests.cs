@@ -24,7 +24,9 @@ public sealed class DroppedInputTests
 
         Assert.Equal(dropped is null ? [] : ["FileDropped"], scene.Files.Events);
         Assert.Equal(
-            dropped is null ? [] : [$"WARNING: after this change stack shop lacks the settings of {dropped}, with which it was deployed"],
+            dropped is null
+                ? []
+                : [$"WARNING: after this change stack shop no longer has the settings of {dropped}, with which it was deployed"],
             reply.Warnings);
     }
 

@@ -10,7 +10,7 @@ namespace Orchestrator.Tests.Unit.Manager.Deploys;
 /// <summary>A task that does not listen replaces none that does.</summary>
 public sealed class ListenerTests
 {
-    private const string Observed = "the program has not listened on port 80/tcp in 2m0s, although the former task listened";
+    private const string Observed = "the program has not listened on port 80/tcp in 2m0s, although the previous task listened";
 
     private readonly StackLab lab = new();
 

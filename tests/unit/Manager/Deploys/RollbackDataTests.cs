@@ -72,7 +72,7 @@ public sealed class RollbackDataTests
         var rollback = lab.Rollback(1);
         var plan = new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, rollback), rollback).Build();
         Assert.Equal(
-            "service app_db runs its earlier image db:8 on volume app_data, whose files the present image may have upgraded",
+            "service app_db runs its earlier image db:8 on volume app_data, whose files the newer image may have upgraded",
             Assert.Single(plan.Losses).Message);
     }
 

@@ -120,7 +120,7 @@ public sealed class CauseTests
         var web = scene.Create(InStack("web", "CACHE=redis://redis:6379"));
         scene.Obey();
         scene.Do(new SetFailingRequests(web, new(scene.Scene.Now, 100, null)) { At = scene.Scene.Now });
-        Assert.Contains("it names service shop_redis, which runs no task", Assert.Single(scene.Problems).Line, StringComparison.Ordinal);
+        Assert.Contains("refers to service shop_redis, which runs no task", Assert.Single(scene.Problems).Line, StringComparison.Ordinal);
     }
 
     [Fact]

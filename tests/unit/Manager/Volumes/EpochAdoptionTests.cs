@@ -25,7 +25,7 @@ public sealed class EpochAdoptionTests : VolumeScene
         Begin(VolumeDataMode.Follow);
         Do(new AdoptVolumeEpochs(Third, [Moved with { Epoch = 1 }]) { At = Scene.Now });
         Assert.Equal(First, Running.NodeId);
-        Assert.Contains("node host-3 has other data", Problems, StringComparison.Ordinal);
+        Assert.Contains("node host-3 has an old copy", Problems, StringComparison.Ordinal);
     }
 
     [Fact]

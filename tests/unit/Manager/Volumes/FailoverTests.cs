@@ -42,7 +42,7 @@ public sealed class FailoverTests : FailoverScene
         Copy(Log);
         Lose();
         Assert.Equal(First, Volume.Primary);
-        Assert.Contains("data and log on node host-2 are of different instants", Problems, StringComparison.Ordinal);
+        Assert.Contains("data and log on node host-2 are from different times", Problems, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -72,7 +72,8 @@ public sealed class MountDisplayTests
         Run(Bind, Group, Tie);
         var report = await PredictAsync();
         Assert.Equal((WhatIfVerdict.Fails, 0), (report.Verdict, report.Volumes.Count));
-        Assert.All(report.Findings, finding => Assert.Contains("path /srv/db would be away", finding.Message, StringComparison.Ordinal));
+        Assert.All(
+            report.Findings, finding => Assert.Contains("path /srv/db would be unavailable", finding.Message, StringComparison.Ordinal));
 
         scene.Lose(Home);
         scene.Obey();

@@ -48,7 +48,7 @@ public sealed class OwnedVolumeApiTests : AppliedApiScene
     [InlineData("POST", "data/move", """{"Node":""}""", 400, "Node")]
     [InlineData("POST", "data/move", """{"Node":"host-2","BytesPerSecond":-1}""", 400, "BytesPerSecond")]
     [InlineData("POST", "data/move", """{"Node":"host-2","Rate":1}""", 400, "Rate")]
-    [InlineData("POST", "data/abandon", null, 409, "nothing to give up")]
+    [InlineData("POST", "data/abandon", null, 409, "nothing to abandon")]
     [InlineData("POST", "data/backup", null, 409, "no backup setting")]
     [InlineData("POST", "data/restore", "{}", 409, "must name the repository")]
     [InlineData("POST", "data/restore", """{"Snapshot":"--help"}""", 400, "Snapshot")]

@@ -95,7 +95,7 @@ public sealed class SeededVolumeTests : VolumeScene
     {
         Deploy();
         Report(Second, Filled);
-        Assert.Contains("node host-2 has a volume data with other files", Problems, StringComparison.Ordinal);
+        Assert.Contains("node host-2 has a volume data whose files differ", Problems, StringComparison.Ordinal);
         Report(Second, Filled with { FormerOwner = Volume.Id });
         Assert.Equal((First, ""), (Running.NodeId, Problems));
     }

@@ -29,7 +29,7 @@ public sealed class WhatIfTests
         Assert.Equal((WhatIfVerdict.Survives, new WhatIfQuorum(3, 2, true)), (report.Verdict, report.Quorum));
         Assert.Equal(["api Moves", "web Moves", "agent Stops"], report.Tasks.Select(task => $"{task.Service} {task.Outcome}"));
         Assert.Equal(["agent 3 2 2", "api 1 0 1", "web 3 2 3"], report.Services.Select(s => $"{s.Name} {s.Before} {s.Lowest} {s.After}"));
-        AssertFinding(report, "api (api.test) would be down until the node counts as lost (30 seconds)");
+        AssertFinding(report, "api (api.test) would be down until the node is considered lost (30 seconds)");
         AssertFinding(report, "api has run only on host-1");
     }
 
@@ -61,7 +61,7 @@ public sealed class WhatIfTests
     }
 
     [Theory]
-    [InlineData(VolumeLabels.Data, "follow", WhatIfVolumeOutcome.Away, WhatIfVerdict.Fails, "would be away with host-1")]
+    [InlineData(VolumeLabels.Data, "follow", WhatIfVolumeOutcome.Away, WhatIfVerdict.Fails, "would be unavailable without host-1")]
     [InlineData(VolumeLabels.Copies, "1", WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives, "later writes would be lost")]
     [InlineData(VolumeLabels.Data, "local", WhatIfVolumeOutcome.Left, WhatIfVerdict.Survives, "without the data")]
     public async Task The_data_of_a_lost_node_follows_its_setting(

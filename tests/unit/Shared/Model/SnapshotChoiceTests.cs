@@ -74,7 +74,7 @@ public sealed class SnapshotChoiceTests
 
     [Theory]
     [InlineData("aa1", "aa11", null)]
-    [InlineData("bb", "bb33", "snapshot bb33 lacks files that restic could not read")]
+    [InlineData("bb", "bb33", "snapshot bb33 is missing files that restic could not read")]
     [InlineData("aa", null, "several snapshots begin with 'aa': give more of the id")]
     [InlineData("cc", null, "the repository has no snapshot 'cc' of it")]
     [InlineData("", null, "the repository has no snapshot '' of it")]

@@ -30,7 +30,7 @@ public sealed class GroupPlanTests
         Assert.Null(GroupPlan.HoldPromotion(Volume("data"), [Data, Data with { Volume = "log" }]));
         Assert.Equal(new VolumeStep(VolumeStepKind.Wait), GroupPlan.HoldPromotion(Volume("data"), [Data, null]));
         Assert.All([LaterLog, LaterLog with { SnapshotTime = null, IsGrouped = false }], log =>
-            Assert.Contains("data, log on this node are not of one instant", GroupPlan.HoldPromotion(Volume("data"), [Data, log])!.Error));
+            Assert.Contains("data, log on this node differ in age", GroupPlan.HoldPromotion(Volume("data"), [Data, log])!.Error));
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class VolumeStepPlanTests
     public void Data_of_an_earlier_epoch_shows_that_the_node_went_back_in_time()
     {
         var facts = Facts(Record(Me, VolumeOriginKind.Move) with { Status = new() { ActiveEpoch = 3 } }) with { Local = Local(epoch: 1) };
-        Assert.Contains("gone back in time", VolumeStepPlan.Next(facts).Error, StringComparison.Ordinal);
+        Assert.Contains("reverted to an older state", VolumeStepPlan.Next(facts).Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class HealthPlanTests
     {
         var output = $"OCI runtime exec failed: exec failed: unable to start container process: exec: \"{program}\": {error}: unknown";
         var health = HealthPlan.After(Check, HealthPlan.Begin(null), Probe(127, 1) with { Output = output }, Start);
-        Assert.Equal($"the health check needs {program}, which the image lacks", HealthPlan.FailureOutput(health));
+        Assert.Equal($"the health check needs {program}, which is not in the image", HealthPlan.FailureOutput(health));
     }
 
     [Fact]
