@@ -43,7 +43,8 @@ public sealed class ImageCheckTests
         lab.RunFor(Day);
         Assert.Equal(3, lab.Lookups.Count);
         Assert.Equal(["event notice 2 services have newer images"], lab.Lines());
-        Assert.Contains("the tag points to a newer image for shop_db (db:1), shop_dump (db:1)", lab.Taken[0].Body, StringComparison.Ordinal);
+        Assert.Contains(
+            "the tag points to a newer image for shop_db (db:1), shop_dump (db:1)", lab.Taken[0].Body, StringComparison.Ordinal);
         Assert.Empty(lab.State.Alerts);
     }
 

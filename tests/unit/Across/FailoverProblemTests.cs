@@ -71,7 +71,7 @@ public sealed class FailoverProblemTests
         scene.RunFor(100, scene.Failing(_ => true));
         var failover = scene.Problems.Single(problem => problem.Code == "NodeFailedOver").Rendered();
         Assert.Equal(ProblemSeverity.Critical, failover.Severity);
-        Assert.StartsWith("no replica of web serves; ", failover.Message, StringComparison.Ordinal);
+        Assert.StartsWith("no replica of web is serving; ", failover.Message, StringComparison.Ordinal);
         scene.Obey(400);
         Assert.Equal(ProblemSeverity.Warning, Assert.Single(scene.Problems).Severity);
     }

@@ -200,7 +200,7 @@ public sealed class MeasuredMemoryTests
             new(scene.State, scene.Scene.Now, scene.Scene.Ids), new() { Lost = [Id(3)] }, managers, TestContext.Current.CancellationToken);
         Assert.Equal((WhatIfVerdict.Survives, "host-1"), (report.Verdict, Assert.Single(report.Tasks).To));
         Assert.Equal(isNoted, report.Findings[0].Message
-            == "worker would probably lack memory on host-1: its tasks use up to 950 MiB each, so tasks there may be killed");
+            == "worker would probably run out of memory on host-1: its tasks use up to 950 MiB each, so tasks there may be killed");
     }
 
     [Fact]
