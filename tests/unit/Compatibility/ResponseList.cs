@@ -80,6 +80,8 @@ internal static class ResponseList
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
         ["GET /orch/usage"] = typeof(UsageReport),
         ["GET /orch/usage/node"] = typeof(UsageReport),
+        ["GET /orch/usage/history"] = typeof(UsageHistory),
+        ["GET /orch/usage/history/node"] = typeof(UsageHistory),
         ["GET /orch/problems"] = typeof(ProblemOverview),
         ["GET /orch/outdated"] = typeof(IReadOnlyList<OutdatedService>),
         ["GET /orch/alerts"] = typeof(AlertOverview),

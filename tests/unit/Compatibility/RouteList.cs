@@ -6,6 +6,7 @@ using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Tracing;
 using Orchestrator.Daemon.Usage;
+using Orchestrator.Daemon.Usage.History;
 using Orchestrator.Daemon.Volumes;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Volumes.Api;
@@ -62,6 +63,8 @@ internal static class RouteList
         new ProxyApi(null!, time).Map(router);
         new RouteTrafficApi(null!, null!, time).Map(router);
         new UsageApi(null!, null!, time).Map(router);
+        new UsageHistoryApi(null!, null!, time).Map(router);
+        new ClusterPruneApi(null!, null!, time).Map(router);
         new RegistryNodesApi(null!, time).Map(router);
         new MonitoringRoutes(null!, null!).Map(router);
         return router;
