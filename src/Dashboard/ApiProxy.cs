@@ -90,7 +90,7 @@ internal sealed class ApiProxy(DaemonClient daemon, TimeProvider time)
         }
         catch (IOException broke)
         {
-            throw new ApiException(502, $"the daemon ended its answer: {broke.Message}", inner: broke);
+            throw new ApiException(502, $"the daemon's response was interrupted: {broke.Message}", inner: broke);
         }
     }
 }

@@ -19,13 +19,13 @@ internal static class CsrfPlan
     {
         // With TLS, the browser has compared the name with the certificate. Without it, a foreign name could be made to lead here.
         if (!caller.IsSecure && !IsLoopback(caller.Host))
-            return $"this dashboard answers to 127.0.0.1 and localhost, not to '{caller.Host}': open the address that \"orch dashboard\" printed";
+            return $"this dashboard only accepts 127.0.0.1 and localhost, not '{caller.Host}': open the link from \"orch dashboard\"";
         var own = $"{(caller.IsSecure ? "https" : "http")}://{caller.Host}";
         if (caller.Origin is { } origin && !origin.Equals(own, StringComparison.OrdinalIgnoreCase))
-            return $"a page of {origin} called this dashboard, which answers only its own pages";
+            return $"cross-origin request from {origin} refused: this dashboard only accepts requests from its own pages";
         return caller.Site is null or "same-origin" or "none" || caller.OpensPage
             ? null
-            : "a page of another site called this dashboard, which answers only its own pages";
+            : "request from another site refused: this dashboard only accepts requests from its own pages";
     }
 
     private static bool IsLoopback(string host)

@@ -52,10 +52,10 @@ internal sealed class DashboardAuthenticator(
         lock (guard)
         {
             if (throttle.RemainingDelay(from) is { Ticks: > 0 } wait)
-                throw new ApiException(StatusCodes.Status429TooManyRequests, $"A wrong password came from your address. {RetryMessage(wait)}");
+                throw new ApiException(StatusCodes.Status429TooManyRequests, $"A login from your address has failed. {RetryMessage(wait)}");
             if (expected is not null && CryptographicOperations.FixedTimeEquals(Digest(given), expected))
                 return CreateSession();
-            throw new ApiException(StatusCodes.Status403Forbidden, $"This is not the password. {RetryMessage(throttle.RecordFailure(from))}");
+            throw new ApiException(StatusCodes.Status403Forbidden, $"Incorrect password. {RetryMessage(throttle.RecordFailure(from))}");
         }
     }
 

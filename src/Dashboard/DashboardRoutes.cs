@@ -21,7 +21,7 @@ public sealed class DashboardRoutes
     {
         var session = await DemandAsync(request);
         if (options.ReadOnly && !AllowedCalls.ReadOnly.Contains(call, StringComparer.Ordinal))
-            throw new ApiException(403, "this dashboard was started with --read-only, so it changes nothing and shows no files");
+            throw new ApiException(403, "this dashboard was started with --read-only, so it cannot make changes or show files");
         daemon.ActAs(session.Token);
         var handling = handler(request);
         // Closes the connection even if a terminal or a stream has taken it over.
@@ -48,6 +48,6 @@ public sealed class DashboardRoutes
     private async Task<BrowserSession> DemandAsync(ApiRequest request) =>
         await authenticator.ConfirmSessionAsync(new SessionCookie(options).Read(request.Http), request.Stop)
         ?? throw new ApiException(401, options.HasLogin
-            ? "log in first: load this page again"
-            : "this browser has no key for the dashboard: open the address that \"orch dashboard\" prints");
+            ? "log in first: reload this page"
+            : "this browser is not logged in to the dashboard: open the address that \"orch dashboard\" prints");
 }

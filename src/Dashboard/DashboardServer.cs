@@ -100,7 +100,7 @@ public sealed class DashboardServer : IAsyncDisposable
         routes.MapPublic("GET /", PageAsync);
         foreach (var unknown in (string[])["api", "own", "terminal"])
             routes.MapPublic($"GET /{unknown}/{{path*}}",
-                request => throw new ApiException(404, $"the dashboard does not pass on GET {request.Http.Request.Path}"));
+                request => throw new ApiException(404, $"the dashboard does not forward GET {request.Http.Request.Path}"));
         routes.MapPublic("GET /{page*}", PageAsync);
         return http =>
         {
@@ -162,7 +162,7 @@ public sealed class DashboardServer : IAsyncDisposable
         else if (token is not null && await IsUserAsync(token, request.Stop))
             cookies.Set(request.Http, authenticator.LogInUser(token));
         else
-            throw new ApiException(StatusCodes.Status403Forbidden, "This is not the token of a user of this cluster, or it has expired.");
+            throw new ApiException(StatusCodes.Status403Forbidden, "This token is not valid for this cluster, or it has expired.");
         await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
@@ -178,7 +178,7 @@ public sealed class DashboardServer : IAsyncDisposable
     {
         var token = authenticator.FindSession(cookies.Read(request.Http))?.Token;
         var user = (token is null ? self : await daemon.IdentifyAsync(request.Stop))
-            ?? throw new ApiException(StatusCodes.Status401Unauthorized, "log in first: load this page again");
+            ?? throw new ApiException(StatusCodes.Status401Unauthorized, "log in first: reload this page");
         request.Http.Response.ContentType = "application/json";
         await using var json = new Utf8JsonWriter(request.Http.Response.BodyWriter);
         json.WriteStartObject();

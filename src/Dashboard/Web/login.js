@@ -11,6 +11,6 @@ document.querySelector('form').addEventListener('submit', async event => {
         else
             problem.textContent = (await answer.json()).message;
     } catch {
-        problem.textContent = 'The dashboard does not respond.';
+        problem.textContent = 'The dashboard is not responding.';
     }
 });

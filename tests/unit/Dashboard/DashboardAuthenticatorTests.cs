@@ -89,7 +89,7 @@ public sealed class DashboardAuthenticatorTests
     {
         var admission = new DashboardAuthenticator(Password, clock);
 
-        Assert.Contains("not the password", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
+        Assert.Contains("Incorrect password", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
         Assert.Contains("Try again in a second", Refusal(admission, Password, Guesser), StringComparison.Ordinal);
         Assert.NotNull(admission.FindSession(admission.LogIn(Password, User)));
 

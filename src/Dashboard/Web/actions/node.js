@@ -17,22 +17,22 @@ async function update(node, change) {
     await post(`/nodes/${node.ID}/update`, { ...now.Spec, ...change(now.Spec) }, { query: { version: now.Version.Index } });
 }
 
-export const activate = node => act(`${nodeName(node.ID)} takes tasks again`,
+export const activate = node => act(`${nodeName(node.ID)} accepts tasks again`,
     `orch node update --availability active ${quote(nodeName(node.ID))}`, () => update(node, () => ({ Availability: 'active' })));
 
 export const drain = node => ask({
     title: `Drain ${nodeName(node.ID)}?`, action: 'Drain', done: `${nodeName(node.ID)} is drained`,
-    text: 'The tasks move to other nodes that have room. This node gets no new tasks until you activate it.',
+    text: 'Tasks are moved to other nodes with free capacity. No new tasks are scheduled on this node until you activate it.',
     fields: () => prediction({ drain: node.ID }),
     same: `orch node update --availability drain ${quote(nodeName(node.ID))}`,
     run: () => update(node, () => ({ Availability: 'drain' })),
 });
 
 export const addLabel = node => ask({
-    title: `Label ${nodeName(node.ID)}`, text: 'Services can ask for nodes with a label in their constraints.', action: 'Add label',
+    title: `Label ${nodeName(node.ID)}`, text: 'Services can select nodes by label in their placement constraints.', action: 'Add label',
     fields: () => [field('Name', 'label', '', { required: true, pattern: '[^=\\s]+' }), field('Value', 'value', '')],
     same: ({ label, value }) => `orch node update --label-add ${quote(label || 'NAME')}=${quote(value)} ${quote(nodeName(node.ID))}`,
-    done: ({ label }) => `${nodeName(node.ID)} has the label ${label}`,
+    done: ({ label }) => `Label ${label} added to ${nodeName(node.ID)}`,
     run: ({ label, value }) => update(node, spec => ({ Labels: { ...spec.Labels, [label]: value } })),
 });
 
@@ -40,18 +40,18 @@ export function removeNode(node) {
     const name = nodeName(node.ID);
     const removal = force => force ? `orch node rm --force ${quote(name)}` : `orch node rm ${quote(name)}`;
     ask({
-        title: `Remove ${name} from the cluster?`, name, action: 'Remove', done: `${name} is removed`,
-        text: ['Do this only if the node is gone for good: it can return only as a new node.',
+        title: `Remove ${name} from the cluster?`, name, action: 'Remove', done: `${name} was removed`,
+        text: ['Do this only if the node is permanently gone. It can only rejoin as a new node.',
             node.ManagerStatus && ' It is a manager, so it is demoted first.'],
         fields: () => [
             prediction({ lose: node.ID }),
-            h('label.option', h('input', { type: 'checkbox', name: 'force' }), 'Give up data that only this node has'),
+            h('label.option', h('input', { type: 'checkbox', name: 'force' }), 'Discard data that exists only on this node'),
         ],
         same: ({ force }) => node.ManagerStatus ? `orch node demote ${quote(name)}`.concat(' && ', removal(force)) : removal(force),
         run: async ({ force }) => {
             // The manager checks this only after the role, and not at all with force.
             if ((await get(`/nodes/${node.ID}`)).Status.State !== 'down')
-                throw new Error(`${name} is back, so it is not removed.`);
+                throw new Error(`${name} is back online, so it was not removed.`);
             const send = () => remove(`/nodes/${node.ID}`, { query: { force } });
             // A refusal because of data comes first, so a manager that has to stay is not demoted.
             await send().catch(async refusal => {
@@ -74,6 +74,6 @@ async function demote(node) {
 
 export const backUpCluster = () => ask({
     title: 'Back up the cluster now?',
-    text: 'The cluster’s services, secrets and settings are saved. Volumes have their own backups.',
-    action: 'Back up', same: 'orch swarm backup', done: 'The cluster is backed up', run: () => post('/orch/swarm/snapshots'),
+    text: 'This backs up the cluster’s services, secrets and settings. Volumes are backed up separately.',
+    action: 'Back up', same: 'orch swarm backup', done: 'Cluster backup completed', run: () => post('/orch/swarm/snapshots'),
 });

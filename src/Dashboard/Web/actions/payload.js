@@ -13,10 +13,10 @@ export const replaceData = (noun, name, text = 'The services that use it are upd
     title: `Replace the ${noun} ${name}`, text, action: 'Replace', isWide: true,
     fields: () => h('label', 'New content',
         h('textarea', { name: 'data', rows: 8, required: true, spellcheck: 'false', autocomplete: 'off' })),
-    same: `orch ${quote(noun)} update ${quote(name)} FILE`, done: `The ${noun} ${name} is replaced`,
+    same: `orch ${quote(noun)} update ${quote(name)} FILE`, done: `The ${noun} ${name} was replaced`,
     run: ({ data }) => put(`/orch/${noun}s/${encodeURIComponent(name)}/data`, { Data: encodeData(data) }),
 });
 
 export const replaceCertificate = ({ Certificate: secret, Key: key }) => replaceData('secret', secret, key
-    ? `Paste the certificate as PEM. It must belong to the key in the secret ${key}: for a new key, deploy the stack with both files.`
-    : 'Paste the certificate and its key as PEM. The proxies take them without a restart.');
+    ? `Paste the PEM certificate. It must match the key in the secret ${key}. To change the key, deploy the stack with both files.`
+    : 'Paste the certificate and its key in PEM format. The proxies load them without a restart.');

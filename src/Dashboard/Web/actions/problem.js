@@ -9,17 +9,17 @@ const periodsInHours = [1, 8, 24, 168];
 
 const request = (verb, { Code, Subject }, more) => post(`/orch/problems/${verb}`, { Code, Subject, ...more });
 
-export const acknowledge = problem => act('The problem is acknowledged',
+export const acknowledge = problem => act('Problem acknowledged',
     `orch problems ack ${quote(problem.Code)} ${quote(problem.Subject)}`, () => request('ack', problem));
 
 export const silence = problem => ask({
-    title: `Silence this problem of ${problem.Subject}?`, action: 'Silence', done: 'The problem is silenced',
+    title: `Silence this problem with ${problem.Subject}?`, action: 'Silence', done: 'Problem silenced',
     text: 'The problem stays in the list, but is not counted and sends no alerts.',
-    fields: () => h('label', 'For',
+    fields: () => h('label', 'Duration',
         h('select', { name: 'hours' }, periodsInHours.map(hours => h('option', { value: String(hours) }, span(hours * 3600))))),
     same: ({ hours }) => `orch problems silence --for ${quote(hours)}h ${quote(problem.Code)} ${quote(problem.Subject)}`,
     run: ({ hours }) => request('silence', problem, { For: hours * 3600e9 }),
 });
 
-export const endSilence = problem => act('The problem counts again',
+export const endSilence = problem => act('The problem is no longer silenced',
     `orch problems silence --for 0s ${quote(problem.Code)} ${quote(problem.Subject)}`, () => request('silence', problem, { For: 0 }));

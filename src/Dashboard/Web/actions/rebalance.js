@@ -19,22 +19,23 @@ export async function rebalance() {
     }
     const { Moves: moves = [], Stays: stays = [] } = preview;
     if (moves.length === 0) {
-        done(`No task has to move${stays.length > 0 ? `; ${count(stays.length, 'service')} cannot move` : ''}`, 'orch rebalance --dry-run');
+        done(`No tasks need to move${stays.length > 0 ? `; ${count(stays.length, 'service')} cannot move` : ''}`,
+            'orch rebalance --dry-run');
         return;
     }
     ask({
         title: `Move ${count(moves.length, 'task')}?`, action: 'Rebalance', isWide: true,
-        text: 'Each new task gets traffic before the old task stops, and only a few move at a time.',
+        text: 'Each new task receives traffic before the old task stops. Only a few tasks move at a time.',
         fields: () => [
             moveTable('preview', moves.slice(0, maxMoves), false),
             moves.length > maxMoves && h('p.soft', `and ${count(moves.length - maxMoves, 'more move')}`),
-            stays.slice(0, maxStays).map(stay => h('p.soft', h('b', stay.ServiceName), ` stays: ${stay.Reason}`)),
+            stays.slice(0, maxStays).map(stay => h('p.soft', h('b', stay.ServiceName), ` is not moved: ${stay.Reason}`)),
             stays.length > maxStays && h('p.soft', `and ${count(stays.length - maxStays, 'more service')}`),
         ],
-        note: preview.IsPartial && 'One run cannot make more moves than these. Rebalance again afterwards.',
-        same: 'orch rebalance', done: 'The tasks are moving',
+        note: preview.IsPartial && 'This is the maximum number of moves for one run. Rebalance again when it has finished.',
+        same: 'orch rebalance', done: 'Rebalancing started',
         run: () => post('/orch/rebalance', { Digest: preview.Digest }),
     });
 }
 
-export const cancelRebalance = () => act('No further task moves', 'orch rebalance --cancel', () => remove('/orch/rebalance'));
+export const cancelRebalance = () => act('Rebalancing cancelled', 'orch rebalance --cancel', () => remove('/orch/rebalance'));

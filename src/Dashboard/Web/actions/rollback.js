@@ -8,7 +8,7 @@ import { ask } from '../parts/dialog.js';
 import { changeList, lossList } from '../parts/difference.js';
 import { refused } from '../parts/message.js';
 
-const outdated = name => new Error(`${name} has changed since this difference was made. Close the dialog, and try again.`);
+const outdated = name => new Error(`${name} has changed since this preview was created. Close the dialog and try again.`);
 
 /** Calls show(plan). A manager of an older release makes no plan, but it can roll back. */
 const withPlan = (path, number, show) => post(`${path}/rollback/preview`, undefined, { query: { to: number } })
@@ -16,8 +16,8 @@ const withPlan = (path, number, show) => post(`${path}/rollback/preview`, undefi
 
 function summary(plan, same) {
     if (!plan)
-        return 'This manager is too old for a preview.';
-    return plan.Changes?.length > 0 ? 'This changes:' : same;
+        return 'This manager is too old to preview changes.';
+    return plan.Changes?.length > 0 ? 'The rollback makes these changes:' : same;
 }
 
 /** To the service's previous spec, which skips versions that never proved themselves. */
@@ -26,7 +26,7 @@ export const rollBack = service => withPlan(`/orch/services/${service.ID}`, null
     ask({
         title: `Roll back ${name}?`, action: 'Roll back', isWide: true, text: summary(plan, 'The previous version has the same settings.'),
         fields: () => [changeList(plan?.Changes ?? []), lossList(plan)],
-        same: `orch service rollback ${quote(name)}`, done: `${name} returns to its previous version`,
+        same: `orch service rollback ${quote(name)}`, done: `Rolling back ${name} to its previous version`,
         run: async () => {
             const now = await get(`/services/${service.ID}`);
             if (now.SpecVersion?.Index !== service.SpecVersion?.Index)
@@ -43,9 +43,10 @@ export function rollBackStack(name) {
     return withPlan(path, null, plan => {
         const consent = consenting(plan);
         ask({
-            title: `Roll back ${name}?`, action: 'Roll back', isWide: true, text: summary(plan, 'That release has the same settings.'),
+            title: `Roll back ${name}?`, action: 'Roll back', isWide: true,
+            text: summary(plan, 'The last working version has the same settings.'),
             fields: () => [changeList(plan?.Changes ?? []), lossList(plan)],
-            same: `orch stack rollback ${quote(name)}`, done: `${name} returns to the last release that worked`,
+            same: `orch stack rollback ${quote(name)}`, done: `Rolling back ${name} to the last working version`,
             run: () => consent(given => post(`${path}/rollback`, undefined, { query: given })),
         });
     });
@@ -62,7 +63,7 @@ export const rollBackTo = ({ kind, name, path, history, number }) => withPlan(pa
             changeList(changes), lossList(plan),
             wasRolledBack(history, number) && h('p.away', `Version ${number} was rolled back before, so it may not work.`),
         ],
-        same: `orch ${quote(kind)} rollback --to ${quote(number)} ${quote(name)}`, done: `${name} returns to version ${number}`,
+        same: `orch ${quote(kind)} rollback --to ${quote(number)} ${quote(name)}`, done: `Rolling back ${name} to version ${number}`,
         run: async () => {
             if ((await get(`${path}/history`)).at(-1).Number !== history.at(-1).Number)
                 throw outdated(name);

@@ -20,7 +20,7 @@ export function askToUpdate(service, { flags, change, ...question }) {
     const consent = consenting();
     ask({
         action: 'Update', done: `${name} is being updated`,
-        note: stackOf(labels) && `The next deploy of the stack ${stackOf(labels)} sets this as its file says.`,
+        note: stackOf(labels) && `The next deploy of the stack ${stackOf(labels)} resets this to the value in the stack file.`,
         same: values => ['orch service update', ...flags(values).map(quote), quote(name)].join(' '),
         run: values => consent(given => update(service, spec => change(spec, values), given)),
         ...question,
@@ -35,12 +35,12 @@ export function scale(service) {
             { type: 'number', min: 0, max: 100_000, required: true }),
         same: ({ replicas }) => `orch service scale ${quote(name)}=${quote(replicas)}`,
         change: (spec, { replicas }) => spec.Mode.Replicated.Replicas = Number(replicas),
-        done: ({ replicas }) => `${name} gets ${count(Number(replicas), 'replica')}`,
+        done: ({ replicas }) => `Scaling ${name} to ${count(Number(replicas), 'replica')}`,
     });
 }
 
 export const setImage = service => askToUpdate(service, {
-    title: `Change the image of ${service.Spec.Name}`, text: 'The tasks are replaced as the update settings say.',
+    title: `Change the image of ${service.Spec.Name}`, text: 'Tasks are replaced according to the service’s update settings.',
     fields: () => field('Image', 'image', image(service.Spec.TaskTemplate.ContainerSpec?.Image), { required: true }),
     flags: values => ['--image', values.image.trim()],
     change: (spec, values) => spec.TaskTemplate.ContainerSpec.Image = values.image.trim(),
@@ -48,8 +48,8 @@ export const setImage = service => askToUpdate(service, {
 
 /** A forced update starts no run of a job that has a schedule. */
 export const restart = service => service.ScheduleStatus ? runNow(service) : askToUpdate(service, {
-    title: `Restart ${service.Spec.Name}?`, text: 'Each task is replaced by a new task, as the update settings say.', action: 'Restart',
-    note: null, done: `${service.Spec.Name} restarts`, flags: () => ['--force'],
+    title: `Restart ${service.Spec.Name}?`, text: 'All tasks are replaced according to the update settings.', action: 'Restart',
+    note: null, done: `${service.Spec.Name} is restarting`, flags: () => ['--force'],
     change: spec => spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1,
 });
 
@@ -57,8 +57,8 @@ const control = (verb, outcome) => ({ ID: id, Spec: { Name: name } }) =>
     act(`The update of ${name} ${outcome}`, `orch service ${quote(verb)} ${quote(name)}`, () => post(`/orch/services/${id}/${verb}`));
 
 export const pause = control('pause', 'is paused');
-export const resume = control('resume', 'goes on');
-export const promote = control('promote', 'goes on to all replicas');
+export const resume = control('resume', 'was resumed');
+export const promote = control('promote', 'is rolling out to all replicas');
 
 export const runNow = ({ ID: id, Spec: { Name: name } }) => ask({
     title: `Run ${name} now?`, text: 'The job runs once now. Its schedule does not change.', action: 'Run',
@@ -66,8 +66,8 @@ export const runNow = ({ ID: id, Spec: { Name: name } }) => ask({
 });
 
 export const removeService = ({ ID: id, Spec: { Name: name } }) => ask({
-    title: `Remove ${name}?`, text: 'The service’s tasks stop, and their logs are deleted. Volumes stay.', action: 'Remove', name,
-    same: `orch service rm ${quote(name)}`, done: `${name} is removed`,
+    title: `Remove ${name}?`, text: 'The service’s tasks stop, and their logs are deleted. Volumes are kept.', action: 'Remove', name,
+    same: `orch service rm ${quote(name)}`, done: `${name} was removed`,
     run: async () => {
         await remove(`/services/${id}`);
         go('/services');

@@ -17,7 +17,7 @@ export function setResources(service) {
     const present = ([, , kind, member, unit]) => (service.Spec.TaskTemplate.Resources?.[kind]?.[member] ?? 0) / unit;
     const changedFields = values => resourceFields.filter(row => Number(values[row[0]]) !== present(row));
     askToUpdate(service, {
-        title: `Change the resources of ${service.Spec.Name}`, text: 'The values are for each task. An empty field means none.',
+        title: `Change the resources of ${service.Spec.Name}`, text: 'The values apply per task. Leave a field empty to unset it.',
         fields: () => h('div.pairs',
             resourceFields.map(row => field(row[1], row[0], present(row) || '', { type: 'number', min: 0, step: 'any' }))),
         flags: values => changedFields(values)
@@ -35,7 +35,7 @@ export function setConstraints(service) {
     const missing = (some, from, flag) => some.filter(one => !from.includes(one)).flatMap(one => [flag, one]);
     askToUpdate(service, {
         title: `Change the constraints of ${service.Spec.Name}`,
-        fields: () => h('label', 'Constraints, one on each line', h('textarea', {
+        fields: () => h('label', 'Constraints, one per line', h('textarea', {
             name: 'constraints', rows: 4, defaultValue: present.join('\n'), spellcheck: 'false', placeholder: 'node.labels.disk == ssd',
         })),
         flags: values => [...missing(present, wanted(values), '--constraint-rm'), ...missing(wanted(values), present, '--constraint-add')],
@@ -44,7 +44,7 @@ export function setConstraints(service) {
 }
 
 export const setCommand = service => askToUpdate(service, {
-    title: `Change the command of ${service.Spec.Name}`, text: 'An empty field means the command of the image.',
+    title: `Change the command of ${service.Spec.Name}`, text: 'Leave the field empty to use the image’s default command.',
     fields: () => h('label', 'Command', h('textarea', {
         name: 'command', rows: 3, defaultValue: joinWords(service.Spec.TaskTemplate.ContainerSpec.Args ?? []), spellcheck: 'false',
     })),
@@ -53,7 +53,7 @@ export const setCommand = service => askToUpdate(service, {
 });
 
 export const setVariable = service => askToUpdate(service, {
-    title: `Set a variable of ${service.Spec.Name}`,
+    title: `Set an environment variable for ${service.Spec.Name}`,
     fields: () => [field('Name', 'variable', '', { required: true, pattern: '[^=\\s]+' }), field('Value', 'value', '')],
     flags: ({ variable, value }) => ['--env-add', `${variable || 'NAME'}=${value}`],
     change: ({ TaskTemplate: { ContainerSpec: container } }, { variable, value }) =>
@@ -65,7 +65,7 @@ export const testText = ([kind, ...words] = []) => kind === 'CMD' ? joinWords(wo
 
 export const setHealthCheck = service => askToUpdate(service, {
     title: `Change the health check of ${service.Spec.Name}`,
-    text: 'A shell in the container runs the command. An empty field turns the check off.',
+    text: 'The command runs in a shell in the container. Leave the field empty to disable the health check.',
     fields: () => field('Command', 'test', testText(service.Spec.TaskTemplate.ContainerSpec.Healthcheck?.Test)),
     flags: ({ test }) => test.trim() ? ['--health-cmd', test] : ['--no-healthcheck'],
     change: ({ TaskTemplate: { ContainerSpec: container } }, { test }) =>
@@ -86,7 +86,7 @@ export function setPorts(service) {
         title: `Change the ports of ${service.Spec.Name}`,
         fields: () => h('div.pairs', present.map((port, i) => [
             portField('Published port', `published${i}`, port.PublishedPort, false),
-            portField('Port of the program', `target${i}`, port.TargetPort, true),
+            portField('Container port', `target${i}`, port.TargetPort, true),
         ])),
         flags: values => wanted(values).flatMap((port, i) => text(port) === text(present[i]) ? []
             : ['--publish-rm', `${present[i].TargetPort}/${port.Protocol ?? 'tcp'}`, '--publish-add', text(port)]),
@@ -96,12 +96,12 @@ export function setPorts(service) {
 
 export const setRoutePort = (service, { Host: host, Path: path, Match: match, Port: port }) => askToUpdate(service, {
     title: `Set the port of ${host}${path ?? ''}`,
-    fields: () => portField('Port of the program', 'port', port, true),
+    fields: () => portField('Container port', 'port', port, true),
     same: null, // --route-add replaces a route, and would need all its options
     change: (spec, values) => {
         const route = spec.Orch?.Routes?.find(one => one.Host === host && one.Path === path && one.Match === match);
         if (!route)
-            throw new Error('This route comes from a label of the service: change that label.');
+            throw new Error('This route is defined by a service label. Change the label instead.');
         route.Port = Number(values.port);
     },
 });

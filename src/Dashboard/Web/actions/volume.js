@@ -18,11 +18,11 @@ export function move({ Volume: { Name: name, Primary: primary } }) {
     const nodes = sortedNodes().filter(node => node.Status.State === 'ready').sort((a, b) => (a.ID === primary) - (b.ID === primary));
     ask({
         title: `Move ${name}`, action: 'Move',
-        text: 'The data is copied while its tasks run. They stop for the last changes, and start on the new node.',
+        text: 'The data is copied while the tasks keep running. They stop for the final sync, then start on the new node.',
         fields: () => h('label', 'Node', h('select', { name: 'node', required: true }, nodes.map(({ ID: id }) =>
-            h('option', { value: id }, nodeName(id), id === primary && ' (has it now: cancels a move)')))),
+            h('option', { value: id }, nodeName(id), id === primary && ' (current node: cancels a move)')))),
         same: ({ node }) => `orch volume move ${quote(name)} ${quote(nodeName(node))}`,
-        done: ({ node }) => `${name} moves to ${nodeName(node)}`,
+        done: ({ node }) => `Moving ${name} to ${nodeName(node)}`,
         run: ({ node }) => request(name, 'move', { Node: node }),
     });
 }
@@ -39,13 +39,13 @@ async function sameInstant(others, time) {
 
 /** From a snapshot { ID, Time }, or from the newest one. */
 export function restore({ Volume: { Name: name }, Group: group }, snapshot) {
-    const source = snapshot ? `the backup of ${new Date(snapshot.Time).toLocaleString()}` : 'its newest backup';
+    const source = snapshot ? `the backup of ${new Date(snapshot.Time).toLocaleString()}` : 'the latest backup';
     const others = (status.volumes.value ?? []).map(row => row.Volume)
         .filter(volume => group?.includes(volume.Name) && volume.Policy?.Backup && !volume.Policy.Backup.Dump).map(volume => volume.Name);
     ask({
         title: `Restore ${name}?`, name, action: 'Restore', done: `${name} is being restored`,
-        text: `After the download, the tasks stop, and start again with the data of ${source}. They will not see later writes.`
-            + (others.length > 0 ? ` The same goes for ${others.join(', ')}.` : ''),
+        text: `After the download, the tasks restart with the data from ${source}. They will not see data written since then.`
+            + (others.length > 0 ? ` This also applies to ${others.join(', ')}.` : ''),
         same: snapshot ? `orch volume restore ${quote(name)} ${quote(snapshot.ID.slice(0, 8))}` : `orch volume restore ${quote(name)}`,
         run: async () => {
             const parts = snapshot ? await sameInstant(others, snapshot.Time) : others.map(other => ({ Name: other, Snapshot: 'latest' }));
@@ -56,7 +56,7 @@ export function restore({ Volume: { Name: name }, Group: group }, snapshot) {
 
 export const abandon = ({ Volume: { Name: name } }) => ask({
     title: `Abandon the data of ${name}?`, name, action: 'Abandon', same: `orch volume abandon ${quote(name)}`,
-    done: `${name} is abandoned`,
-    text: 'The tasks go on without the data that they cannot reach. If the volume’s node is lost, they start on an empty volume.',
+    done: `${name} was abandoned`,
+    text: 'The tasks continue without the unreachable data. If the volume’s node is lost, they start with an empty volume.',
     run: () => request(name, 'abandon'),
 });

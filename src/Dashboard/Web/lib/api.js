@@ -40,8 +40,8 @@ export async function open(method, path, { body, signal, query, headers } = {}) 
     } catch (failure) {
         if (signal?.aborted)
             throw failure;
-        throw new Refusal(0, location.protocol === 'https:' ? 'The dashboard does not answer.'
-            : 'The dashboard does not answer. Is "orch dashboard" still running?');
+        throw new Refusal(0, location.protocol === 'https:' ? 'The dashboard is not responding.'
+            : 'The dashboard is not responding. Is "orch dashboard" still running?');
     }
     if (answer.ok)
         return answer;
@@ -50,7 +50,7 @@ export async function open(method, path, { body, signal, query, headers } = {}) 
     try {
         told = JSON.parse(text);
     } catch {
-        told = { message: text || `The answer was ${answer.status} ${answer.statusText}` };
+        told = { message: text || `The request failed with HTTP ${answer.status} ${answer.statusText}` };
     }
     throw new Refusal(answer.status, told.message, told.Problems ?? []);
 }

@@ -14,7 +14,7 @@ export function consenting(plan) {
             if (failure.problems?.[0]?.Member !== 'Loss')
                 throw failure;
             accept.push(...failure.problems.map(loss => loss.Item));
-            throw new Refusal(failure.status, 'Nothing was changed yet. Confirm again to accept this:', failure.problems);
+            throw new Refusal(failure.status, 'Nothing has changed yet. Confirm again to accept these consequences:', failure.problems);
         }
     };
 }

@@ -140,9 +140,9 @@ export async function follow() {
                 pause = shortestPause;
                 isNew ? changed() : arrived();
             }
-            live.problem = 'The manager ended the connection.';
+            live.problem = 'The manager closed the connection.';
         } catch (failure) {
-            live.problem = failure.status === undefined ? 'The connection to the manager broke.' : failure.message;
+            live.problem = failure.status === undefined ? 'The connection to the manager was lost.' : failure.message;
             live.status = failure.status;
         }
         live.state = 'away';

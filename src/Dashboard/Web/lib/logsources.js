@@ -44,14 +44,14 @@ function writerOf(details) {
 /** The requests to a host name, from the proxies of all nodes. */
 export const accessLog = host => ({
     name: host,
-    scope: 'searched the last requests, which the proxies keep in memory',
+    scope: 'searched the most recent requests, which the proxies keep in memory',
     read: async ({ since, tail, follow: isFollowed }, signal) =>
         parseRequests(await follow('/orch/routes/logs', { signal, query: { name: host, since, tail, follow: isFollowed } })),
 });
 
 async function* parseRequests(response) {
     for await (const entry of lines(response)) {
-        const words = entry.Problem ? [`The log of this node is missing: ${entry.Problem}`]
+        const words = entry.Problem ? [`Logs from this node are unavailable: ${entry.Problem}`]
             : [entry.Status, entry.Method, entry.Path, `${((entry.Duration ?? 0) / 1e6).toFixed(1)} ms`, entry.Client, entry.Error];
         yield {
             at: sortableTime(entry.Time), source: entry.Node ?? '', text: words.filter(Boolean).join('  '), isError: entry.Status >= 500,

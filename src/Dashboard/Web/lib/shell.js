@@ -15,7 +15,7 @@ export function splitWords(line) {
     const words = [null];
     for (const [, single, double, escaped, plain, space, stray] of line.matchAll(wordPart)) {
         if (stray)
-            throw new Error(`The command has a ${stray} without an end.`);
+            throw new Error(`The command has an unmatched ${stray} character.`);
         if (space)
             words.push(null);
         else

@@ -17,7 +17,7 @@ async function* linesOf(stack, { ID: id, Spec: { Name: name } }, query, signal) 
             yield line.notice || line.scope ? line : { ...line, source: `${shortName(name, stack)} ${line.source}` };
     } catch (failure) {
         if (!signal.aborted)
-            yield { notice: `lines of ${name} may be missing: ${failure.message}` };
+            yield { notice: `lines from ${name} may be missing: ${failure.message}` };
     }
 }
 

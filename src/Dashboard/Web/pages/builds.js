@@ -27,22 +27,22 @@ export function open(view) {
         const watches = configs.value?.filter(config => config.Spec.Name.startsWith(namePrefix)).map(watchOf);
         return [
             head({
-                title, about: 'A deploy builds the images of its file. The leading manager builds a watched branch whenever it moves.',
+                title, about: 'A deploy builds the images in its stack file. The leader builds a watched branch when it has new commits.',
                 actions: [mayAdminister() && button('Watch a branch', create)],
             }),
             errorNote(configs.error ?? builds.error),
             builds.value && card('Recent builds', null, buildTable(builds.value)),
-            watches?.length === 0 && h('p.empty', 'No branch is watched.'),
+            watches?.length === 0 && h('p.empty', 'No watched branches.'),
             watches?.sort((a, b) => a.name.localeCompare(b.name)).map(watchCard),
         ];
     });
 }
 
 const buildTable = builds => table('builds', builds, [
-    { name: 'Image', show: ({ name }) => name ? h('code', name) : 'Without a name' },
+    { name: 'Image', show: ({ name }) => name ? h('code', name) : 'Unnamed' },
     { name: 'By', show: ({ by }) => by.replace(/^user:/, '') },
     { name: 'Started', class: 'end', show: ({ at }) => time(new Date(at).toISOString()) },
-], { key: ({ at, name }) => `${at} ${name}`, label: 'Recent builds', empty: 'No build is on record.' });
+], { key: ({ at, name }) => `${at} ${name}`, label: 'Recent builds', empty: 'No builds recorded.' });
 
 const decode = data => new TextDecoder().decode(Uint8Array.from(atob(data ?? ''), letter => letter.charCodeAt(0)));
 
@@ -61,7 +61,7 @@ function stateOf({ state, problem, builder }) {
 }
 
 function watchCard(watch) {
-    const actions = mayAdminister() && [button('Build again', () => run(watch), 'quiet'), button('Remove', () => end(watch), 'quiet')];
+    const actions = mayAdminister() && [button('Rebuild', () => run(watch), 'quiet'), button('Remove', () => end(watch), 'quiet')];
     return card(watch.name, actions, facts([
         ['Last build', [tag(stateOf(watch)), ' ', watch.at && time(watch.at)]], ['Commit', watch.commit && h('code', watch.commit.slice(0, 8))],
         ['Branch', watch.source && h('code', watch.source)], ['Image', h('code', watch.tag)],
@@ -70,18 +70,18 @@ function watchCard(watch) {
         watch.log && h('pre.output', { tabindex: 0 }, watch.log)));
 }
 
-const run = ({ name, config }) => act(`${name} is built again`, `orch build watch run ${quote(name)}`, () => post(
+const run = ({ name, config }) => act(`Rebuild of ${name} requested`, `orch build watch run ${quote(name)}`, () => post(
     `/configs/${config.ID}/update`,
     { ...config.Spec, Labels: { ...config.Spec.Labels, [`${labelPrefix}commit`]: '', [`${labelPrefix}state`]: 'waiting' } },
     { query: { version: config.Version.Index } }));
 
 const end = ({ name, config }) => ask({
-    title: `Stop watching ${name}?`, text: 'Its images and its stack stay.', action: 'Remove',
+    title: `Stop watching ${name}?`, text: 'Its images and its stack are kept.', action: 'Remove',
     same: `orch build watch rm ${quote(name)}`, done: `${name} is no longer watched`, run: () => remove(`/configs/${config.ID}`),
 });
 
 const create = () => ask({
-    title: 'Watch a branch', action: 'Watch', isWide: true, done: ({ name }) => `${name} is watched`,
+    title: 'Watch a branch', action: 'Watch', isWide: true, done: ({ name }) => `Watching ${name}`,
     text: 'Every manager must be able to read the repository.',
     fields: () => [
         field('Repository, as URL#BRANCH:FOLDER', 'source', '', { required: true }),

@@ -14,8 +14,9 @@ export const title = 'Changes';
 export function open(view) {
     const activity = followActivity(view, maxChanges);
     view.show(() => waiting() ?? [
-        head({ title, about: `The last ${maxChanges} changes by users. A service's name leads to its versions and rollbacks.` }),
-        mayReadCluster() ? h('div.card', activityList(activity, 8)) : h('p.empty', 'A deployer sees the versions of its stacks instead.'),
+        head({ title, about: `The last ${maxChanges} changes made by users. Click a service to see its deploys or roll it back.` }),
+        mayReadCluster() ? h('div.card', activityList(activity, 8))
+            : h('p.empty', 'Deployers cannot see this list. Open the Deploys tab of a stack instead.'),
         command('orch events --audit'),
     ]);
 }

@@ -43,7 +43,7 @@ export function open(view) {
             }),
             state.Error && h('p.problem', state.Error),
             !state.Running && state.ExitCode > 0
-                && h('p.problem', `The program exited with code ${state.ExitCode}${state.OOMKilled ? ': out of memory' : ''}.`),
+                && h('p.problem', `The container exited with code ${state.ExitCode}${state.OOMKilled ? ': out of memory (OOM)' : ''}.`),
             errorNote(view.problem),
             parts({ isRunning, mayEnter: mayAdminister() }),
         ];
@@ -51,8 +51,8 @@ export function open(view) {
 }
 
 const removeContainer = (id, path, isRunning) => ask({
-    title: `Remove ${id}?`, text: 'The container’s files and log are deleted. Named volumes stay.', action: 'Remove', name: id,
-    same: `orch rm ${isRunning ? '-f ' : ''}${quote(id)}`, done: `${id} is removed`,
+    title: `Remove ${id}?`, text: 'The container’s files and logs are deleted. Named volumes are kept.', action: 'Remove', name: id,
+    same: `orch rm ${isRunning ? '-f ' : ''}${quote(id)}`, done: `${id} was removed`,
     run: async () => {
         await remove(path, { query: { force: isRunning ? 1 : 0 } });
         go('/containers');

@@ -52,8 +52,8 @@ export function open(view) {
         const others = containers?.filter(one => (!one.Labels?.['com.docker.swarm.task.id'] || (!live.isKnown && one.State === 'running'))
             && search.matches(containerName(one), host));
         return [
-            head({ title, about: 'Tasks that have ended are on the page of their service.', actions: [search.draw()] }),
-            live.isKnown && card('Running tasks of all nodes', count(tasks.length, 'task'),
+            head({ title, about: 'Stopped tasks are listed on their service’s page.', actions: [search.draw()] }),
+            live.isKnown && card('Running tasks on all nodes', count(tasks.length, 'task'),
                 table('running tasks', tasks, taskColumns, { key: task => task.ID, label: 'Running tasks', empty: 'No tasks.' })),
             card(`${live.isKnown ? 'Other containers' : 'Containers'} on ${host}`, null, !others ? h('p.empty', view.problem || 'Loading…')
                 : table('containers', others, containerColumns, { key: one => one.Id, label: 'Containers', empty: 'No containers.' })),

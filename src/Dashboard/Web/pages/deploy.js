@@ -11,7 +11,7 @@ export function open(view) {
     const file = stackFile(view, null);
     view.show(() => waiting() ?? [
         head({ parents: [['Stacks', '/stacks']], title,
-            about: 'Write or paste a Compose file. You see its changes before it is deployed.' }),
+            about: 'Write or paste a Compose file. You can preview the changes before you deploy.' }),
         mayDeployAny() ? file() : h('p.empty', 'You cannot deploy from this dashboard.'),
     ]);
 }

@@ -49,7 +49,7 @@ export function open(view) {
             return [head({ title }), h('p.empty', view.problem || 'Loading…')];
         const rows = everywhere(found);
         return [
-            head({ title, about: `${count(rows.length, 'image')}. A node gets a copy of an image when it needs it.` }),
+            head({ title, about: `${count(rows.length, 'image')}. Each node downloads an image when it needs it.` }),
             table('images', rows, columns(found), { key: ({ image }) => image.Id, label: 'Images', empty: 'There are no images.' }),
             card('Unused images by node', null, unusedByNode(found), missingNodes(found)),
         ];
@@ -104,16 +104,17 @@ function removeImage(image) {
     const hasSeveralTags = image.RepoTags?.length > 1;
     const reference = hasSeveralTags ? image.Id : nameOf(image).split('/').map(encodeURIComponent).join('/');
     ask({
-        title: `Remove the image ${nameOf(image)}?`, text: `No container here uses it. This frees ${size(ownSize(image))}.`,
-        name: nameOf(image), action: 'Remove', same: `orch image rm ${quote(nameOf(image))}`, done: `The image ${nameOf(image)} is removed`,
+        title: `Remove the image ${nameOf(image)}?`, text: `No container on this node uses it. This frees ${size(ownSize(image))}.`,
+        name: nameOf(image), action: 'Remove', same: `orch image rm ${quote(nameOf(image))}`,
+        done: `The image ${nameOf(image)} was removed`,
         run: () => remove(`/images/${reference}`, { query: { force: hasSeveralTags ? 1 : null } }),
     });
 }
 
 const prune = (unused, node) => ask({
     title: `Remove ${count(unused.length, 'unused image')} on ${node}?`, name: count(unused.length, 'image'), action: 'Remove',
-    text: `This frees about ${size(totalOf(unused))}: ${unused.map(nameOf).join(', ')}. Images that no registry has are lost.`,
-    note: live.isKnown && 'An image stays if a rollback to an older version of a service or stack needs it.',
-    same: 'orch image prune --all', done: 'The unused images are removed',
+    text: `This frees about ${size(totalOf(unused))}: ${unused.map(nameOf).join(', ')}. Images that are not in a registry are lost.`,
+    note: live.isKnown && 'An image is kept if a rollback to an older version of a service or stack needs it.',
+    same: 'orch image prune --all', done: 'The unused images were removed',
     run: () => post('/images/prune', undefined, { query: { filters: { dangling: ['false'] } } }),
 });

@@ -75,11 +75,11 @@ function reach(view, page) {
             },
             {
                 name: 'Network', show: ({ service, shared }) => shared.length > 0 ? shared.map(network => network.Name).join(', ')
-                    : h('span.soft', networksOf(service).length > 0 ? 'they share no network' : 'it is on no network'),
+                    : h('span.soft', networksOf(service).length > 0 ? 'no shared network' : 'not on any network'),
             },
-        ], { key: ({ service }) => service.ID, label: `What ${from.Spec.Name} reaches`, empty: '' }),
-        h('div.body', h('p.soft', near ? 'Any port works on which the program listens: nothing has to be published for that.'
-            : 'To connect two services, put both on one network:'),
+        ], { key: ({ service }) => service.ID, label: `Connectivity from ${from.Spec.Name}`, empty: '' }),
+        h('div.body', h('p.soft', near ? 'Every port that the service listens on is reachable. You do not need to publish it.'
+            : 'To connect two services, attach both to the same network:'),
             near ? task && command(
                 `orch exec ${quote(task.ID.slice(0, 12))} nslookup ${quote(namesOn(near.service, near.shared[0].Id)[0])}`)
                     : command(`orch service update --network-add NETWORK ${quote(from.Spec.Name)}`)),
@@ -91,7 +91,7 @@ function all(page) {
     return table('networks', page.networks, [
         {
             name: 'Name', by: network => network.Name, show: network => h('span', network.Name,
-                network.Internal && [' ', h('span.tag', { title: 'It has no way out to other networks' }, 'internal')]),
+                network.Internal && [' ', h('span.tag', { title: 'No outbound access to other networks' }, 'internal')]),
         },
         { name: 'Used by', by: network => -users.get(network).flat().length, show: network => usersOf(network, ...users.get(network)) },
         { name: 'Scope', by: network => network.Scope, show: network => network.Scope === 'swarm' ? 'all nodes' : 'this node only' },
@@ -110,13 +110,13 @@ function all(page) {
 const containersOn = (containers, network) => containers.filter(container => !container.Labels['com.docker.swarm.service.id']
     && Object.values(container.NetworkSettings?.Networks ?? {}).some(one => one.NetworkID === network.Id));
 
-const usersOf = (network, services, containers) => network.Ingress ? h('span.soft', 'carries the published ports')
+const usersOf = (network, services, containers) => network.Ingress ? h('span.soft', 'routing mesh for published ports')
     : services.length + containers.length === 0 ? h('span.soft', 'unused')
     : h('ul.names', services.map(service => h('li', { key: service.ID }, link(service))),
         containers.map(container => h('li', { key: container.Id }, container.Names[0]?.slice(1))));
 
 const removeNetwork = network => ask({
-    title: `Remove the network ${network.Name}?`, text: 'Nothing uses it now.', name: network.Name, action: 'Remove',
-    same: `orch network rm ${quote(network.Name)}`, done: `The network ${network.Name} is removed`,
+    title: `Remove the network ${network.Name}?`, text: 'The network is not in use.', name: network.Name, action: 'Remove',
+    same: `orch network rm ${quote(network.Name)}`, done: `The network ${network.Name} was removed`,
     run: () => remove(`/networks/${network.Id}`),
 });

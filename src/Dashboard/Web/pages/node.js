@@ -42,7 +42,7 @@ export function open(view) {
                 ],
             }),
             problemList(problemsOf(problems(), 'node', [node.ID])),
-            tabs(view, [['overview', 'Overview', () => overview(node, slots, usage)], mayReadCluster() && ['history', 'History', history]]),
+            tabs(view, [['overview', 'Overview', () => overview(node, slots, usage)], mayReadCluster() && ['history', 'Metrics', history]]),
         ];
     });
 }
@@ -52,12 +52,12 @@ function overview(node, slots, usage) {
     return [
         nodeCharts(usage, node.ID), usageNote(usage, [node.ID]),
         card('Tasks', tally(slots), slots.length > 0
-            ? h('div.body', tiles(slots, { label: `Tasks on ${nodeName(node.ID)}` })) : h('p.empty', 'It has no tasks.')),
+            ? h('div.body', tiles(slots, { label: `Tasks on ${nodeName(node.ID)}` })) : h('p.empty', 'No tasks on this node.')),
         h('div.columns', { key: 'details' },
             card('Details', null, details(node, slots)),
             card('Labels', mayAdminister() && button('Add a label', () => addLabel(node), 'quiet'), labels.length > 0
                 ? facts(labels.map(([name, value]) => [name, value || h('span.soft', 'no value')]))
-                : h('p.empty', 'It has no labels.'))),
+                : h('p.empty', 'No labels.'))),
     ];
 }
 

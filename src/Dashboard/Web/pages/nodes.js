@@ -44,7 +44,7 @@ export function open(view) {
             nodeTable('nodes', sortedNodes(), usage, columns),
             usageNote(usage),
             placement(),
-            run.value?.Moves?.length > 0 && card(isActive(run.value) ? 'Rebalancing' : 'Last rebalancing',
+            run.value?.Moves?.length > 0 && card(isActive(run.value) ? 'Rebalancing' : 'Last rebalance',
                 run.value.IsAutomatic && 'automatic', moveTable('moves', run.value.Moves, true)),
         ];
     });

@@ -46,7 +46,7 @@ export function open(view) {
         const stateOf = serviceStates();
         return [
             verdict(found, stateOf, survey),
-            errorNote(live.state === 'live' && problemsGap() && `Problems may be missing here: ${problemsGap()}`),
+            errorNote(live.state === 'live' && problemsGap() && `The list of problems may be incomplete: ${problemsGap()}`),
             problemList(showsAll ? found : found.slice(0, maxProblems)),
             !showsAll && found.length > maxProblems
                 && h('p', h('button.quiet', { onclick: showAll }, `Show ${found.length - maxProblems} more`)),
@@ -69,17 +69,17 @@ function verdict(all, stateOf, survey) {
     const [severity, text] = found.length > 0 && (live.state === 'live' || noLeader())
         ? [found[0].Severity, `${count(found.length, 'problem')} ${found.length === 1 ? 'needs' : 'need'} attention`]
         : live.state !== 'live' ? ['warning', 'No connection to the cluster']
-        : !live.problems || problemsGap() ? ['notice', 'The problems are not known']
+        : !live.problems || problemsGap() ? ['notice', 'Cannot check for problems']
         : changing.length > 1 ? ['notice', `${changing.length} services are changing`]
         : changing.length > 0 ? ['notice', `${changing[0].Spec.Name} is ${stateOf(changing[0]).word.toLowerCase()}`]
         : all.some(problem => problem.SilencedUntil) ? ['notice', 'All problems are silenced']
         : survey.value?.Verdict === 'fails' ? ['notice', `No problems, but the cluster depends on ${worstNodes(survey.value)}`]
-        : ['well', 'All is well'];
+        : ['well', 'No problems.'];
     return h('header.head.verdict', { class: severity },
         h('span.emblem', icon(severity)),
         h('div', h('h1', { 'aria-live': 'polite' }, text), h('p.about', services.length === 0
-            ? `${count(ready, 'node')} ${ready === 1 ? 'is' : 'are'} ready for a first stack.`
-            : `${count(running, 'task')} of ${count(services.length, 'service')} ${running === 1 ? 'runs' : 'run'} on `
+            ? `${count(ready, 'node')} ${ready === 1 ? 'is' : 'are'} ready for your first stack.`
+            : `${count(running, 'task')} of ${count(services.length, 'service')} running on `
                 + `${ready < nodes.length ? `${ready} of ` : ''}${count(nodes.length, 'node')}.`)),
         mayDeployAny() && h('div.actions', h('a.button', { href: '/deploy' }, 'Deploy a stack')));
 }
@@ -93,10 +93,10 @@ function stackCard(stateOf, usage) {
     const rank = service => rankOf(stateOf(service));
     const groups = [...Map.groupBy(sortedServices(), service => stackOf(service.Spec.Labels) ?? '')].sort(([a], [b]) => !a - !b);
     return card('Stacks', periodText(usage),
-        groups.length > 0 ? briefHeadings(usage) : h('p.empty', 'Nothing runs yet. A stack is a Compose file with services.'),
+        groups.length > 0 ? briefHeadings(usage) : h('p.empty', 'No services yet. Deploy a Compose file to create a stack.'),
         worstOf(groups, maxStacks, ([, services]) => Math.min(...services.map(rank)))
             .map(([stack, services]) => h('div.group', { key: stack },
-            h('header', h('h3', stack ? stackLink(stack) : 'Without a stack'), addresses(services)),
+            h('header', h('h3', stack ? stackLink(stack) : 'Standalone services'), addresses(services)),
             serviceTable(`overview ${stack}`, worstOf(services, maxServices, rank), { stateOf, usage, stack, isBrief: true }),
             more(services.length - maxServices, 'service', '/services'))),
         more(groups.length - maxStacks, 'stack', '/stacks'));

@@ -19,11 +19,11 @@ import { users } from '../parts/users.js';
 const kinds = {
     '/secrets': {
         noun: 'secret', title: 'Secrets', member: 'Secrets', id: 'SecretID',
-        about: 'A secret is a file that only the tasks which need it can read. Its data is never shown here.',
+        about: 'A secret is a file that only the tasks that use it can read. Its content is never shown here.',
     },
     '/configs': {
         noun: 'config', title: 'Configs', member: 'Configs', id: 'ConfigID',
-        about: 'A config is a file that tasks find in their containers.',
+        about: 'A config is a file that is mounted into a service’s containers.',
     },
 };
 
@@ -95,14 +95,14 @@ const bytesOf = one => Math.floor((one.Spec.Data ?? '').replace(/=+$/, '').lengt
 function contentOf(one) {
     const bytes = Uint8Array.from(atob(one.Spec.Data ?? ''), letter => letter.charCodeAt(0));
     try {
-        return new TextDecoder('utf-8', { fatal: true }).decode(bytes) || 'It is empty.';
+        return new TextDecoder('utf-8', { fatal: true }).decode(bytes) || 'The config is empty.';
     } catch {
-        return 'It is not a text.';
+        return 'Binary data cannot be shown.';
     }
 }
 
 const create = (kind, path) => ask({
-    title: `New ${kind.noun}`, text: `Services can use the ${kind.noun} by its name.`, action: 'Create',
+    title: `New ${kind.noun}`, text: `Services refer to the ${kind.noun} by name.`, action: 'Create',
     fields: () => [
         field('Name', 'title', '', {
             required: true, pattern: '[A-Za-z0-9]([A-Za-z0-9_.\\-]*[A-Za-z0-9])?',
@@ -113,13 +113,13 @@ const create = (kind, path) => ask({
             : h('textarea', { name: 'data', rows: 8, spellcheck: 'false' })),
     ],
     same: ({ title: name = '' }) => `orch ${quote(kind.noun)} create ${quote(name || 'NAME')} FILE`,
-    done: ({ title: name }) => `The ${kind.noun} ${name} is created`,
+    done: ({ title: name }) => `The ${kind.noun} ${name} was created`,
     run: ({ title: name, data }) => post(`${path}/create`, { Name: name, Data: encodeData(data) }),
 });
 
 const removeOne = (kind, one, path) => ask({
-    title: `Remove the ${kind.noun} ${one.Spec.Name}?`, text: kind.noun === 'secret' ? 'Its data is lost for good.' : 'No service uses it.',
+    title: `Remove the ${kind.noun} ${one.Spec.Name}?`, text: kind.noun === 'secret' ? 'This cannot be undone.' : 'No service uses it.',
     name: one.Spec.Name, action: 'Remove', same: `orch ${quote(kind.noun)} rm ${quote(one.Spec.Name)}`,
-    done: `The ${kind.noun} ${one.Spec.Name} is removed`,
+    done: `The ${kind.noun} ${one.Spec.Name} was removed`,
     run: () => remove(`${path}/${encodeURIComponent(one.Spec.Name)}`), // a replacement has changed the id, perhaps after this row was drawn
 });

@@ -36,7 +36,7 @@ export function open(view) {
             routeTable(rows, traffic),
             tabs(view, [
                 mayReadCluster() && ['log', 'Access log', () => log(accessLog(host), { range: view.query })],
-                ['history', 'History', history],
+                ['history', 'Metrics', history],
                 ['settings', 'Certificate and options', () => h('div.columns', certificate(rows), h('div.rows', rows.map(options)))],
             ]),
         ];
@@ -45,20 +45,20 @@ export function open(view) {
 
 function certificate(rows) {
     const own = rows.find(row => row.Certificate)?.Certificate;
-    return card('Certificate', null, !own ? h('p.empty', 'This name is served without HTTPS.') : facts([
-        ['Source', issuerOf(own.Source)], ['Expires', own.NotAfter ? time(own.NotAfter) : 'It has not been issued'],
-        ['Next renewal', own.NextOrder && due(own.NextOrder)], ['Trust it with', own.Source === 'private' && h('code', 'orch route ca')],
+    return card('Certificate', null, !own ? h('p.empty', 'This host name is served without HTTPS.') : facts([
+        ['Source', issuerOf(own.Source)], ['Expires', own.NotAfter ? time(own.NotAfter) : 'Not issued yet'],
+        ['Next renewal', own.NextOrder && due(own.NextOrder)], ['CA certificate', own.Source === 'private' && h('code', 'orch route ca')],
     ]));
 }
 
 // Headers are shown without their values, which may be credentials.
 const options = ({ Route: route, Backends: backends = [] }) =>
     card(`Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
-    ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'The port that the program opens')],
+    ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'Detected automatically')],
     ['Backends', backends.slice(0, 20).join(', ')], ['Allowed clients', route.Allow?.join(', ') ?? 'All'],
-    ['Basic authentication', route.BasicAuth && (route.BasicAuth.Secret ? `Users of the secret ${route.BasicAuth.Secret}` : 'On')],
-    ['Rate limit', route.RateLimit && `${route.RateLimit.Requests} requests in ${span(route.RateLimit.Period / 1e9)}`],
-    ['Largest body', route.MaxBody && size(route.MaxBody)], ['Sticky cookie', route.StickyCookie],
+    ['Basic authentication', route.BasicAuth && (route.BasicAuth.Secret ? `Users from the secret ${route.BasicAuth.Secret}` : 'On')],
+    ['Rate limit', route.RateLimit && `${route.RateLimit.Requests} requests per ${span(route.RateLimit.Period / 1e9)}`],
+    ['Max body size', route.MaxBody && size(route.MaxBody)], ['Sticky cookie', route.StickyCookie],
     ['Stripped prefixes', route.StripPrefixes?.join(', ')], ['Request headers', Object.keys(route.RequestHeaders ?? {}).join(', ')],
     ['Response headers', Object.keys(route.ResponseHeaders ?? {}).join(', ')],
 ]));

@@ -15,10 +15,10 @@ export function open(view) {
         const { value, error } = status.routes;
         const rows = value ?? [];
         return waiting() ?? [
-            head({ title, about: 'Requests count from the start of the proxies. An error is a status of 500 or more.' }),
+            head({ title, about: 'Requests are counted since the proxies started. Errors are responses with status 500 or higher.' }),
             errorNote(error),
             problemList(problemsOf(problems(), 'route')),
-            value !== undefined && routeTable(rows, traffic, 'No service has a route. This gives a service a name with HTTPS:'),
+            value !== undefined && routeTable(rows, traffic, 'No routes yet. To give a service a host name with HTTPS, run:'),
             value?.length === 0 && command('orch service update --route-add shop.localhost SERVICE'),
         ];
     });

@@ -62,11 +62,11 @@ export function open(view) {
             progress(service),
             tabs(view, [
                 ['overview', 'Overview', () => overview(service, usage, traffic, networkName)],
-                ['history', 'History', charts],
+                ['history', 'Metrics', charts],
                 ['logs', 'Logs', () => view.query.has('run') ? runLog(service, view.query.get('run'))
                     : log(outputLog(`/services/${service.ID}/logs`, service.Spec.Name, { hasTasks: true }), { range: view.query })],
                 mayChange(service) && !isJob(service) && ['terminal', 'Terminal', () => shell(view, service)],
-                ['versions', 'Versions', () => versions(mayChange(service))],
+                ['versions', 'Deploys', () => versions(mayChange(service))],
                 ['settings', 'Settings', () => settings(service, { revealed, networkName })],
                 ['tasks', 'Tasks', () => history(service)],
             ]),
@@ -110,7 +110,7 @@ function progress(service) {
         h('div',
             h('h2', heading),
             h('span.gauge', h('span', { style: { width: `${100 * ready / (wanted || 1)}%` } })),
-            h('p', `The ${isRollback ? 'previous' : 'new'} version runs in ${ready} of ${count(wanted, 'replica')}.`),
+            h('p', `The ${isRollback ? 'previous' : 'new'} version is running on ${ready} of ${count(wanted, 'replica')}.`),
             !isStopped && message && capitalized(message) !== heading && h('p.soft', capitalized(withTaskNames(message)))),
         !isStopped && !awaitsPromotion && mayChange(service) && button('Pause', () => pause(service)));
 }
@@ -135,7 +135,7 @@ function overview(service, usage, traffic, networkName) {
 function network(service, networkName) {
     const rows = [
         ...publishedPorts(service).map(port => [`Port ${port.PublishedPort}/${port.Protocol ?? 'tcp'}`, [
-            portAddress(service, port), ` leads to port ${port.TargetPort}. It is open on ${openOn(port)}.`,
+            portAddress(service, port), ` forwards to port ${port.TargetPort}. It is open on ${openOn(port)}.`,
         ]]),
         ...(service.Endpoint?.VirtualIPs ?? []).filter(address => networkName(address.NetworkID) !== 'ingress').map(address => [
             networkName(address.NetworkID),
@@ -143,7 +143,7 @@ function network(service, networkName) {
                 address.Addr && [' or ', h('code', address.Addr.split('/')[0])], '.'],
         ]),
     ];
-    return rows.length > 0 ? facts(rows) : h('p.empty', 'This service publishes no port, and shares no network with other services.');
+    return rows.length > 0 ? facts(rows) : h('p.empty', 'This service publishes no ports and shares no network with other services.');
 }
 
 /** The address names the task, so that the shell stays when other replicas come and go. */
@@ -151,7 +151,7 @@ function shell(view, service) {
     const running = slotsOf(service).map(slot => slot.task).filter(isRunning);
     const task = live.tasks.get(view.query.get('task')) ?? running[0];
     if (!task)
-        return h('p.empty', 'No task of this service runs.');
+        return h('p.empty', 'This service has no running tasks.');
     view.query.set('task', task.ID);
     const choose = event => go(`${servicePath(service.Spec.Name, 'terminal')}&task=${event.target.value}`);
     return [

@@ -68,7 +68,7 @@ export function open(view) {
                     serviceTable(`stack ${name}`, services, { stateOf, usage, outdated, stack: name }), usageNote(usage),
                 ]],
                 ['mounts', 'Mounts', mounts],
-                ['history', 'History', history],
+                ['history', 'Metrics', history],
                 ['logs', 'Logs', () => log(stackLog(name, services), { range: view.query })],
                 ['versions', 'Deploys', () => versions(mayDeploy(name))],
                 ['variables', 'Variables', variables],
@@ -79,8 +79,8 @@ export function open(view) {
 }
 
 const removeStack = (name, services) => ask({
-    title: `Remove ${name}?`, name, action: 'Remove', same: `orch stack rm ${quote(name)}`, done: `${name} is removed`,
-    text: `This stops and removes ${count(services.length, 'service')}, and the networks, secrets and configs of the stack. Volumes stay.`,
+    title: `Remove ${name}?`, name, action: 'Remove', same: `orch stack rm ${quote(name)}`, done: `${name} was removed`,
+    text: `This stops and removes ${count(services.length, 'service')}, and the stack’s networks, secrets and configs. Volumes are kept.`,
     run: async () => {
         await remove(`/orch/stacks/${encodeURIComponent(name)}`);
         go('/stacks');

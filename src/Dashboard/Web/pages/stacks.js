@@ -39,7 +39,7 @@ function list(previewOf) {
         .map(([name, services]) => ({ name, services, state: stackState(services.map(stateOf)), preview: previewOf(name) }));
     return waiting() ?? [
         head({
-            title, about: `${count(rows.length, 'stack')}. A stack is a set of services that one file describes.`,
+            title, about: `${count(rows.length, 'stack')}. A stack is a set of services defined by one Compose file.`,
             actions: [mayDeployAny() && h('a.button.main', { href: '/deploy' }, 'Deploy a stack')],
         }),
         table('stacks', rows, columns,

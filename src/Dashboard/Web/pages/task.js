@@ -29,7 +29,7 @@ export function open(view) {
         const task = live.tasks.get(id);
         if (!task)
             return waiting() ?? head({
-                title: 'This task is gone', about: 'The task’s service was removed, or no longer lists this task.',
+                title: 'This task no longer exists', about: 'The task’s service was removed, or the task is no longer in its task history.',
             });
         const [{ Status: status }, service, spec] = [task, live.services.get(task.ServiceID), full.value?.Spec];
         const current = service && slotsOf(service).map(slot => slot.task)
@@ -49,16 +49,17 @@ export function open(view) {
             }),
             status.Err && h('p.problem', status.Err),
             task.Relief?.Reason && h('p.note', capitalized(task.Relief.Reason)),
-            next && h('p.away', 'Another task has replaced it: ',
+            next && h('p.away', 'Replaced by ',
                 h('a', { href: taskPath(next.ID) }, `${taskName(next)}, which is ${next.Status.State}`)),
             status.ContainerStatus?.ContainerID
-                ? parts({ isRunning: isRunning(task), mayEnter: mayChange(service), history }) : h('p.empty', 'It has no container yet.'),
+                ? parts({ isRunning: isRunning(task), mayEnter: mayChange(service), history })
+                : h('p.empty', 'This task has no container yet.'),
         ];
     });
 }
 
 const replace = task => ask({
-    title: `Replace ${taskName(task)}?`, text: 'The program is killed, and the service starts a new task.', action: 'Replace',
+    title: `Replace ${taskName(task)}?`, text: 'The container is killed, and the service starts a new task.', action: 'Replace',
     same: `orch kill ${quote(short(task.ID))}`, done: `${taskName(task)} was stopped`,
     run: () => post(`/containers/${task.ID}/kill`),
 });

@@ -36,7 +36,7 @@ export function open(view) {
         return [
             head({
                 parents: [['Volumes', '/volumes']], title: name,
-                about: !row && rows.length > 0 && 'This volume belongs to no replica of a service, so it does not move and has no backups.',
+                about: !row && rows.length > 0 && 'This volume is not owned by a service replica, so it is not moved or backed up.',
                 actions: row && mayAdminister()
                     ? [hasBackups && button('Back up now', () => backUp(row)), hasBackups && button('Verify now', () => verify(row)),
                         button('Move', () => move(row))] : [],
@@ -45,7 +45,7 @@ export function open(view) {
             [...duplicates(rows)].map(duplicateNote),
             row && h('div.columns', { key: 'record' }, data(row, rows), backups(row)),
             hasBackups && mayAdminister() && card('Snapshots', null, snapshotTable(row, snapshots)),
-            mayReadCluster() && card('On the nodes’ disks', null,
+            mayReadCluster() && card('Volumes on each node', null,
                 found.here ? [diskTable(rows, found), missingNodes(found)] : h('p.empty', view.problem || 'Loading…')),
         ];
     });
@@ -56,26 +56,26 @@ function data(row, disks) {
     const follows = copies > 0 || (mode ?? status.info.value?.Swarm?.Cluster?.Spec?.Orchestration?.VolumeData) === 'follow';
     return card('Data', null, facts([
         ['Node', ownedNode(row)], ['Size', ownedSize(row, disks)], ['Used by', ownedUsers(row)],
-        ['When its task moves', follows ? 'The data follows it' : 'The data stays on its node'],
+        ['When its task moves', follows ? 'The data moves with it' : 'The data stays on its node'],
         ['Standby copies', standbys(row)], ['Copied every', copies > 0 && every && duration(every)],
     ]));
 }
 
 function backups(row) {
     const policy = row.Volume.Policy?.Backup;
-    return card('Backups', null, !policy ? h('p.empty', 'This volume has no backups. Set x-orch.backup for it in its stack file.') : facts([
+    return card('Backups', null, !policy ? h('p.empty', 'No backups. To enable them, set x-orch.backup in the stack file.') : facts([
         ['Last backup', lastBackup(row)], ['Last verified', lastVerified(row)], ['Repository', h('code', policy.To)],
-        ['Schedule (UTC)', policy.Schedule ? h('code', policy.Schedule) : 'Only on request'],
-        ['Verified (UTC)', policy.Verify ? h('code', policy.Verify) : 'Only on request'],
-        ['Saves', policy.Dump ? ['The output of ', h('code', policy.Dump.join(' '))] : 'The files'],
-        ['Keeps', Object.entries(policy.Keep ?? {}).map(([period, number]) => `${number} ${period}`).join(', ') || 'All snapshots'],
+        ['Schedule (UTC)', policy.Schedule ? h('code', policy.Schedule) : 'Manual only'],
+        ['Verify schedule (UTC)', policy.Verify ? h('code', policy.Verify) : 'Manual only'],
+        ['Contents', policy.Dump ? ['The output of ', h('code', policy.Dump.join(' '))] : 'The files'],
+        ['Retention', Object.entries(policy.Keep ?? {}).map(([period, number]) => `${number} ${period}`).join(', ') || 'All snapshots'],
     ]));
 }
 
 const snapshotTable = (row, { value, error }) => !value ? h('p.empty', error || 'Reading the repository…')
     : table('snapshots', value.Snapshots ?? [], [
     { name: 'Snapshot', show: one => [h('code', one.ID.slice(0, 8)), one.IsIncomplete && [' ', h('span.tag.waits', 'incomplete')],
-        one.IsRequested && [' ', h('span.tag', 'on request')]] },
+        one.IsRequested && [' ', h('span.tag', 'manual')]] },
     { name: 'Time', by: one => -Date.parse(one.Time), show: one => time(one.Time) },
     { name: 'Node', show: one => one.Node },
     { name: 'Size', class: 'end', show: one => one.IsDump ? 'dump' : size(one.SizeBytes ?? 0) },
@@ -84,4 +84,4 @@ const snapshotTable = (row, { value, error }) => !value ? h('p.empty', error || 
         show: one => !one.IsDump
             && h('button', { 'aria-label': `Restore ${one.ID.slice(0, 8)}`, onclick: () => restore(row, one) }, 'Restore'),
     },
-], { key: one => one.ID, label: 'Snapshots', empty: 'The repository has no snapshot of this volume.' });
+], { key: one => one.ID, label: 'Snapshots', empty: 'The repository has no snapshots of this volume.' });

@@ -52,11 +52,11 @@ export function open(view) {
             errorNote(status.volumes.error),
             problemList(problemsOf(problems(), 'volume')),
             [...duplicates(rows)].map(duplicateNote),
-            (owned.length > 0 || !mayReadCluster()) && card('Volumes of services', null,
+            (owned.length > 0 || !mayReadCluster()) && card('Service volumes', null,
                 table('owned volumes', owned, ownedColumns(rows), {
-                    key: row => row.Volume.Name, label: 'Volumes of services', empty: 'Your services have no volumes.',
+                    key: row => row.Volume.Name, label: 'Service volumes', empty: 'Your services have no volumes.',
                 })),
-            mayReadCluster() && card('On the nodes’ disks', null,
+            mayReadCluster() && card('Volumes on each node', null,
                 here ? [diskTable(rows, found), missingNodes(found)] : h('p.empty', view.problem || 'Loading…')),
             live.isKnown && mayReadCluster() && stateBackup(),
         ];
@@ -65,18 +65,18 @@ export function open(view) {
 
 function stateBackup() {
     const { isSetUp, newest, error, repository } = clusterBackup();
-    return card('Backup of the cluster state', repository && mayAdminister() && button('Back up now', backUpCluster, 'quiet'), isSetUp
+    return card('Cluster state backup', repository && mayAdminister() && button('Back up now', backUpCluster, 'quiet'), isSetUp
         ? facts([
-            ['Repository', repository ? h('code', repository.To) : 'A folder of this manager'],
+            ['Repository', repository ? h('code', repository.To) : 'A directory on this manager'],
             ['Schedule (UTC)', repository?.Schedule && h('code', repository.Schedule)], ['Last backup', newest && time(newest)],
-            ['State', error ? h('span.failure', error) : 'No backup has failed or is overdue'],
+            ['State', error ? h('span.failure', error) : 'No failed or overdue backups'],
         ])
-        : h('div.body', h('p', 'Services, secrets and settings are not backed up. This sets it up:'),
+        : h('div.body', h('p', 'Services, secrets and settings are not backed up. To set up backups, run:'),
             command('orch swarm update --backup-to REPOSITORY --backup-password SECRET')));
 }
 
 const prune = (unused, node) => ask({
     title: `Remove ${count(unused.length, 'anonymous volume')} on ${node}?`, name: count(unused.length, 'volume'), action: 'Remove',
-    text: `No container uses them. Their data is lost: ${size(unused.reduce((sum, one) => sum + Math.max(0, one.size), 0))}.`,
-    same: 'orch volume prune', done: 'The unused anonymous volumes are removed', run: () => post('/volumes/prune'),
+    text: `No container uses them. This permanently deletes ${size(unused.reduce((sum, one) => sum + Math.max(0, one.size), 0))}.`,
+    same: 'orch volume prune', done: 'The unused anonymous volumes were removed', run: () => post('/volumes/prune'),
 });

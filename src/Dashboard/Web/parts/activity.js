@@ -18,8 +18,8 @@ const verbs = {
 /** `activity` is the result of followActivity(). */
 export const activityList = ({ value: changes, error }, maxSettings) => [
     errorNote(error),
-    changes === null && h('p.empty', 'The audit trail is not available to you.'),
-    changes?.length === 0 && h('p.empty', 'No changes are on record.'),
+    changes === null && h('p.empty', 'You do not have access to the audit trail.'),
+    changes?.length === 0 && h('p.empty', 'No changes recorded.'),
     changes?.length > 0 && h('ol.activity', changes.map(({ index, at, by, records }) => h('li', { key: index },
         records.slice(0, maxObjectsShown).map(record => describe(record, maxSettings)),
         h('p.soft', dotted(records.length > maxObjectsShown && `and ${records.length - maxObjectsShown} more`,
@@ -37,7 +37,7 @@ function describe({ type, action, id, name, version, isUndone }, maxSettings) {
         : verbs[action] ?? action;
     return [
         h('p', subject, ' ', !['service', 'node', 'swarm'].includes(type) && `${type} `, verb,
-            isUndone && [' ', h('span.tag.waits', 'failed, and rolled back')]),
+            isUndone && [' ', h('span.tag.waits', 'failed and rolled back')]),
         settings.slice(0, maxSettings).map(setting => h('p.setting', h('span.soft', setting.field), ' ', values(setting, true))),
         settings.length > maxSettings && h('p.setting.soft', `and ${count(settings.length - maxSettings, 'other setting')}`),
     ];

@@ -22,14 +22,14 @@ export function autoscaling({ Spec: spec, AutoscaleStatus: status }) {
     const options = optionsOf(spec);
     const targets = [
         options.cpu && `${options.cpu} CPU`, options.memory && `${options.memory} memory`,
-        options.requests && `${options.requests} requests a second`,
+        options.requests && `${options.requests} requests per second`,
     ];
     const decisions = [...status.Decisions ?? []].reverse().map(({ At: at, From: from, To: to, Reason: reason }) =>
         h('div', `From ${from} to ${to} `, time(at), `: ${reason}`));
     return card('Autoscaling', null, facts([
-        ['Now', `${count(status.Replicas, 'replica')}, between ${options.min ?? 1} and ${options.max}`],
-        ['For each replica', targets.filter(Boolean).join(', ')],
+        ['Current', `${count(status.Replicas, 'replica')}, between ${options.min ?? 1} and ${options.max}`],
+        ['Target per replica', targets.filter(Boolean).join(', ')],
         ['Problem', status.Problem && capitalized(status.Problem)],
-        ['Decisions', decisions],
+        ['Scaling events', decisions],
     ]));
 }

@@ -50,7 +50,7 @@ export function spark(values, format, { top, minTop = 1 } = {}) {
     if (!values?.some(value => value !== null))
         return h('span.spark.soft', h('span.number', '–'));
     const now = latest(values);
-    return h('span.spark', { same: values, class: now >= 0.9 * top ? 'waits' : null, title: `At most ${format(peak(values))}` }, () => [
+    return h('span.spark', { same: values, class: now >= 0.9 * top ? 'waits' : null, title: `Peak: ${format(peak(values))}` }, () => [
         h('span.number', now === undefined ? '–' : format(now)),
         plot(thinned(values, sparkPoints), top ?? Math.max(1.25 * peak(values), minTop)),
     ]);

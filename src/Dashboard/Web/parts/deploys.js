@@ -44,11 +44,12 @@ function steps(deploy, stack) {
             h('div', dotted(...(step.Services ?? []).map(service => serviceOf(service, deploy, stack))),
                 step.Failure && h('p.away', step.Failure.Message),
                 step.Failure?.TaskID && lastLines(`deploy ${deploy.ID}`, step.Failure.TaskID))))),
-        deploy.KeptWriters && h('p.away', `${deploy.KeptWriters.join(', ')} stays at the new version, because it has written its volume.`),
+        deploy.KeptWriters
+            && h('p.away', `Not rolled back, because the new version wrote to a volume: ${deploy.KeptWriters.join(', ')}.`),
     ];
 }
 
-const stateOf = deploy => deploy.AwaitsOperator ? { word: 'waits for an operator', tone: 'waits' } : {
+const stateOf = deploy => deploy.AwaitsOperator ? { word: 'needs manual action', tone: 'waits' } : {
     word: wordOf(deploy.State),
     tone: !hasEnded(deploy) ? 'starts' : hasSucceeded(deploy) ? 'runs' : deploy.State === 'failed' ? 'fails' : 'waits',
 };
@@ -63,6 +64,6 @@ function serviceOf({ Name: name, ID: id, Running: running }, deploy, stack) {
         .filter(([tasks]) => tasks > 0).map(([tasks, version]) => `${count(tasks, 'task')} of version ${version}`);
     return [
         live.services.has(id) ? serviceLink(name, shortName(name, stack)) : shortName(name, stack),
-        running && !running.IsJob && h('span.soft', ` (${versions.join(', ') || 'no task gets traffic'})`),
+        running && !running.IsJob && h('span.soft', ` (${versions.join(', ') || 'no task receives traffic'})`),
     ];
 }

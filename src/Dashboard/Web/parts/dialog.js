@@ -50,7 +50,7 @@ export function ask({ title, text, note, action, same, run, name, fields, done: 
         name && field(h('span', 'Type ', h('b', name), ' to confirm'), 'name', ''),
         note && h('p.note', note),
         problem && h('div.problem', { key: 'problem', role: 'alert' }, sentencesOf(problem).map(line => h('p', line))),
-        resolved(same) && h('div.same', { key: 'same' }, h('p.note', 'The same on the command line'), command(resolved(same))),
+        resolved(same) && h('div.same', { key: 'same' }, h('p.note', 'Equivalent command'), command(resolved(same))),
         h('div.buttons', { key: 'buttons' },
             h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'),
             h('button', { class: name ? 'danger' : 'main', disabled: isBusy || !isConfirmed() }, isBusy ? 'Working…' : action))));

@@ -45,6 +45,6 @@ export const changeList = changes =>
         h('span.tag', { class: { created: 'runs', removed: 'fails' }[change.Action] ?? 'starts' }, change.Action),
         ` ${change.Kind} `, h('b', change.Name),
         settingList(change.Action === 'updated' ? (change.Settings ?? []).map(describeSetting) : []),
-        change.ReplacesTasks && h('p.note', change.StartsAgain ? 'It has ended, and starts again.' : 'Its tasks are replaced.'))));
+        change.ReplacesTasks && h('p.note', change.StartsAgain ? 'It has exited and will run again.' : 'Its tasks will be replaced.'))));
 
 export const lossList = plan => (plan?.Losses ?? []).map(loss => h('p.away', `After this change ${loss.Message}.`));

@@ -66,9 +66,9 @@ export function diskTable(rows, { here, others }) {
 
 const removeVolume = ({ volume, node }, here) => ask({
     title: `Remove the volume ${volume.Name} on ${node.node}?`, name: volume.Name, action: 'Remove',
-    text: `Its data is lost for good${volume.size >= 0 ? `: ${size(volume.size)}` : ''}.`,
+    text: `Its data is permanently deleted${volume.size >= 0 ? `: ${size(volume.size)}` : ''}.`,
     same: node === here ? `orch volume rm ${quote(volume.Name)}` : `orch volume rm --node ${quote(node.node)} ${quote(volume.Name)}`,
-    done: `The volume ${volume.Name} is removed`,
+    done: `The volume ${volume.Name} was removed`,
     run: async () => {
         const name = encodeURIComponent(volume.Name);
         await remove(node === here ? `/volumes/${name}` : `/orch/nodes/${node.id}/volumes/${name}`);

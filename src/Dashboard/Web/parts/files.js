@@ -69,7 +69,7 @@ async function load(view, container, path, state) {
         if (view.signal.aborted)
             return;
         state.problem = failure.isUnknownRoute
-            ? 'This container’s node cannot list files: its version is too old. "orch cp" works.' : failure.message;
+            ? 'This container’s node cannot list files: its version is too old. Use "orch cp" instead.' : failure.message;
     }
     view.refresh();
 }

@@ -74,7 +74,7 @@ const remedies = {
     abandon: onVolume('Abandon', abandon),
     log: ({ Arguments: values }, service) => service
         && { label: 'Show logs', href: live.tasks.has(values?.task) ? taskPath(values.task) : servicePath(service.Spec.Name, 'logs') },
-    versions: ({ Subject: name }) => ({ label: 'Show versions', href: servicePath(name, 'versions') }),
+    versions: ({ Subject: name }) => ({ label: 'Show deploys', href: servicePath(name, 'versions') }),
     file: (_, service) => stackOf(service?.Spec.Labels) && mayChange(service)
         && { label: 'Edit stack file', href: stackPath(stackOf(service.Spec.Labels), 'file') },
     node: ({ SubjectID: id }) => live.nodes.has(id) && { label: 'Show node', href: nodePath(id) },
@@ -114,7 +114,7 @@ export function dismissButton(problem) {
         return null; // it is the main button
     const isAcceptable = problem.Remedies?.includes('acknowledge') && problem.Severity !== 'notice';
     const [label, run] = problem.IsPast || isAcceptable ? ['Acknowledge', acknowledge]
-        : problem.SilencedUntil ? ['End silence', endSilence]
+        : problem.SilencedUntil ? ['Unsilence', endSilence]
         : needsPerson(problem) ? ['Silence', silence] : [];
     return run && mayAdminister() && button(label, () => run(problem), 'quiet');
 }

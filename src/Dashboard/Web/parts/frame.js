@@ -34,7 +34,7 @@ export function drawFrame(page) {
     const found = problems().filter(needsPerson);
     drawTitle(page, found);
     draw(document.body,
-        h('a.skip', { href: '#page' }, 'Skip to the page'),
+        h('a.skip', { href: '#page' }, 'Skip to content'),
         h('nav', { 'aria-label': 'Menu' },
             h('a.brand', { href: '/' }, h('img', { src: '/web/icon.svg', alt: '', width: 28, height: 28 }),
                 h('span', h('b', 'orch'), h('small', clusterName()))),
@@ -42,7 +42,7 @@ export function drawFrame(page) {
             h('div.menu', menu.map(([group, names]) =>
                 [group && h('p', group), h('ul', names.filter(isOffered).map(name => entry(name, found)))])),
             h('p.session', { title: session.daemon },
-                h('span', session.user && `${session.user} · ${session.role}`), session.readOnly && h('span.tag', 'read only'),
+                h('span', session.user && `${session.user} · ${session.role}`), session.readOnly && h('span.tag', 'read-only'),
                 session.hasLogin && h('button.quiet', { onclick: () => logOut().catch(refused) }, 'Log out'),
                 h('span.version', session.release && `Version ${session.release}`))),
         h('main', { id: 'page', tabindex: -1 }, connection(), page.draw()),
@@ -76,5 +76,5 @@ function connection() {
     if (live.state !== 'away' || (!live.isKnown && live.status === 503))
         return null; // a node without a cluster has pages of its own, and the others say so
     return h('p.away', { key: 'away', role: 'status' }, live.problem, ![0, 401, 403].includes(live.status)
-        && (live.isKnown ? ' This page shows the last known state, and reconnects by itself.' : ' This page reconnects by itself.'));
+        && (live.isKnown ? ' This page shows the last known state and reconnects automatically.' : ' This page reconnects automatically.'));
 }

@@ -57,11 +57,12 @@ export function followHistory(view, subjects, { logTab = 'logs' } = {}) {
             refreshPolls();
         const { value, error } = history;
         return [
-            tools(view, open, logTab), errorNote(error), value === null && h('p.empty', 'This manager keeps no history.'),
+            tools(view, open, logTab), errorNote(error), value === null && h('p.empty', 'This manager does not store metrics.'),
             value?.Missing?.map(sentence => h('p.note', `${capitalized(sentence)}.`)),
             value && markList(value.Marks ?? [], zoom),
             value?.Subjects.map(subject => charts(subject, value, zoom, view)),
-            subjects().service?.length > maxServices && h('p.note', `These are the first ${maxServices} services. The others have their own pages.`),
+            subjects().service?.length > maxServices
+                && h('p.note', `Showing the first ${maxServices} services. See the others on their own pages.`),
         ];
     };
 }
@@ -77,9 +78,9 @@ function tools(view, open, logTab) {
         h('select', { 'aria-label': 'Period', onchange: event => open(`last=${event.target.value}`) },
             [...until ? [['zoomed', `${clockTime(since * 1000)} to ${clockTime(until * 1000)}`]] : [], ...periods].map(([seconds, name]) =>
                 h('option', { key: `${seconds} ${chosen}`, value: String(seconds), selected: String(seconds) === chosen }, name))),
-        logTab && h('a.button', { href: `${view.path}?show=${logTab}&${period}` }, 'Log of this period'),
-        stack && h('a.button', { href: `${stackPath(stack, 'history')}&${period}` }, `All of ${stack}`),
-        h('span.soft', 'Select a part of a chart to zoom in.'));
+        logTab && h('a.button', { href: `${view.path}?show=${logTab}&${period}` }, 'Logs for this period'),
+        stack && h('a.button', { href: `${stackPath(stack, 'history')}&${period}` }, `All services of ${stack}`),
+        h('span.soft', 'Drag across a chart to zoom in.'));
 }
 
 const markStates = {
@@ -87,7 +88,8 @@ const markStates = {
 };
 
 /** The newest first. */
-const markList = (marks, zoom) => marks.length > 0 && card('Deploys and problems', marks.length > maxListedMarks && `The last ${maxListedMarks}`,
+const markList = (marks, zoom) => marks.length > 0 && card('Deploys and problems',
+    marks.length > maxListedMarks && `Last ${maxListedMarks}`,
     h('ol.marks', { tabindex: 0 }, marks.slice(-maxListedMarks).reverse().map(mark => {
         const [start, end] = [Date.parse(mark.At), Date.parse(mark.Until ?? mark.At)];
         return h('li', { key: `${mark.Key} ${mark.At}` },
@@ -99,7 +101,7 @@ function charts({ Kind: kind, Name: name, Series: series = {} }, history, zoom, 
     const isOneOfMany = history.Subjects.length > 1;
     const marks = (history.Marks ?? []).filter(mark => !isOneOfMany || mark.SubjectID === findService(name)?.ID);
     const line = (look, label, values = []) => peak(values) > 0 && { kind: look, label, values };
-    const limit = values => line('limit', kind === 'node' ? 'of' : 'limit', values?.map(value => value || null));
+    const limit = values => line('limit', kind === 'node' ? 'total' : 'limit', values?.map(value => value || null));
     const hasRequests = kind === 'route' || peak(series.Requests ?? []) > 0;
     const wanted = [
         hasRequests && {
@@ -112,7 +114,7 @@ function charts({ Kind: kind, Name: name, Series: series = {} }, history, zoom, 
         { name: 'Disk', values: series.DiskBytes, format: size, second: limit(series.DiskLimitBytes) },
         (!isOneOfMany || peak([...series.Restarts ?? [], ...series.OomKills ?? []]) > 0) && {
             name: 'Restarts', values: series.Restarts, format: number, minTop: 2, total: true,
-            second: line('limit', 'kills for memory', series.OomKills),
+            second: line('limit', 'OOM kills', series.OomKills),
         },
     ];
     const frame = { from: Date.parse(history.From), step: history.StepSeconds * 1000, marks, zoom };

@@ -20,7 +20,7 @@ export function lastLines(key, task) {
     if (logs.get(key)?.task !== task)
         read(key, task);
     const { lines = [], error } = logs.get(key);
-    return error ? h('p.soft', { key: 'log error' }, `Its log cannot be read: ${error}`)
+    return error ? h('p.soft', { key: 'log error' }, `Cannot read the task’s logs: ${error}`)
         : lines.length > 0 && h('pre.output', { key: 'log' }, lines.join('\n'));
 }
 

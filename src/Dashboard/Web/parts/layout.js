@@ -36,7 +36,7 @@ export function tabs(view, all) {
     const parts = all.filter(Boolean);
     const [open, , draw] = parts.find(([name]) => name === view.query.get('show')) ?? parts[0];
     return [
-        h('div.tabs', { key: 'tabs', role: 'tablist', 'aria-label': 'Parts', onkeydown: move }, parts.map(([name, label]) => h('a', {
+        h('div.tabs', { key: 'tabs', role: 'tablist', 'aria-label': 'Sections', onkeydown: move }, parts.map(([name, label]) => h('a', {
             key: name, href: `${view.path}?show=${name}`, role: 'tab', id: `tab-${name}`, 'aria-controls': 'part',
             'aria-selected': String(name === open), tabindex: name === open ? 0 : -1,
         }, label))),

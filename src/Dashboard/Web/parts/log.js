@@ -90,7 +90,7 @@ class Log {
         const selection = this.#select(this.#choice.range || this.#choice.search ? maxLines + 1 : latestLines);
         const [notices, scopes] = [this.#notices, this.#scopes] = [new Set(), new Set()];
         this.#isAtEnd = true;
-        this.#report('Reading the log…');
+        this.#report('Loading logs…');
         do {
             try {
                 buffer.reconnect();
@@ -162,11 +162,11 @@ class Log {
 
     #describe() {
         const { lines, isCut } = this.#buffer;
-        const amount = isCut ? `These are the newest ${maxLines.toLocaleString('en')} lines. The download has more.` : '';
+        const amount = isCut ? `Showing the latest ${maxLines.toLocaleString('en')} lines. Download the log to get more.` : '';
         if (!this.#choice.search)
-            return lines.length === 0 ? 'No lines.' : amount;
+            return lines.length === 0 ? 'No log lines.' : amount;
         const scopes = [...this.#scopes].sort();
-        const scope = scopes.length > maxScopes ? `searched all running and ended tasks of ${scopes.length} services over the whole range`
+        const scope = scopes.length > maxScopes ? `searched all running and stopped tasks of ${scopes.length} services over the whole range`
             : scopes.join('; ') || this.#source.scope;
         return `${amount || `${count(lines.length, 'line')} found.`} ${noticeText(scope)}`;
     }
@@ -192,7 +192,7 @@ class Log {
             h('p.note', { role: 'status' }, state),
             h('div.notices', { role: 'status' }, [...this.#notices].map(notice => h('div', { key: notice }, noticeText(notice)))),
             h('div.lines', { tabindex: 0, role: 'log', 'aria-label': 'Log', 'aria-live': 'off', onscroll: this.#scrolled }, shown.map(row)),
-            h('button.newest', { type: 'button', hidden: this.#isAtEnd, onclick: toEnd }, 'Newest lines ↓'));
+            h('button.newest', { type: 'button', hidden: this.#isAtEnd, onclick: toEnd }, 'Latest lines ↓'));
         if (this.#isAtEnd)
             toEnd();
     }

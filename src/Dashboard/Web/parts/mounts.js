@@ -33,7 +33,7 @@ export function followMounts({ signal }, stack, isWanted) {
         errorNote(sources.error),
         sources.value === null && h('p.empty', 'This manager is too old to list mounts.'),
         sources.value && table('mounts', sources.value, columns, {
-            key: row => `${row.Kind} ${row.Source} ${row.Volume}`, label: 'Mounts', empty: 'This stack mounts nothing.',
+            key: row => `${row.Kind} ${row.Source} ${row.Volume}`, label: 'Mounts', empty: 'This stack has no mounts.',
         }),
     ];
 }

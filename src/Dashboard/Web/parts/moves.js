@@ -21,4 +21,4 @@ export const moveTable = (id, moves, hasBegun) => table(id, moves, [
     { name: 'To', class: 'nowrap', show: move => move.ToName },
     hasBegun && { name: 'State', show: move => tag({ word: capitalized(move.State), tone: tones[move.State] }) },
     { name: 'Reason', show: move => h('span.soft', move.Error ?? move.Reason) },
-], { key: move => move.TaskID, empty: 'No task has to move.' });
+], { key: move => move.TaskID, empty: 'No tasks need to move.' });

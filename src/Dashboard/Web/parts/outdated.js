@@ -15,7 +15,7 @@ export function followOutdated({ signal }) {
         const row = rows.value?.get(service.Spec.Name);
         if (!row || row.Error || row.RunningDigest !== digestOf(service))
             return null;
-        const title = `${row.Image} has moved. To update: orch stack deploy --pull ${quote(row.Stack)}`;
+        const title = `The tag ${row.Image} now points to a newer image. To update: orch stack deploy --pull ${quote(row.Stack)}`;
         return h('span.tag.notice', { title }, 'newer image');
     };
 }

@@ -10,7 +10,7 @@ const nameOf = (row, id) => row.Names?.[id] ?? id;
 export function ownedNode(row) {
     const { Primary: primary, Move: move, Status: status } = row.Volume;
     const progress = status?.Move?.Number === move?.Number && status?.Move || {};
-    const step = move?.IsFinal ? 'the last changes'
+    const step = move?.IsFinal ? 'final sync'
         : progress.TotalBytes > 0 && `${size(progress.CopiedBytes ?? 0)} of ${size(progress.TotalBytes)}`;
     return [
         nodeLink(primary, nameOf(row, primary)),

@@ -13,10 +13,10 @@ export const prediction = scenario => h('div.prediction', {
     key: 'prediction', role: 'status',
     own: element => {
         const leave = new AbortController();
-        draw(element, h('p.soft', 'Predicting the consequences…'));
+        draw(element, h('p.soft', 'Checking the impact…'));
         get('/orch/what-if', { query: scenario, signal: leave.signal })
             .then(consequences, failure => h('p.soft',
-                `The consequences are not known: ${failure.isUnknownRoute ? 'this manager is too old' : failure.message}.`))
+                `Cannot predict the impact: ${failure.isUnknownRoute ? 'this manager is too old' : failure.message}.`))
             .then(content => draw(element, content));
         return () => leave.abort();
     },
@@ -26,10 +26,10 @@ export const prediction = scenario => h('div.prediction', {
 function consequences({ Findings: findings = [], Tasks: tasks = [] }) {
     const items = [
         ...findings.slice(0, maxFindings).map(({ Verdict: verdict, Message: text }) => h('li', { class: tones[verdict] }, text)),
-        findings.length > maxFindings && h('li', `and ${count(findings.length - maxFindings, 'more consequence')}`),
+        findings.length > maxFindings && h('li', `and ${count(findings.length - maxFindings, 'more effect')}`),
         servicesWith(tasks, 'moves', 'would move'), servicesWith(tasks, 'stops', 'would stop'),
     ].filter(Boolean);
-    return items.length > 0 ? h('ul', items) : h('p.soft', 'No running task and no volume of a service is affected.');
+    return items.length > 0 ? h('ul', items) : h('p.soft', 'No running tasks or service volumes are affected.');
 }
 
 function servicesWith(tasks, outcome, verb) {

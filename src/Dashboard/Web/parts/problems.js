@@ -26,8 +26,8 @@ function row(problem, index) {
     const notes = dotted(
         cause && ['Caused by: ', h('a', { href: pathOf(cause) }, worded(cause.Summary, cause))],
         times > 1 && `Failed ${times} times`,
-        givenUp ? `It is not tried again: ${givenUp}` : nextAttempt && ['Next attempt ', due(nextAttempt)],
-        silencedUntil && ['The silence ends ', due(silencedUntil)],
+        givenUp ? `No more retries: ${givenUp}` : nextAttempt && ['Next attempt ', due(nextAttempt)],
+        silencedUntil && ['Silence expires ', due(silencedUntil)],
         dismissButton(problem), ...lastResorts(problem));
     return h('li', { key: problem.Key, class: silencedUntil ? 'ended' : severity },
         icon(severity),

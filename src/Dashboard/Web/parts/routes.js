@@ -52,9 +52,9 @@ export function routeTable(rows, traffic, empty = '') {
                 { name: 'p99', class: 'end', show: row => quantile(counters(row).Latency, 0.99) },
             ],
         ], { key: row => `${keyOf(row.ServiceID, row.Route)} ${row.Route.Match}`, label: 'Routes', empty }),
-        traffic.error && h('p.note', `The requests are not known: ${traffic.error}`),
+        traffic.error && h('p.note', `Request counts are unavailable: ${traffic.error}`),
         ...[...traffic.value?.values() ?? []].filter(one => one.NodeID)
-            .map(one => h('p.note', `The numbers lack the requests of ${nodeName(one.NodeID)}: ${one.Problem}`)),
+            .map(one => h('p.note', `The counts do not include requests on ${nodeName(one.NodeID)}: ${one.Problem}`)),
     ];
 }
 
@@ -68,7 +68,7 @@ function target({ ServiceID: id, ServiceName: name, Route: route, Backends: back
         live.services.has(id) ? serviceLink(name) : name,
         h('small', { title: backends.slice(0, 20).join(', ') }, route.Redirect ? `redirects to ${route.Redirect}`
             : isOnDemand ? 'starts on demand'
-            : backends.length === 0 ? h('span.tag.fails', 'no task') : count(backends.length, 'task')),
+            : backends.length === 0 ? h('span.tag.fails', 'no tasks') : count(backends.length, 'task')),
     ];
 }
 

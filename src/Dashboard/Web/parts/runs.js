@@ -13,7 +13,7 @@ import { due, time } from './time.js';
 const localTime = text => new Date(text).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
 
 const scheduled = ({ ScheduledAt: first, ScheduledUntil: last }) =>
-    !first ? 'On request' : last ? `${localTime(first)} to ${localTime(last)}` : localTime(first);
+    !first ? 'Manual' : last ? `${localTime(first)} to ${localTime(last)}` : localTime(first);
 
 const length = run => run.StartedAt && run.EndedAt && span((Date.parse(run.EndedAt) - Date.parse(run.StartedAt)) / 1000);
 
@@ -23,7 +23,7 @@ export function runCards(service) {
     const logLink = run => h('a', { href: `${servicePath(service.Spec.Name, 'logs')}&run=${run.Number}` }, 'Log');
     return [
         schedule && card('Schedule', null, errorNote(problem && `The schedule is stopped: ${problem}`), facts([
-            ['Times', [h('code', schedule.Cron), ` in ${schedule.Zone ?? 'UTC'}`]],
+            ['Cron', [h('code', schedule.Cron), ` in ${schedule.Zone ?? 'UTC'}`]],
             ['Next run', isPaused ? 'None: the schedule is paused' : !problem && next && [due(next), ` (${localTime(next)})`]],
             ['Last result', last && [tag(runState(last)), ' ', time(last.EndedAt)]],
         ])),
@@ -36,7 +36,7 @@ export function runCards(service) {
             { name: 'Exit code', show: run => String(run.ExitCode ?? '') },
             { name: 'Reason', show: run => run.Reason },
             { name: 'Log', isPlain: true, show: run => run.StartedAt && logLink(run) },
-        ], { key: run => run.Number, label: `Runs of ${service.Spec.Name}`, empty: 'It has not run yet.' })),
+        ], { key: run => run.Number, label: `Runs of ${service.Spec.Name}`, empty: 'This job has not run yet.' })),
     ];
 }
 
@@ -45,7 +45,7 @@ export function runLog(service, number) {
     const { ID: id, Spec: { Name: name } } = service;
     const run = runsOf(service).find(one => String(one.Number) === number && one.StartedAt);
     const all = h('a', { href: servicePath(name, 'logs') }, 'Show all runs');
-    return !run ? h('p.empty', 'The history has no log of this run. ', all) : [
+    return !run ? h('p.empty', 'No logs are available for this run. ', all) : [
         h('p.soft', { key: 'run' }, `The output of run ${run.Number}. `, all),
         log(outputLog(`/services/${id}/logs`, `${name}-run-${run.Number}`, { hasTasks: true, run: run.Number }), { isOver: !isOpen(run) }),
     ];

@@ -32,7 +32,7 @@ function openSearch() {
         chosen = Math.max(0, Math.min(chosen, found.length - 1));
         draw(dialog,
             h('input', {
-                type: 'search', role: 'combobox', 'aria-label': 'Search the cluster', placeholder: 'Name or id of anything',
+                type: 'search', role: 'combobox', 'aria-label': 'Search the cluster', placeholder: 'Search by name or ID',
                 autocomplete: 'off', spellcheck: 'false',
                 'aria-expanded': 'true', 'aria-controls': 'found', 'aria-activedescendant': found.length > 0 ? `found-${chosen}` : null,
                 oninput: event => {
@@ -53,11 +53,11 @@ function openSearch() {
                     event.preventDefault();
                 },
             }),
-            h('ul', { id: 'found', role: 'listbox', 'aria-label': 'Found' }, found.map((one, i) => h('li', {
+            h('ul', { id: 'found', role: 'listbox', 'aria-label': 'Results' }, found.map((one, i) => h('li', {
                 key: `${one.kind} ${one.name} ${one.href}`, id: `found-${i}`, role: 'option', 'aria-selected': String(i === chosen),
                 onclick: () => open(one),
             }, one.name, h('span.soft', one.kind)))),
-            found.length === 0 && h('p.soft', { role: 'status' }, `Nothing here is named like “${text}”.`));
+            found.length === 0 && h('p.soft', { role: 'status' }, `No results for “${text}”.`));
     };
     show();
     readOthers(leaving.signal).then(all => {

@@ -28,7 +28,7 @@ export function settings(service, { revealed, networkName }) {
         h('div.rows',
             card('Container', edit('Change command', setCommand), facts([
                 ['Image', code(shortDigest(container.Image ?? ''))], ['Entrypoint', code(joinWords(container.Command ?? []))],
-                ['Command', code(joinWords(container.Args ?? [])) || 'That of the image'], ['User', container.User],
+                ['Command', code(joinWords(container.Args ?? [])) || 'Image default'], ['User', container.User],
                 ['Mounts', list(container.Mounts?.filter(one => !isPlacement(one.VolumeOptions)), mount)],
                 ['Networks', list(task.Networks, network => networkName(network.Target))],
                 ['Secrets', list(container.Secrets, secret => secret.SecretName)],
@@ -36,10 +36,10 @@ export function settings(service, { revealed, networkName }) {
             ])),
             card('Environment', edit('Set a variable', setVariable),
                 container.Env?.length > 0 ? facts(container.Env.map(text => variable(text, revealed)))
-                    : h('p.empty', 'No variables are set.'))),
+                    : h('p.empty', 'No environment variables are set.'))),
         h('div.rows',
             card('Health', edit('Change health check', setHealthCheck), facts([
-                ['Health check', check(container.Healthcheck) ?? 'The image’s own check, if there is any'],
+                ['Health check', check(container.Healthcheck) ?? 'Image default, if any'],
                 ['Readiness check', check(container.Orch?.Readiness)],
             ])),
             card('Resources', edit('Change resources', setResources), facts([
@@ -47,10 +47,10 @@ export function settings(service, { revealed, networkName }) {
             ])),
             card('Placement and updates', edit('Change constraints', setConstraints), facts([
                 ['Constraints', task.Placement?.Constraints?.length > 0 ? list(task.Placement.Constraints, code) : 'None'],
-                ['Updated at a time', update.Parallelism === 0 ? 'All' : update.Parallelism ?? 1],
+                ['Parallelism', update.Parallelism === 0 ? 'All' : update.Parallelism ?? 1],
                 ['Delay', update.Delay && duration(update.Delay)],
                 ['Order', update.Order ?? 'stop-first'], ['On failure', update.FailureAction ?? 'pause'],
-                ['Restart', task.RestartPolicy?.Condition ?? 'any'],
+                ['Restart policy', task.RestartPolicy?.Condition ?? 'any'],
             ]))));
 }
 
@@ -81,7 +81,7 @@ function check({ Test: test, Interval: interval, Timeout: timeout, Retries: retr
         interval && `every ${duration(interval)}`, timeout && `timeout ${duration(timeout)}`, retries && count(retries, 'retry', 'retries'),
         start && `start period ${duration(start)}`,
     ];
-    return !test?.length ? null : test[0] === 'NONE' ? 'Turned off' : [code(testText(test)), h('small', timing.filter(Boolean).join(', '))];
+    return !test?.length ? null : test[0] === 'NONE' ? 'Disabled' : [code(testText(test)), h('small', timing.filter(Boolean).join(', '))];
 }
 
 const amounts = ({ NanoCPUs: cpus, MemoryBytes: bytes } = {}) =>

@@ -62,7 +62,7 @@ const request = async (file, method, what, more) => (await send(method, `/own/st
     body: file.text, query: { prune: file.prune ? 1 : null, auth: file.auth ? 1 : null, ...more }, signal: file.view.signal,
 })).json();
 
-const originNote = () => h('p.note', 'This file is made from what runs now. It never has the data of secrets.');
+const originNote = () => h('p.note', 'This file is generated from the running stack. It never includes the contents of secrets.');
 
 const readOnly = file => h('div.deploy', { key: 'listing' }, listing(maskStackFile(file.text), 'Stack file'), h('div.card.side',
     mayDeploy(file.name)
@@ -87,7 +87,7 @@ function form(file) {
             ontext: text => set(file, { text, preview: null }),
         }),
         h('div.card.side',
-            file.isNew && field('Name of the stack', 'stack', '', {
+            file.isNew && field('Stack name', 'stack', '', {
                 required: true, pattern: '[A-Za-z0-9][A-Za-z0-9_.\\-]*',
                 title: 'Letters, digits, “.”, “_” and “-”, beginning with a letter or digit',
                 oninput: event => set(file, { name: event.target.value, preview: null }),
@@ -125,7 +125,7 @@ function previewOf(file) {
     const { Warnings: warnings = [], isUnknown } = file.preview;
     const all = changesOf(file.preview);
     return h('section.preview', { 'aria-live': 'polite' },
-        h('h2', isUnknown ? 'This manager is too old for a preview' : all.length === 0 ? 'No changes' : count(all.length, 'change')),
+        h('h2', isUnknown ? 'This manager is too old to preview changes' : all.length === 0 ? 'No changes' : count(all.length, 'change')),
         changeList(all),
         warnings.map(text => h('p.away', text)),
         hasChanges(file.preview) && command(commandOf(file)));

@@ -13,14 +13,14 @@ export function stored(view, types) {
     let isAsked = false;
     followed(view, types, async () => {
         if (session.role === 'deployer')
-            throw new Error('A deployer cannot see the disks of the nodes.');
+            throw new Error('Deployers cannot view the nodes’ disks.');
         found.here = await readStorage(view.signal);
         if (isAsked || !found.here.id)
             return;
         isAsked = true;
         readOtherNodes(found.here.id, view.signal).then(others => found.others = others, failure => {
             if (live.isKnown) // a worker does not know the others
-                found.problem = `The other nodes are missing: ${failure.isUnknownRoute ? 'this manager is too old' : failure.message}.`;
+                found.problem = `The other nodes are not shown: ${failure.isUnknownRoute ? 'this manager is too old' : failure.message}.`;
         }).then(view.refresh);
     });
     return found;
@@ -36,5 +36,5 @@ export function usedBy(containers, others) {
 
 /** Says which nodes' storage is missing, and why. */
 export const missingNodes = ({ others, problem }) =>
-    [problem, ...others.map(node => node.problem && `${node.node} is missing here: ${node.problem}.`)]
+    [problem, ...others.map(node => node.problem && `${node.node} is not shown: ${node.problem}.`)]
     .filter(Boolean).map(text => h('p.note', text));

@@ -25,8 +25,8 @@ export function survivalCard({ value: survey, error }) {
         return null;
     const critical = (survey?.Nodes ?? []).filter(node => node.Verdict !== 'survives');
     const same = critical.length === 1 ? `orch what-if --lose ${quote(critical[0].Name)}` : 'orch what-if';
-    return card('Loss of a node', survey && !error && tag(states[survey.Verdict]), h('div.body',
-        error ? errorNote(`It is not known whether the cluster survives the loss of a node. ${error}`) : [
+    return card('Node failure tolerance', survey && !error && tag(states[survey.Verdict]), h('div.body',
+        error ? errorNote(`Cannot check whether the cluster survives a node failure. ${error}`) : [
             h('p', summary(survey)),
             critical.slice(0, maxNodes).map(node =>
                 h('p.soft', { key: node.ID }, 'Without ', nodeLink(node.ID, node.Name), `, ${node.Findings[0].Message}`)),
@@ -40,7 +40,7 @@ export const worstNodes = ({ Verdict: verdict, Nodes: nodes = [] }) => count(nod
 function summary(survey) {
     const [{ Verdict: verdict, Unchecked: unchecked }, worst] = [survey, worstNodes(survey)];
     const text = verdict === 'fails' ? `The cluster depends on ${worst}.`
-        : verdict === 'degraded' ? `Every service survives the loss of a node. For ${worst}, tasks or data would then be missing.`
-        : `The cluster survives the loss of any one ${unchecked > 0 ? `of ${worst}` : 'node'}.`;
-    return unchecked > 0 ? `${text} There was no time to check ${count(unchecked, 'other node')}.` : text;
+        : verdict === 'degraded' ? `Every service survives a node failure. For ${worst}, some tasks or data would be unavailable.`
+        : `The cluster survives the failure of any one ${unchecked > 0 ? `of ${worst}` : 'node'}.`;
+    return unchecked > 0 ? `${text} The check timed out for ${count(unchecked, 'other node')}.` : text;
 }

@@ -78,9 +78,9 @@ class Session {
             if (this.#isOver)
                 return;
             // A refused WebSocket tells no reason. The same address without one does.
-            const why = wasOpen ? 'The shell has ended.'
+            const why = wasOpen ? 'The shell has exited.'
                 : await open('GET', `/terminal/${this.#exec}`).then(() => '', failure => failure.message);
-            this.#say(why, 'Open another');
+            this.#say(why, 'Open a new shell');
         };
     }
 

@@ -54,7 +54,8 @@ export function timeChart({ name, values, format, base, minTop = 1, second, tota
     const shown = some => (at === null ? summary(some) : some[at]) ?? null;
     const text = some => shown(some) === null ? '–' : format(shown(some));
     return h('figure.chart', { key: name },
-        h('figcaption', h('span', name), h('span', at === null ? total ? 'in all' : 'at most' : clockTime(timeAt(pointer))), h('b', text(values)),
+        h('figcaption', h('span', name), h('span', at === null ? total ? 'total' : 'peak' : clockTime(timeAt(pointer))),
+            h('b', text(values)),
             second && h('span.legend', { class: second.kind }, `${second.label} ${text(second.values)}`)),
         h('div.values', { 'aria-hidden': 'true' }, [top, top / 2, 0].map(value => h('span', format(value)))),
         h('div.plot.zooms', { onpointerdown: track, onpointermove: track, onpointerleave: track, onpointercancel: track, onpointerup: release },

@@ -29,17 +29,17 @@ export function nodeUsageColumns({ value }) {
     return [
         column('CPU', own => spark(own.MilliCpus, used => percent(used / own.TotalMilliCpus), { top: own.TotalMilliCpus })),
         column('Memory', own => spark(own.MemoryBytes, memory, { top: own.TotalMemoryBytes })),
-        column('Disk', own => gauge(latest(own.DiskBytes), own.TotalDiskBytes, `Of ${size(own.TotalDiskBytes ?? 0)}`)),
+        column('Disk', own => gauge(latest(own.DiskBytes), own.TotalDiskBytes, `Total: ${size(own.TotalDiskBytes ?? 0)}`)),
     ];
 }
 
 /** Says why usage is missing or incomplete; null if it is not. */
 export function usageNote({ value, error }, nodeIds) {
     const missing = [...value?.nodes.values() ?? []].filter(node => node.Problem && (nodeIds?.includes(node.NodeID) ?? true));
-    const text = error ? `The usage is not known: ${error}`
-        : value === null ? 'This manager does not report usage.'
-        : missing.length > 2 ? `The usage of ${count(missing.length, 'node')} is missing.`
-        : missing.map(node => `The usage of ${nodeName(node.NodeID)} is missing: ${node.Problem}.`).join(' ');
+    const text = error ? `Resource usage is unavailable: ${error}`
+        : value === null ? 'This manager does not report resource usage.'
+        : missing.length > 2 ? `No usage data from ${count(missing.length, 'node')}.`
+        : missing.map(node => `No usage data from ${nodeName(node.NodeID)}: ${node.Problem}.`).join(' ');
     return text ? h('p.note', text) : null;
 }
 
@@ -48,7 +48,7 @@ export function serviceCharts({ value }, serviceId, limits, tasks) {
     const { MilliCpus: cpus, MemoryBytes: bytes = [] } = value?.services.get(serviceId) ?? {};
     if (peak(bytes) === 0)
         return [];
-    const limit = (amount, format) => amount * tasks > 0 && `of a limit of ${format(amount * tasks)}`;
+    const limit = (amount, format) => amount * tasks > 0 && `of ${format(amount * tasks)} limit`;
     const { period } = value;
     return [
         chart({ name: 'CPU', values: cpus, period, format: cpu, minTop: minCpu, note: limit(limits?.NanoCPUs / 1e6, cpu) || 'of one CPU' }),
@@ -60,7 +60,7 @@ export function serviceCharts({ value }, serviceId, limits, tasks) {
 export function nodeCharts({ value }, id) {
     const own = mayReadCluster() && value?.nodes.get(id);
     if (!own?.TotalMilliCpus)
-        return own && !own.Problem && h('p.note', 'The node takes its first sample within 30 seconds.');
+        return own && !own.Problem && h('p.note', 'The first usage data appears within 30 seconds.');
     const one = (name, values, top, format, total = format(top)) =>
         chart({ name, values, period: value.period, top, format, note: `of ${total}` });
     return h('div.charts',

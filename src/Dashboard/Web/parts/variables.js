@@ -23,12 +23,12 @@ export function followVariables(view, stack) {
             h('label', 'Value', h('textarea', { name: 'value', rows: 3, spellcheck: 'false', autocomplete: 'off' })),
         ],
         same: ({ variable: name }) => `orch stack env set ${quote(stack)} ${quote(name || 'NAME')}=VALUE`,
-        done: ({ variable: name }) => `${name} is stored`,
+        done: ({ variable: name }) => `${name} was stored`,
         run: ({ variable: name, value }) => post(path, { Set: [`${name.trim()}=${value.replaceAll('\r\n', '\n')}`] }),
     });
     const remove = name => ask({
         title: `Remove ${name}?`, name, action: 'Remove', note, text: 'The cluster keeps no other copy of its value.',
-        same: `orch stack env rm ${quote(stack)} ${quote(name)}`, done: `${name} is removed`, run: () => post(path, { Remove: [name] }),
+        same: `orch stack env rm ${quote(stack)} ${quote(name)}`, done: `${name} was removed`, run: () => post(path, { Remove: [name] }),
     });
     const row = text => {
         const [name, value] = variable(text, revealed);
@@ -37,9 +37,9 @@ export function followVariables(view, stack) {
     };
     return () => [
         errorNote(stored.error),
-        stored.value === null && h('p.empty', 'This manager stores no variables.'),
+        stored.value === null && h('p.empty', 'This manager does not support stored variables.'),
         stored.value && card('Stored variables', mayDeploy(stack) && button('Store a variable', () => set(), 'quiet'),
             stored.value.Env?.length > 0 ? facts(stored.value.Env.map(row))
-                : h('p.empty', 'None is stored. A stored variable fills in ${NAME} in the stack’s file, in everybody’s deploys.')),
+                : h('p.empty', 'No variables yet. A stored variable replaces ${NAME} in the stack file, no matter who deploys it.')),
     ];
 }

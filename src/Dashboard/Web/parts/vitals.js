@@ -29,7 +29,7 @@ const problemWith = (...codes) => problems().find(problem => codes.includes(prob
 const toneOf = (problem, otherwise) => !problem ? live.problems ? otherwise : 'ended'
     : !needsPerson(problems().find(cause => cause.Key === problem.CausedBy) ?? problem) ? 'ended' : problem.Severity === 'critical' ? 'fails' : 'waits';
 
-const unknown = ({ value, error }) => ['ended', value === undefined && !error ? '…' : 'Not known', error];
+const unknown = ({ value, error }) => ['ended', value === undefined && !error ? '…' : 'Unknown', error];
 
 function nodes() {
     const all = [...live.nodes.values()];
@@ -46,7 +46,7 @@ function quorum() {
     const problem = problemWith('NoLeader', 'QuorumAtRisk');
     const managers = [...live.nodes.values()].filter(node => node.ManagerStatus).length;
     const explanation = problem ? worded(problem.Summary, problem)
-        : managers < 3 ? 'Three would survive a loss' : `Changes need ${Math.floor(managers / 2) + 1} of them`;
+        : managers < 3 ? 'Use 3 to tolerate a failure' : `${Math.floor(managers / 2) + 1} needed for quorum`;
     return [toneOf(problem, managers < 3 ? 'ended' : 'runs'), managerCount(), explanation];
 }
 
@@ -61,7 +61,7 @@ function certificates() {
     return [
         toneOf(problem, ends.length < all.length ? 'starts' : 'runs'),
         ends.length < all.length ? `${ends.length} of ${all.length} valid` : `${all.length} valid`,
-        ends.length > 0 ? ['The next expires ', time(ends[0])] : 'None has been issued',
+        ends.length > 0 ? ['Next expiry ', time(ends[0])] : 'None issued yet',
     ];
 }
 
@@ -84,15 +84,15 @@ function backups() {
             volumes.length > 0 ? `${count(volumes.length, 'volume')} without a backup` : 'The cluster has no backup'];
     const covered = capitalized([
         volumes.length > 0 && (saved.length < volumes.length ? `${saved.length} of ` : '') + count(volumes.length, 'volume'),
-        `cluster state ${!cluster.isSetUp ? 'not saved' : cluster.newest ? 'included' : cluster.error ? 'failing' : 'scheduled'}`,
+        `cluster state ${!cluster.isSetUp ? 'not backed up' : cluster.newest ? 'included' : cluster.error ? 'failing' : 'scheduled'}`,
     ].filter(Boolean).join(', '));
     const problem = problemWith(...backupCodes);
     if (problem)
         return [toneOf(problem), 'Failing', covered];
     const made = saved.filter(backup => backup.Instant).length;
-    const unplanned = saved.length < volumes.length ? `, ${volumes.length - saved.length} without a plan` : '';
+    const unplanned = saved.length < volumes.length ? `, ${volumes.length - saved.length} not set up` : '';
     if (made < saved.length)
-        return ['starts', `${made} of ${count(volumes.length, 'volume')}`, `${saved.length - made} before the first backup${unplanned}`];
+        return ['starts', `${made} of ${count(volumes.length, 'volume')}`, `${saved.length - made} not backed up yet${unplanned}`];
     // Everything that has backups is at least as recent as the oldest of them.
     const [oldest] = [...saved.map(backup => backup.Instant), cluster.newest].filter(Boolean).sort();
     return [saved.length < volumes.length || !live.problems ? 'ended' : 'runs', oldest ? time(oldest) : 'Scheduled', covered];

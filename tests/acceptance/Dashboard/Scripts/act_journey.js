@@ -14,12 +14,12 @@ step('the printed address opens the cluster', async () => {
     server = await dashboard(socket);
     page = await open(browser, server.address);
     page.setDefaultTimeout(patience.timeout);
-    await page.getByRole('heading', { name: 'All is well' }).waitFor();
+    await page.getByRole('heading', { name: 'No problems.' }).waitFor();
     assert.doesNotMatch(page.url(), /key=/);
 });
 step('the address works once', async () => {
     const other = await open(browser, server.address);
-    await other.getByRole('heading', { name: 'This browser has no key' }).waitFor();
+    await other.getByRole('heading', { name: 'This browser is not logged in' }).waitFor();
     await other.context().close();
 });
 step('a service is scaled, and the message has the command for it', async () => {
@@ -31,7 +31,7 @@ step('a service is scaled, and the message has the command for it', async () => 
     await dialog.getByText('orch service scale web=3').waitFor();
     await dialog.getByRole('button', { name: 'Scale', exact: true }).click();
     await dialog.waitFor({ state: 'detached' });
-    await page.getByText('web gets 3 replicas').waitFor();
+    await page.getByText('Scaling web to 3 replicas').waitFor();
     await replicas(3);
 });
 step('a bad image is refused with a reason, and a rollback shows its difference and asks', async () => {
@@ -45,7 +45,7 @@ step('a bad image is refused with a reason, and a rollback shows its difference 
     await page.getByRole('button', { name: 'Roll back' }).click();
     assert.match(await dialog.innerText(), /replicas\s+3 → 1/);
     await dialog.getByRole('button', { name: 'Roll back', exact: true }).click();
-    await page.getByText('web returns to its previous version').waitFor();
+    await page.getByText('Rolling back web to its previous version').waitFor();
     await replicas(1);
     await page.getByRole('button', { name: 'Roll back' }).waitFor({ state: 'detached' }); // it would lead to the version that was left
 });
@@ -63,11 +63,11 @@ step('a failing service is repaired with the button of its problem', async () =>
     await setCommand(page, 'nothing --at all');
     await page.getByRole('navigation').getByRole('link', { name: 'Overview' }).click();
     await setCommand(page.getByRole('list', { name: 'Problems' }), "sleep '100001'");
-    await page.getByRole('heading', { name: 'All is well' }).waitFor();
+    await page.getByRole('heading', { name: 'No problems.' }).waitFor();
 });
 step('the versions say what changed, and one of them is restored', async () => {
     await page.getByRole('link', { name: 'web', exact: true }).first().click();
-    await page.getByRole('tab', { name: 'Versions' }).click();
+    await page.getByRole('tab', { name: 'Deploys' }).click();
     await page.getByRole('button', { name: 'Roll back to version 1' }).click();
     assert.match(await page.getByRole('dialog').innerText(), /command\s+.*100001.* → .*100000/);
     await page.getByRole('dialog').getByRole('button', { name: 'Roll back', exact: true }).click();
@@ -85,7 +85,7 @@ step('a terminal runs a shell that follows the keys', async () => {
     assert.match(await page.locator('.xterm-rows').innerText(), /42/);
     if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/terminal.png` });
     await page.keyboard.type('exit\n');
-    await page.getByText('The shell has ended.').waitFor();
+    await page.getByText('The shell has exited.').waitFor();
 });
 step('a service has a terminal, and the search finds a line 5,000 lines back', async () => {
     const task = page.url();
@@ -115,7 +115,7 @@ step('no page had a fault', async () => {
 });
 step('the dashboard ends', async () => {
     server.end();
-    await page.getByText('The dashboard does not answer').first().waitFor();
+    await page.getByText('The dashboard is not responding').first().waitFor();
     await browser.close();
 });
 run();

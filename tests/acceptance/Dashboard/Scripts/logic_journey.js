@@ -152,7 +152,7 @@ step('charts break at gaps and have round axes', () => {
 step('a command keeps its words through the text field', () => {
     const words = ['sh', '-c', 'echo "it\'s $HOME"\nexit', ''];
     assert.deepEqual(lib.splitWords(lib.joinWords(words)), words);
-    assert.throws(() => lib.splitWords('echo "a'), /without an end/);
+    assert.throws(() => lib.splitWords('echo "a'), /unmatched " character/);
 });
 
 step('the colours of the editor change no character', () => {

@@ -94,7 +94,7 @@ for (const [look, options] of Object.entries(looks)) {
 
 step('the first page of a healthy cluster says so, with addresses, usage, quorum, certificates, backups and changes', () =>
     show({ isHealthy: true }, { viewport: { width: 1360, height: 790 } }, async (page) => {
-        await page.getByRole('heading', { name: 'All is well' }).waitFor();
+        await page.getByRole('heading', { name: 'No problems.' }).waitFor();
         assert.equal(await page.getByRole('link', { name: 'shop.example', exact: true }).getAttribute('href'), 'https://shop.example');
         await page.getByRole('row', { name: /^web Healthy 4\/4 \d+% \d+ MiB/ }).waitFor();
         await page.getByRole('row', { name: /^node-1 ?Leader Ready \d+% [\d.]+ GiB 41%/ }).waitFor();
@@ -148,15 +148,15 @@ step('a past event is acknowledged, and a problem is silenced and counts again',
     await backup.getByRole('button', { name: 'Silence', exact: true }).click();
     await page.getByRole('dialog').getByRole('combobox').selectOption('8 hours');
     await page.getByRole('dialog').getByRole('button', { name: 'Silence', exact: true }).click();
-    await backup.getByText('The silence ends in 7 hours').waitFor();
+    await backup.getByText('Silence expires in 7 hours').waitFor();
     await counts(7);
-    await backup.getByRole('button', { name: 'End silence' }).click();
+    await backup.getByRole('button', { name: 'Unsilence' }).click();
     await counts(8);
 }));
 
 for (const [cluster, heading, note] of [
-    [{ isOld: true }, 'The problems are not known', 'It must be upgraded to list problems'],
-    [{ incomplete: 'node-2 runs an older release' }, 'The problems are not known', 'node-2 runs an older release'],
+    [{ isOld: true }, 'Cannot check for problems', 'It must be upgraded to list problems'],
+    [{ incomplete: 'node-2 runs an older release' }, 'Cannot check for problems', 'node-2 runs an older release'],
     [{ survives: false }, 'No problems, but the cluster depends on 1 node', 'Does not survive'],
 ]) {
     step(`not all is well above "${note}"`, () => show({ isHealthy: true, ...cluster }, {}, async (page) => {
@@ -207,7 +207,7 @@ step('the overview counts the volumes that have their first backup', () => show(
             .map((Backup) => ({ Volume: { Users: [{}], Policy: { Backup: Backup && {} }, Status: { Backup } } })),
     }));
     await page.reload();
-    await page.getByRole('link', { name: /Backups 1 of 3 volumes 1 before the first backup, 1 without a plan/ }).waitFor();
+    await page.getByRole('link', { name: /Backups 1 of 3 volumes 1 not backed up yet, 1 not set up/ }).waitFor();
 }));
 
 step('a step that gives data up is no button of its problem', () => show({}, {}, async (page) => {
@@ -244,7 +244,7 @@ step('a mark of the history leads to its period, and from there to its log', () 
     await page.getByText('The history of node node-5 is missing').waitFor();
     await page.getByRole('listitem').filter({ hasText: 'shop_api <b>loses</b> processes' }).getByRole('button').click();
     await page.waitForURL(/until=/);
-    await page.getByRole('link', { name: 'Log of this period' }).click();
+    await page.getByRole('link', { name: 'Logs for this period' }).click();
     assert.equal(await page.getByLabel('Range').inputValue(), 'between');
     const from = Date.parse(await page.getByLabel('From').inputValue());
     assert.equal(Math.round((Date.now() - from) / 3_600_000), 9);
@@ -317,13 +317,13 @@ step('routes show their requests and their problems, also on the page of their s
 step('a manager that goes away is told in a sentence, and the page reconnects by itself', () => show({}, {}, async (page, _, manager) => {
     await page.getByRole('table', { name: 'Nodes' }).getByRole('link', { name: 'node-1', exact: true }).waitFor();
     manager.end();
-    await page.getByText('reconnects by itself').waitFor();
+    await page.getByText('reconnects automatically').waitFor();
     await page.getByRole('heading', { name: 'No connection to the cluster' }).waitFor();
     await page.getByRole('table', { name: 'Nodes' }).getByRole('link', { name: 'node-1', exact: true }).waitFor();
     const next = await play(socket, { tasks: 16, nodes: 3 });
     try {
-        await page.getByText('16 tasks of 8 services run on 3 nodes').waitFor();
-        assert.equal(await page.getByText('reconnects by itself').count(), 0);
+        await page.getByText('16 tasks of 8 services running on 3 nodes').waitFor();
+        assert.equal(await page.getByText('reconnects automatically').count(), 0);
         page.faults = []; // the browser notes each refused call
     } finally {
         next.end();

@@ -37,7 +37,7 @@ step('the stacks are reached from the first page', async () => {
     text = page.getByRole('textbox', { name: 'Stack file', exact: true });
 });
 step('a mistake is told with its line, and leads there', async () => {
-    await page.getByLabel('Name of the stack').fill('shop');
+    await page.getByLabel('Stack name').fill('shop');
     await text.fill(file.replace('command: sleep 100000', 'comand: sleep 100000'));
     await foresee();
     await page.getByRole('button', { name: /^Line 4, column 5$/ }).click();
@@ -62,7 +62,7 @@ step('a read-only dashboard offers nothing that it refuses', async () => {
         assert.equal(await other.getByRole('button', { name: /Preview changes|edit|Remove/ }).count(), 0);
         const [task] = await other.evaluate(async () => (await fetch('/api/tasks')).json());
         await other.goto(new URL(`/tasks/${task.ID}?show=files`, limited.address).href);
-        await other.getByText('read only', { exact: true }).waitFor();
+        await other.getByText('read-only', { exact: true }).waitFor();
         await other.getByRole('tab', { name: 'Logs' }).waitFor();
         assert.deepEqual(await other.getByRole('tab').allTextContents(), ['Logs']);
         assert.deepEqual(other.faults, []);
@@ -106,7 +106,7 @@ step('a variable is stored, is not shown if it is a password, and is removed', a
     assert.doesNotMatch(await page.locator('main').innerText(), /hunter4/);
     await dialog.getByLabel('Type DB_PASSWORD to confirm').fill('DB_PASSWORD');
     await dialog.getByRole('button', { name: 'Remove' }).click();
-    await page.getByText('None is stored.').waitFor();
+    await page.getByText('No variables yet.').waitFor();
 });
 step('a branch is watched, its failure is shown, and the watch is removed', async () => {
     await navigate(page, 'Builds');
@@ -119,7 +119,7 @@ step('a branch is watched, its failure is shown, and the watch is removed', asyn
     await page.getByText('Cannot be read').waitFor();
     await page.getByRole('button', { name: 'Remove', exact: true }).click();
     await dialog.getByRole('button', { name: 'Remove' }).click();
-    await page.getByText('No branch is watched.').waitFor();
+    await page.getByText('No watched branches.').waitFor();
 });
 step('a secret is created and replaced, is never shown, and is removed by its name', async () => {
     await navigate(page, 'Secrets');
@@ -132,7 +132,7 @@ step('a secret is created and replaced, is never shown, and is removed by its na
     await page.getByRole('button', { name: 'Replace key' }).click();
     await dialog.getByLabel('New content').fill('hunter3');
     await dialog.getByRole('button', { name: 'Replace', exact: true }).click();
-    await page.getByText('The secret key is replaced').waitFor();
+    await page.getByText('The secret key was replaced').waitFor();
     assert.doesNotMatch(await page.content(), /hunter[23]/);
     await page.getByRole('button', { name: 'Remove key' }).click();
     await dialog.getByLabel('Type key to confirm').fill('key');

@@ -70,7 +70,7 @@ step('the login page refuses a wrong password, and leads to the page that was as
     page.setDefaultTimeout(timeout);
     dialog = page.getByRole('dialog');
     await logIn('another password');
-    await page.getByRole('alert').getByText('This is not the password').waitFor();
+    await page.getByRole('alert').getByText('Incorrect password').waitFor();
     await shoot('login');
     await page.waitForTimeout(1100); // the delay after a wrong password
     await logIn(password);
@@ -111,7 +111,7 @@ step('a log shows the lines between two times', async () => {
     const line = page.getByRole('log').getByText(markup);
     await line.waitFor();
     await chooseRange(-120, -60);
-    await page.getByText('No lines.').waitFor();
+    await page.getByText('No log lines.').waitFor();
     await chooseRange(-60, 2);
     await line.waitFor();
     await shoot('between');
@@ -153,7 +153,7 @@ step('a route to the wrong port gets the right one', async () => {
 step('an access log shows the requests between two times', async () => {
     await visit('/routes/shop.example');
     await chooseRange(-120, -60);
-    await page.getByText('No lines.').waitFor();
+    await page.getByText('No log lines.').waitFor();
     await chooseRange(-60, 2);
     await page.getByRole('log').getByText(/200 +GET +\/hostname/).waitFor();
 });
