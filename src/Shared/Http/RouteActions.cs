@@ -15,8 +15,8 @@ internal static class RouteActions
     private static readonly Dictionary<string, string> Nouns = new(StringComparer.Ordinal)
     {
         ["swarm"] = "the cluster", ["registry"] = "the cluster's registry", ["network"] = "connections", ["audit"] = "the audit trail",
-        ["cluster-volumes"] = "cluster volumes", ["snapshots"] = "backups", ["storage"] = "the use of disks",
-        ["system"] = "the use of disks", ["usage"] = "the use of nodes", ["proxy"] = "the requests of all stacks",
+        ["cluster-volumes"] = "cluster volumes", ["snapshots"] = "backups", ["storage"] = "disk usage",
+        ["system"] = "disk usage", ["usage"] = "resource usage", ["proxy"] = "the requests of all stacks",
     };
 
     /// <summary>The other actions, by the path's first word, or its first and last. A method in front narrows a row.</summary>
@@ -34,7 +34,7 @@ internal static class RouteActions
         ["images history"] = "read the history of images", ["images lookup"] = "look up images", ["images volumes"] = "look up images",
         ["networks connect"] = "connect containers to networks", ["networks disconnect"] = "disconnect containers from networks",
         ["node"] = "work on a node directly", ["nodes volumes"] = "remove volumes", ["problems ack"] = "acknowledge problems",
-        ["rebalance"] = "rebalance the cluster", ["GET rebalance"] = "see the moves of all stacks' tasks",
+        ["prune"] = "prune all nodes", ["rebalance"] = "rebalance the cluster", ["GET rebalance"] = "see the moves of all stacks' tasks",
         ["registry tokens"] = "manage the registry's tokens", ["DELETE registry images"] = "remove images from the cluster's registry",
         ["services command"] = "run commands in services", ["services forward"] = "forward the ports of services",
         ["services run"] = "run jobs", ["services cancel"] = "cancel jobs", ["services rollback"] = "roll back services",

@@ -16,6 +16,7 @@ public sealed class RouteActionTests
     [InlineData("DELETE /orch/stacks/{name}", "remove stacks")]
     [InlineData("POST /orch/stacks/{name}/stop", "stop stacks")]
     [InlineData("POST /orch/volumes/{name}/promote", "promote volumes")]
+    [InlineData("POST /orch/prune", "prune all nodes")]
     [InlineData("POST /orch/problems/ack", "acknowledge problems")]
     public void A_route_is_described_in_the_words_of_the_commands(string call, string action) => Assert.Equal(
         action, RouteActions.Describe(RouteList.All().First(route => $"{route.Method} /{string.Join('/', route.Template)}" == call)));
