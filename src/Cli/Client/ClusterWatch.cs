@@ -121,7 +121,7 @@ internal sealed class ClusterWatch(
 
         stream = begun;
         var everything = await begun.TakeAsync() ?? throw new EngineUnreachableException(
-            $"the daemon at {client.Address.Url} ended its answer to {path} before it began");
+            $"the daemon at {client.Address.Url} closed its response to {path} before sending any data");
         Replace(everything);
     }
 

@@ -14,8 +14,8 @@ internal static class DaemonAdvice
         if (address is { Tcp: { } manager, Token: not null })
         {
             var others = address.Fallbacks.Count > 0 ? " or at the token's other addresses" : "";
-            return $"Cannot connect to a manager at {address.Url}{others}: {error.Message}. "
-                + $"Managers open port {manager.Port} while the cluster has a user; a firewall has to admit it";
+            return $"Cannot connect to a manager at {address.Url}{others}: {error.Message}. Managers open port {manager.Port} while the "
+                + $"cluster has a user; your firewall must allow that port";
         }
 
         if (address.Tcp is { } tcp)

@@ -67,7 +67,7 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
     private static EngineAddress FromToken(string text, EngineFlags flags, IReadOnlyDictionary<string, string> environment)
     {
         var token = UserToken.Parse(text) ?? throw new EngineUnreachableException(
-            $"{TokenVariable} is not a user's token: set it to the whole line that \"orch user create\" has printed");
+            $"{TokenVariable} is not a user's token: set it to the whole line that \"orch user create\" printed");
         List<EngineAddress> managers = !string.IsNullOrEmpty(flags.Host) ? [Parse(flags.Host, "-H", flags, environment)]
             : environment.GetValueOrDefault("ORCH_HOST") is { Length: > 0 } host ? [Parse(host, "ORCH_HOST", flags, environment)]
             : [.. token.Addresses.Select(address => Parse($"tcp://{address}", TokenVariable, flags, environment))];
@@ -89,7 +89,9 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
             return Socket(DefaultPath, chosenBy, flags);
         var files = System.IO.Path.Combine(store.TlsFolder(choice.Name), ContextStore.Endpoint);
         if (context.SkipsVerify)
-            throw new EngineUnreachableException($"{chosenBy} skips the check of the daemon's certificate, which is refused: another host could pose as the daemon and read every secret. Give it the daemon's CA: orch context update {ShellQuoting.Quote(choice.Name)} --docker host={ShellQuoting.Quote(context.Host)},ca=FILE,cert=FILE,key=FILE");
+            throw new EngineUnreachableException($"{chosenBy} skips verification of the daemon's certificate, which is not allowed: "
+                + "another host could pose as the daemon and read every secret. Give it the daemon's CA: orch context update "
+                + $"{ShellQuoting.Quote(choice.Name)} --docker host={ShellQuoting.Quote(context.Host)},ca=FILE,cert=FILE,key=FILE");
         var address = Parse(context.Host, chosenBy, flags with
         {
             Authority = flags.Authority ?? Own("ca.pem"),
@@ -123,7 +125,8 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
         if (ApiAddress.Parse(text, out var misread) is not { } parsed)
             throw new EngineUnreachableException($"{chosenBy} is '{text}', which {misread}");
         if (flags.Verify == false)
-            throw new EngineUnreachableException("--tlsverify=false is refused: without a check of the daemon's certificate, another host could pose as the daemon and read every secret");
+            throw new EngineUnreachableException("--tlsverify=false is refused: without verification of the daemon's certificate, another "
+                + "host could pose as the daemon and read every secret");
         return new EngineAddress("", chosenBy) { Tcp = new EngineTcp(parsed.Host, parsed.Port, Files(flags, environment)) };
     }
 
@@ -149,7 +152,8 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
         var idle = given.Where(g => g.Given).Select(g => g.Flag).ToList();
         return idle.Count == 0
             ? new EngineAddress(path, chosenBy)
-            : throw new EngineUnreachableException($"{string.Join(", ", idle)}: only for a daemon over TCP, but unix://{path} is a socket of this host; name the daemon with -H tcp://HOST:PORT");
+            : throw new EngineUnreachableException($"{string.Join(", ", idle)}: only for a daemon over TCP, but unix://{path} is a socket "
+                + "of this host; specify the daemon with -H tcp://HOST:PORT");
     }
 }
 

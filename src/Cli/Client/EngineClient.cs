@@ -202,7 +202,7 @@ internal sealed class EngineClient : IDisposable
         }
         catch (JsonException e)
         {
-            throw new EngineException(200, $"unexpected answer of the daemon to {path}: {e.Message}", []);
+            throw new EngineException(200, $"unexpected response from the daemon to {path}: {e.Message}", []);
         }
     }
 

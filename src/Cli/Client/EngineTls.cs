@@ -75,7 +75,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
             return null;
         var names = Names(presented);
         return names.Count == 0
-            ? $"its certificate '{presented.Subject}' names no host: its subjectAltName must include {host}"
+            ? $"its certificate '{presented.Subject}' has no host name: its subjectAltName must include {host}"
             : $"its certificate is for {string.Join(", ", names)}, not for {host}: connect to one of these names, or issue a certificate for {host}";
     }
 
@@ -114,7 +114,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
         if (to.Pin is { } pin)
         {
             return UserToken.PinOf(presented.PublicKey.ExportSubjectPublicKeyInfo()) == pin ? true : throw new EngineUnreachableException(
-                $"the server at {url} is not a manager of the token's cluster, so it does not get the token: check the address");
+                $"the server at {url} is not a manager of the token's cluster, so the token was not sent: check the address");
         }
 
         return CertificateError(presented, chain, to.Host, to.Files.Authority, time.GetUtcNow()) is not { } refusal
@@ -130,7 +130,8 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
                 return own;
             var problems = new List<Problem>();
             return own = to.Files.Read(problems, time.GetUtcNow()) ?? throw new EngineUnreachableException(
-                $"{url} needs a client certificate and the daemon's CA:\n{string.Join('\n', problems.Select(p => $"  {p}"))}\nName the files with these flags, or set DOCKER_CERT_PATH to a folder with ca.pem, cert.pem and key.pem.");
+                $"{url} needs a client certificate and the daemon's CA:\n{string.Join('\n', problems.Select(p => $"  {p}"))}\n"
+                + "Specify the files with these flags, or set DOCKER_CERT_PATH to a folder with ca.pem, cert.pem and key.pem.");
         }
     }
 }

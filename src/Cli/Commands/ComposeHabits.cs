@@ -8,7 +8,7 @@ internal static class ComposeHabits
     /// <summary>The advice for <c>orch compose ARGUMENTS</c>. Compose's own flags may precede its command.</summary>
     internal static string Advise(IEnumerable<string> arguments) =>
         arguments.FirstOrDefault(word => Find(word) is not null) is { } verb
-            ? $"in place of 'compose {verb}', run: {Find(verb)}"
+            ? $"instead of 'compose {verb}', run: {Find(verb)}"
             : $"a Compose file is a stack, and 'orch stack --help' lists its commands. To start one, run: {Deploy}";
 
     /// <summary>Null if Compose has no such command.</summary>

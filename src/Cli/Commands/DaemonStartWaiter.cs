@@ -33,7 +33,7 @@ internal sealed class DaemonStartWaiter(string name, Func<bool> isAlive, string 
         }
         catch (Exception e) when (e is EngineUnreachableException || (e is OperationCanceledException && !stop.IsCancellationRequested))
         {
-            var how = isAlive() ? $"did not answer within {Timeout.TotalSeconds:F0} s" : "ended before it answered";
+            var how = isAlive() ? $"did not answer within {Timeout.TotalSeconds:F0} s" : "exited before it answered";
             throw new CommandException($"{name} {how}. The end of its log, {log}:\n{Tail(log)}");
         }
     }

@@ -21,7 +21,7 @@ internal sealed class FlagFields(string flag, string text, IReadOnlyList<CsvFiel
     internal static List<CsvField> Split(string flag, string text) => CsvField.Split(text) switch
     {
         [] => throw new CommandException($"invalid argument '{text}' for {flag}: it is empty"),
-        [.., { IsUnclosed: true } last] => throw new CommandException($"{flag}: the field '{last.Key}' lacks a closing double quote"),
+        [.., { IsUnclosed: true } last] => throw new CommandException($"{flag}: the field '{last.Key}' is missing a closing double quote"),
         var all => all,
     };
 

@@ -17,10 +17,11 @@ internal static class RootFlags
     {
         root.Options.Add(Flags.Text("--config", "Location of client config files (default: DOCKER_CONFIG or ~/.docker)", "folder"));
         root.Options.Add(Flags.Text("--context", "Name of the context to use to connect to the daemon (overrides the host variables and the default context set with \"orch context use\")", "string", "-c"));
-        root.Options.Add(Flags.Switch("--debug", "Print each call to the daemon on standard error", "-D"));
+        root.Options.Add(Flags.Switch("--debug", "Print each request to the daemon on standard error", "-D"));
         root.Options.Add(
             Flags.Text("--host", $"Daemon socket to connect to (default: ORCH_HOST, DOCKER_HOST, the current context or unix://{EngineAddress.DefaultPath})", "unix://PATH|tcp://HOST:PORT|ssh://HOST", "-H"));
-        root.Options.Add(Flags.Text("--log-level", "\"debug\" does what --debug does; the client logs nothing else, so \"info\", \"warn\", \"error\" and \"fatal\" change nothing", "string", "-l"));
+        root.Options.Add(Flags.Text("--log-level", "\"debug\" is the same as --debug. The client logs nothing else, so \"info\", "
+            + "\"warn\", \"error\" and \"fatal\" have no effect", "string", "-l"));
         root.Options.Add(Flags.Switch("--tls", "Use TLS (always on for TCP)"));
         root.Options.Add(Flags.Switch("--tlsverify", "Use TLS and verify the remote (always on for TCP)"));
         root.Options.Add(

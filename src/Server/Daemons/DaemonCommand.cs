@@ -15,7 +15,7 @@ internal static class DaemonCommand
         var file = Flags.Text("--config-file", $"Daemon configuration file (default {DaemonStartup.DefaultFile})", "file");
         var validate = Flags.Switch("--validate", "Validate daemon configuration and exit");
         var flags = DaemonSettings.All.Select(s => (Setting: s, Option: FlagOf(s))).ToList();
-        return new Command("daemon", "Run the daemon of this machine").WithAction(
+        return new Command("daemon", "Run the orch daemon on this machine").WithAction(
             shell, [file, validate, .. flags.Select(f => f.Option)], (call, stop) => DaemonHost.RunAsync(
                 new DaemonStartup
                 {

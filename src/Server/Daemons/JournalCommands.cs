@@ -18,7 +18,8 @@ internal static class JournalCommands
     {
         var (from, to) = (Flags.One("FROM"), Flags.One("TO"));
         var dataRoot = Flags.Text("--data-root", $"Data root of the daemon (default {DaemonOptions.DefaultDataRoot})", "path");
-        return new Command("copy", $"Copy a stopped manager's journal. FROM and TO are addresses as for 'orch daemon --journal', or {Sqlite} for the file below the data root")
+        return new Command("copy", "Copy a stopped manager's journal. FROM and TO are addresses, as for 'orch daemon --journal', or "
+            + $"{Sqlite} for the file in the data root")
             .WithAction(shell, [from, to, dataRoot], async (call, _) =>
         {
             var root = call.Get(dataRoot) ?? DaemonOptions.DefaultDataRoot;

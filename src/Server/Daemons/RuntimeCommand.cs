@@ -12,7 +12,7 @@ internal static class RuntimeCommand
     {
         var words = new Argument<string[]>("COMMAND")
         {
-            Arity = ArgumentArity.ZeroOrMore, Description = "A command of runc with its flags: 'orch runtime help' lists them",
+            Arity = ArgumentArity.ZeroOrMore, Description = "A runc command and its flags. 'orch runtime help' lists them",
         };
         return new Command("runtime", "Run containers from OCI bundles, as runc does: for Podman, containerd and dockerd").WithAction(
             shell, [words], (call, _) => Task.FromResult(RuntimeHost.Run(call.Get(words), Release.Version)));

@@ -17,7 +17,7 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
     internal static Command Create(Shell shell)
     {
         var flags = new ImportFlags();
-        return new Command("import", "Move a running Docker Swarm or Compose project into this cluster").WithAction(
+        return new Command("import", "Migrate a running Docker Swarm or Compose project to this cluster").WithAction(
             shell, flags.All, async (call, stop) =>
         {
             flags.Check(call);
@@ -27,7 +27,7 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
                 return await command.ImportAsync(from, open, stop);
             if (open is null)
                 throw new CommandException(
-                    $"no import is open ({file.Location} does not exist). Begin one: orch swarm import --from DOCKER_HOST");
+                    $"no import is open ({file.Location} does not exist). Start one: orch swarm import --from DOCKER_HOST");
             if (call.Get(flags.Back) || call.Get(flags.Finish))
                 return await command.EndAsync(open, stop);
             await shell.Out.WriteLineAsync($"{Status(open)}");
@@ -38,7 +38,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
     private static string Status(ImportRecord record) => $"The import from {record.From} " + record.Phase switch
     {
         ImportPhase.Running => $"runs in this cluster. {ImportRun.NextSteps}",
-        ImportPhase.Returning or ImportPhase.Resuming => "was interrupted on its way back. Complete that: orch swarm import --back",
+        ImportPhase.Returning or ImportPhase.Resuming =>
+            "was interrupted while it was being undone. To finish undoing it: orch swarm import --back",
         _ => $"was interrupted, and Docker's services {(record.Phase == ImportPhase.Preparing ? "run" : "may be stopped")}. "
             + "Repeat its command, or undo it: orch swarm import --back",
     };
@@ -80,7 +81,7 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
             await call.WarnAsync([$"WARNING: secrets and volumes cross the network without TLS from {ImportText.Join(plain)}"]);
         if (steps.Problems.Count > 0)
             throw new CommandException(
-                $"The import cannot begin:\n{string.Join('\n', steps.Problems.Select(p => $"  - {ControlCharacters.Escape(p)}"))}");
+                $"The import cannot start:\n{string.Join('\n', steps.Problems.Select(p => $"  - {ControlCharacters.Escape(p)}"))}");
         if (isDryRun)
             return 0;
         await ConfirmAsync("Import?", stop);
@@ -108,8 +109,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
 
         if (ImportReturn.HasData(record.Phase))
         {
-            var data = discards ? "Docker goes on with the data that it had, WITHOUT the writes since the import."
-                : "The volumes' data replaces that in Docker, and is then deleted here.";
+            var data = discards ? "Docker continues with the data that it had, WITHOUT the writes since the import."
+                : "The volumes' data replaces the data in Docker, and is then deleted here.";
             await ConfirmAsync(
                 $"The services go back to {record.From}, as they were at the import, and are removed here. {data}\nGo back?", stop);
         }
@@ -127,7 +128,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
             throw new CommandException(Status(record));
         await ClusterAsync(record, stop);
         await ConfirmAsync(
-            $"These are removed from {record.From}: {ImportText.Join(record.Workloads.Select(w => w.Name))}.\nClose the way back?", stop);
+            $"These are removed from {record.From}: {ImportText.Join(record.Workloads.Select(w => w.Name))}.\n"
+            + "You cannot go back afterwards. Continue?", stop);
         try
         {
             foreach (var warning in await session.Source.RemoveAsync(record.Workloads, stop))
@@ -151,7 +153,7 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
         var url = call.Client.Address.Url;
         if ((await call.Client.GetAsync<VersionReply>("/version", stop)).Platform.Name != new VersionPlatform().Name)
             throw new CommandException(
-                $"the daemon at {url} (set by {call.Client.Address.ChosenBy}) is not orch: name a manager of orch with -H");
+                $"the daemon at {url} (set by {call.Client.Address.ChosenBy}) is not orch: specify an orch manager with -H");
         var id = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Id;
         return open is null || open.Cluster == id ? id
             : throw new CommandException($"the open import from {open.From} is into the cluster {open.Cluster}, and {url} belongs to {id}");
@@ -173,7 +175,7 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
         if (project is null && info.IsManager)
         {
             if ((await docker.Main.GetAsync<Swarm>("/swarm", stop)).Id == cluster)
-                throw new CommandException($"--from: {docker.From} is a manager of this cluster itself: name Docker's daemon");
+                throw new CommandException($"--from: {docker.From} is a manager of this cluster itself: specify Docker's daemon");
             var hosts = (await docker.Main.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).Select(SwarmSnapshotPlan.HostOf).ToList();
             if (named.FirstOrDefault(name => !hosts.Exists(host => host.Id == name || host.Name == name)) is { } unknown)
                 throw new CommandException(
@@ -188,12 +190,12 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
             (project is null ? $"--from: {docker.From} is not a manager of a Swarm" : $"--project: {docker.From} has no project {project}")
             + (projects.Count > 0
                 ? $". For one of its Compose projects, give --project: {ImportText.Join(projects)}"
-                : ", and has no containers of Compose"));
+                : ", and has no Compose containers"));
     }
 
     private async Task ConfirmAsync(string question, CancellationToken stop)
     {
         if (!call.Get(flags.Yes) && !await Confirmation.AskAsync(call, question, stop))
-            throw new CommandException("Nothing was changed. To go on without the question, give --yes.");
+            throw new CommandException("Nothing was changed. To continue without confirmation, use --yes.");
     }
 }

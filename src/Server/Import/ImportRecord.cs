@@ -91,7 +91,7 @@ internal sealed class ImportRecordFile : IDisposable
         }
         catch (IOException e)
         {
-            throw new CommandException($"another \"orch swarm import\" is at work: {e.Message}");
+            throw new CommandException($"another \"orch swarm import\" is running: {e.Message}");
         }
     }
 

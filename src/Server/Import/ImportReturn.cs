@@ -33,7 +33,8 @@ internal sealed class ImportReturn(ImportSession session)
         catch (Exception e) when (Record.Phase == ImportPhase.Returning && !isDockerResumed
             && (e is OperationCanceledException || ImportSession.IsFailure(e)))
         {
-            session.Warn("the way back is not complete, and the services may be stopped on both sides. Repeat: orch swarm import --back");
+            session.Warn(
+                "the import is only partly undone, and the services may be stopped on both sides. Repeat: orch swarm import --back");
             throw;
         }
         finally
@@ -187,7 +188,7 @@ internal sealed class ImportReturn(ImportSession session)
         if (Record.DiscardsWrites && Record.Volumes.Count > 0)
         {
             var names = Record.Volumes.Select(volume => volume.Name).Distinct();
-            session.Warn($"these volumes stay on their nodes, with the writes that Docker lacks: {ImportText.Join(names)}");
+            session.Warn($"these volumes stay on their nodes, with the writes that Docker does not have: {ImportText.Join(names)}");
         }
         else if (operations.Count > 0)
         {

@@ -11,7 +11,7 @@ namespace Orchestrator.Server.Import;
 /// <summary>Carries out a plan. All that takes time is done while Docker still runs the services.</summary>
 internal sealed class ImportRun(ImportSession session)
 {
-    internal const string NextSteps = "Go back to Docker: orch swarm import --back. Close the way back: orch swarm import --finish";
+    internal const string NextSteps = "Go back to Docker: orch swarm import --back. Make the import final: orch swarm import --finish";
 
     private readonly TargetCluster cluster = new(session);
     private readonly ImageCopier images = new(session, new(session.Call, session.Record.SendsLogins));
@@ -57,11 +57,11 @@ internal sealed class ImportRun(ImportSession session)
             catch (Exception second) when (ImportSession.IsFailure(second))
             {
                 throw new CommandException((e is OperationCanceledException ? "" : $"{ImportSession.Describe(e)}\n")
-                    + $"Undoing the import has failed: {ImportSession.Describe(second)}\nTry that again: orch swarm import --back");
+                    + $"Undoing the import has failed: {ImportSession.Describe(second)}\nRetry: orch swarm import --back");
             }
 
             session.Report(
-                "Docker runs the services. Repeat the command to go on with the copies, or delete them: orch swarm import --back");
+                "Docker runs the services. Repeat the command to resume with the copies, or delete them: orch swarm import --back");
             throw;
         }
 

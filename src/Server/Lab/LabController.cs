@@ -68,7 +68,7 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
         using var ns = Network(host);
         if (host.Holder is { } holder && !await holder.Process.EndAsync(9, Timeout, shell.Time, stop))
             throw new CommandException(
-                $"{name}: its first process (pid {holder.Process.Pid}) does not end: a process in the host is blocked in the kernel");
+                $"{name}: its first process (pid {holder.Process.Pid}) does not exit: a process in the host is blocked in the kernel");
         if (await groups.ForHost(name).RemoveAsync(stop) is { Count: > 0 } left)
             throw new CommandException($"{name}: {string.Join("; ", left)}");
         if (ns is not null)
@@ -105,7 +105,8 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
         if (State.Host(name).Daemon is not { } daemon)
             return;
         if (!await daemon.EndAsync(signal, Timeout, shell.Time, stop))
-            throw new CommandException($"{name}: the daemon (pid {daemon.Pid}) did not end within {Timeout.TotalSeconds:F0} s. The end of its log:\n{DaemonStartWaiter.Tail(paths.Log(name))}");
+            throw new CommandException($"{name}: the daemon (pid {daemon.Pid}) did not exit within {Timeout.TotalSeconds:F0} s. The end of "
+                + $"its log:\n{DaemonStartWaiter.Tail(paths.Log(name))}");
         file.Change(s => s.With(s.Host(name) with { Daemon = null }));
     }
 

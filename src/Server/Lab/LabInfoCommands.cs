@@ -80,7 +80,7 @@ internal static class LabInfoCommands
         var images = new Argument<string[]>("FILE|IMAGE") { Arity = ArgumentArity.OneOrMore };
         var into = Flags.List("--host", "Load only into this host; may be repeated (default: all running hosts)", "HOST");
         var from = Flags.Text(
-            "--from", "Take images by name from this host, for example after a build there, and not from this machine's daemon", "HOST");
+            "--from", "Copy named images from this host, for example after a build there, instead of from this machine's daemon", "HOST");
         return new Command("load", "Load images into hosts, from archives or by name")
             .WithAction(shell, flags.With(into, from, images), async (call, stop) =>
         {

@@ -35,7 +35,8 @@ internal static class LabNamespaces
             if (inside.Count == 0)
                 return [];
             if (time.GetElapsedTime(began) > Timeout)
-                return [.. inside.Select(i => $"process {i.pid} ({Name(i.pid)}) is not part of the lab, but uses {wanted[i.ns]}'s namespace {i.ns}: end it, then try again")];
+                return [.. inside.Select(i => $"process {i.pid} ({Name(i.pid)}) is not part of the lab, but uses {wanted[i.ns]}'s "
+                    + $"namespace {i.ns}: stop it, then try again")];
             await Task.Delay(TimeSpan.FromMilliseconds(20), time, stop);
         }
     }

@@ -11,7 +11,7 @@ internal static class LabPowerCommands
     {
         var flags = new LabFlags();
         var hosts = Hosts("HOST", ArgumentArity.ZeroOrMore);
-        return new Command("start", "Power hosts on; without names, all that are off")
+        return new Command("start", "Power hosts on (default: all hosts that are off)")
             .WithAction(shell, flags.With(hosts), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var state = file.Current!;
@@ -25,10 +25,11 @@ internal static class LabPowerCommands
     }
 
     internal static Command Stop(Shell shell) => PowerOff(
-        shell, new("stop", "Power hosts off: all their processes end at once, their disks are kept"), lab => lab.PowerOffAsync);
+        shell, new("stop",
+            "Power hosts off: all their processes are killed immediately, and their disks are kept"), lab => lab.PowerOffAsync);
 
     internal static Command Shutdown(Shell shell) => PowerOff(
-        shell, new("shutdown", "Shut hosts down in order, as 'systemctl poweroff' does"), lab => lab.ShutDownAsync);
+        shell, new("shutdown", "Shut hosts down gracefully, as 'systemctl poweroff' does"), lab => lab.ShutDownAsync);
 
     private static Command PowerOff(Shell shell, Command command, Func<LabController, Func<string, CancellationToken, Task>> method)
     {

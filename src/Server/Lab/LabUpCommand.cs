@@ -20,14 +20,15 @@ internal static class LabUpCommand
             "Load this image into every host, from an archive or by name from this machine's daemon; may be repeated", "FILE|IMAGE");
         var bare = Flags.Switch("--bare", "Do not load the image busybox:latest, which is made from this machine's busybox");
         var noJoin = Flags.Switch("--apart", "Do not join the hosts to a cluster: run 'swarm init' and 'swarm join' yourself");
-        var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default it trusts only the lab's network");
+        var noFirewall = Flags.Switch(
+            "--no-firewall", "Do not set up a firewall on the hosts (by default, the firewall trusts only the lab's network)");
         var arguments = Flags.List(
             "--daemon-arg", "Additional argument for every host's daemon, as in --daemon-arg=--debug; may be repeated", "ARG");
         var topology = new LabTopologyFlags();
         var memory = Flags.List("--memory", "Memory of every host, or of one, as in 512m or host2=1g; may be repeated", "[HOST=]SIZE");
         var disk = Flags.List("--disk", "Size of every host's disk, or of one, as in 2g or host2=500m; may be repeated", "[HOST=]SIZE");
         var speed = Flags.Integer(
-            "--speed", "Divide the leases of volumes and the waits for a deploy's verdict by this number (default 1)");
+            "--speed", "Speed up the lab: divide volume leases and the waits for a deploy's result by this number (default 1)");
         return new Command("up", "Start hosts on this machine and join them to one cluster").WithAction(
             shell,
             flags.With([hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments, .. topology.All, memory, disk, speed]),

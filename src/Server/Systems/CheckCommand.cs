@@ -16,7 +16,7 @@ internal static class CheckCommand
     {
         var dataRoot = Flags.Text(
             "--data-root", $"Data root of the daemon, which need not exist yet (default {DaemonOptions.DefaultDataRoot})", "path");
-        return new Command("check", "Check whether this machine can run containers, and say how to fix problems")
+        return new Command("check", "Check whether this machine can run containers, and explain how to fix problems")
             .WithAction(shell, [dataRoot], async (call, _) =>
         {
             var probe = await HostProber.ReadAsync(Path.GetFullPath(call.Get(dataRoot) ?? DaemonOptions.DefaultDataRoot, shell.Folder));

@@ -21,12 +21,12 @@ internal static class ShutdownCommand
                 var exec = Path.GetFullPath(call.Get(execRoot) ?? configured.ExecRoot, shell.Folder);
                 if (!Directory.Exists(exec))
                 {
-                    await shell.Out.WriteLineAsync($"Nothing runs: {exec} does not exist.");
+                    await shell.Out.WriteLineAsync($"Nothing is running: {exec} does not exist.");
                     return 0;
                 }
 
                 var data = InstanceRoots.FindDataRoot(exec) ?? (exec == configured.ExecRoot ? configured.DataRoot : null)
-                    ?? throw new CommandException($"--exec-root: no daemon of orch has used {exec}");
+                    ?? throw new CommandException($"--exec-root: no orch daemon has used {exec}");
                 var teardown = new InstanceTeardown(new(data, exec), TeardownExtent.KeepData);
                 TeardownCommand.Check(teardown);
                 await teardown.ShutDownDaemonAsync(stop);

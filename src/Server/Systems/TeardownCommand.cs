@@ -21,7 +21,7 @@ internal static class TeardownCommand
             "--data-root", $"Data root of the instance (default: as in daemon.json, or {DaemonOptions.DefaultDataRoot})", "path");
         var execRoot = ExecRootFlag();
         var keep = Flags.Switch("--keep-data",
-            "Stop the containers and remove what would not survive a reboot, but keep the data root: the next daemon continues with it");
+            "Stop the containers and remove everything that would not survive a reboot, but keep the data root for the next daemon");
         var yes = Flags.Switch("--yes", "Confirm the removal, which cannot be undone", "-y");
         return new Command("teardown", "Remove orch from this machine: containers, networks, mounts, cgroups and files").WithAction(
             shell, [dataRoot, execRoot, keep, yes], (call, stop) =>

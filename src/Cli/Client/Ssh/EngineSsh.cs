@@ -131,7 +131,7 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
             return;
         var (url, cluster) = plan.Refresh(login.Address, login.Listing, hasHostFailed);
         if (url != host.Url)
-            program.Warn($"The context {context.Name} leads to {url} from now on, because {host.Name} has left the cluster.");
+            program.Warn($"The context {context.Name} now points to {url}, because {host.Name} has left the cluster.");
         else if (login.Address.Url != host.Url)
             program.Warn($"WARNING: {host.Name} is not available as a manager, so this command uses {login.Address.Name}");
         try
@@ -140,7 +140,7 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            program.Warn($"WARNING: the context {context.Name} cannot keep the list of its managers: {failure.Message}");
+            program.Warn($"WARNING: the context {context.Name} cannot save the list of its managers: {failure.Message}");
         }
     }
 }

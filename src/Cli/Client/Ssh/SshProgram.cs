@@ -81,7 +81,7 @@ internal sealed class SshProgram(string path)
         if (!isRepeated && passwords.TryGetValue(to.Url, out var known))
             return Task.FromResult(known);
         var ask = AskPassword ?? throw new EngineUnreachableException(
-            $"{to.Name}: sudo wants a password, and there is no terminal to ask on: log in as root, or allow this user sudo without a "
+            $"{to.Name}: sudo needs a password, but there is no terminal to prompt on: log in as root, or allow this user sudo without a "
             + "password (NOPASSWD). For a context it is enough that the user is in the group of the daemon's socket");
         return ask($"{(isRepeated ? "Sorry, try again. " : "")}Password for sudo on {to.Name}: ");
     }
@@ -89,7 +89,7 @@ internal sealed class SshProgram(string path)
     private static EngineUnreachableException Failure(SshAddress to, int code, byte[] output) => new((code, output) switch
     {
         (SshFailed, _) => $"{to.Name}: ssh cannot log in; its message is above{Quote(output)}",
-        (_, []) => $"{to.Name}: the server has ended the login with exit code {code}; its message is above",
-        _ => $"{to.Name}: the server has ended the login with exit code {code}:{Quote(output)}",
+        (_, []) => $"{to.Name}: the server closed the ssh session with exit code {code}; its message is above",
+        _ => $"{to.Name}: the server closed the ssh session with exit code {code}:{Quote(output)}",
     });
 }

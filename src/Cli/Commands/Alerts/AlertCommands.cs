@@ -13,7 +13,8 @@ internal static class AlertCommands
     private const string Route = "/orch/alerts";
 
     internal static Command Create(Shell shell) =>
-        Flags.Group("alert", "Show the problems that the cluster has sent as alerts", List(shell), Receivers(shell), Test(shell));
+        Flags.Group(
+            "alert", "List and test alerts. To set them up: 'orch swarm update --notify URL'", List(shell), Receivers(shell), Test(shell));
 
     /// <summary>Has the manager send a test message, and returns the result for each receiver.</summary>
     internal static async Task<IReadOnlyList<ReceiverStatus>> TestAsync(Invocation call, CancellationToken stop) =>
@@ -21,25 +22,26 @@ internal static class AlertCommands
 
     internal static string Describe(ReceiverStatus result)
     {
-        var message = result.MailTo is { } recipient ? $"a test message for {recipient}" : "a test message";
+        var target = result.MailTo is { } recipient ? $"{recipient} through {result.Host}" : result.Host;
         return ControlCharacters.Escape(result switch
         {
-            { Error: { } error } => $"{result.Host} has not taken {message}: {error}",
-            { Reply: { Length: > 0 } reply } => $"{result.Host} has taken {message}: {reply}",
-            _ => $"{result.Host} has taken {message}.",
+            { Error: { } error } => $"Test message not sent to {target}: {error}",
+            { Reply: { Length: > 0 } reply } => $"Test message sent to {target}: {reply}",
+            _ => $"Test message sent to {target}.",
         });
     }
 
     private static Command List(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("ls", "List the alerts that fire").Also("list").WithAction(shell, [format], async (call, stop) =>
+        return new Command("ls", "List the alerts that are firing").Also("list").WithAction(shell, [format], async (call, stop) =>
         {
             var overview = await call.Client.GetAsync<AlertOverview>(Route, stop);
             if (overview.Receivers.Count == 0)
             {
                 throw new CommandException(
-                    "the cluster keeps alerts only for a receiver: name one with 'orch swarm update --notify URL', or run 'orch problems'");
+                    "the cluster tracks alerts only if it has a receiver: add one with 'orch swarm update --notify URL', or run 'orch "
+                    + "problems'");
             }
 
             var listing = new Listing<Alert>(
@@ -61,7 +63,7 @@ internal static class AlertCommands
     private static Command Receivers(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("receivers", "List the receivers, and the notifications that wait for them")
+        return new Command("receivers", "List the alert receivers and their pending notifications")
             .WithAction(shell, [format], async (call, stop) =>
         {
             var listing = new Listing<ReceiverStatus>(

@@ -12,16 +12,16 @@ internal sealed class NotifyFlags
 
     private readonly Option<string[]> urls = Flags.List(
         "--notify",
-        "Send alerts to these webhooks, as json, slack, discord or ntfy, or by mail to "
-        + $"'smtp://USER@HOST?from=ADDRESS&to=ADDRESS&secret=NAME' ({Off}: stop)",
+        "Send alerts to these webhooks, as json, slack, discord or ntfy, or by email to "
+        + $"'smtp://USER@HOST?from=ADDRESS&to=ADDRESS&secret=NAME' ({Off}: disable)",
         "[format=]url");
     private readonly Option<string?> after = Flags.Text(
-        "--notify-after", "Time that a problem lasts before its alert fires (default 30s)", "duration");
+        "--notify-after", "How long a problem must last before its alert fires (default 30s)", "duration");
     private readonly Option<string?> name = Flags.Text("--notify-name", "Name of the cluster in notifications (default orch)");
     private readonly Option<string?> heartbeat = Flags.Text(
-        "--notify-heartbeat", $"Call this monitor each minute, and its /fail while an alert fires ({Off}: stop)", "url");
+        "--notify-heartbeat", $"Ping this monitoring URL every minute, and URL/fail while an alert is firing ({Off}: disable)", "url");
     private readonly Option<string?> outdated = Flags.Text(
-        "--notify-outdated", "Whether a daily check sends a notice when a service's tag has moved (daily, off)");
+        "--notify-outdated", "Check daily whether a service's tag points to a newer image, and send a notification (daily, off)");
 
     internal IEnumerable<Option> All => [urls, after, name, heartbeat, outdated];
 
@@ -57,7 +57,7 @@ internal sealed class NotifyFlags
         if (FlagValues.OneOf(call, outdated, "daily", "off") is { } choice)
         {
             if (choice == "daily" && !call.Has(urls) && spec.Notifications is not { Receivers.Count: > 0 })
-                throw new CommandException("--notify-outdated needs a receiver for its notice: name one with --notify URL");
+                throw new CommandException("--notify-outdated needs an alert receiver: add one with --notify URL");
             spec = spec with { Orchestration = spec.Orchestration with { ChecksImages = choice == "daily" } };
         }
 
@@ -84,7 +84,7 @@ internal sealed class NotifyFlags
             Heartbeat = monitor ?? old.Heartbeat,
         };
         return config is { Receivers.Count: 0, Heartbeat: null }
-            ? throw new CommandException("the cluster has no receiver of alerts: name one with --notify URL")
+            ? throw new CommandException("the cluster has no alert receiver: add one with --notify URL")
             : spec with { Notifications = config };
     }
 

@@ -14,7 +14,7 @@ internal static class ContextCommands
     private const string Table = "table {{.Name}}{{if .Current}} *{{end}}\t{{.Description}}\t{{.DockerEndpoint}}\t{{.Error}}";
 
     internal static Command Create(Shell shell) => Flags.Group(
-        "context", "Choose the cluster that commands go to",
+        "context", "Choose which cluster your commands connect to",
         ContextEditCommands.Create(shell), ContextTransfer.Export(shell), ContextTransfer.Import(shell), Inspect(shell), List(shell),
         Remove(shell), Show(shell), ContextEditCommands.Update(shell), Use(shell));
 
@@ -67,7 +67,8 @@ internal static class ContextCommands
     private static Command Use(Shell shell)
     {
         var name = Flags.One("CONTEXT");
-        return new Command("use", "Set the current context; also for docker, unless the context uses ssh").WithAction(shell, [name], async (call, _) =>
+        return new Command("use", "Set the current context. This also sets it for "
+            + "docker, unless the context uses ssh").WithAction(shell, [name], async (call, _) =>
         {
             var wanted = call.Get(name);
             Select(call, call.Contexts().Named(wanted));

@@ -112,7 +112,8 @@ internal static partial class ContextEditCommands
                     ? path
                     : null));
         if (values.GetValueOrDefault("skip-tls-verify") is not (null or "false" or "0" or "f"))
-            throw new CommandException("skip-tls-verify is refused: without a check of the daemon's certificate, another host could pose as the daemon and read every secret");
+            throw new CommandException("skip-tls-verify is refused: without verification of the daemon's certificate, another host could "
+                + "pose as the daemon and read every secret");
         var host = values.GetValueOrDefault("host") ?? "";
         if (host.Length > 0)
             EngineAddress.Find(new EngineFlags(host), call.Shell.Environment);

@@ -25,15 +25,18 @@ internal static class DashboardCommand
 
     internal static Command Create(Shell shell)
     {
-        var listen = Flags.Text("--listen", "Address for browsers. One that other machines can reach also needs --tlscert, --tlskey, and --users or --password-file (default 127.0.0.1 and a free port)", "IP:PORT");
-        var readOnly = Flags.Switch("--read-only", "Refuse everything that changes the cluster, terminals, and the files of containers");
-        var certificate = Flags.Text(TlsFiles.CertificateFlag, "Certificate for https, in PEM, followed by its issuers", "file");
-        var key = Flags.Text(TlsFiles.KeyFlag, "Private key of the certificate, in PEM", "file");
+        var listen = Flags.Text("--listen", "Address to listen on. An address that other machines can reach also requires --tlscert, "
+            + "--tlskey, and --users or --password-file (default 127.0.0.1 and a free port)", "IP:PORT");
+        var readOnly = Flags.Switch(
+            "--read-only", "Read-only mode: no changes to the cluster, no terminals, and no access to files in containers");
+        var certificate = Flags.Text(TlsFiles.CertificateFlag, "TLS certificate for HTTPS, in PEM format, followed by its chain", "file");
+        var key = Flags.Text(TlsFiles.KeyFlag, "Private key of the certificate, in PEM format", "file");
         var password = Flags.Text(
-            "--password-file", $"File with the password that opens the dashboard, {MinPasswordLength} characters or more", "file");
-        var selfSigned = Flags.Switch("--self-signed", "Make a certificate for https at the start, for a route with \"protocol: https\"");
-        var users = Flags.Switch("--users", "Ask for a user's token. It opens the dashboard with that user's rights");
-        return new Command("dashboard", "Show the cluster in a browser")
+            "--password-file", $"File with the dashboard's password, at least {MinPasswordLength} characters", "file");
+        var selfSigned = Flags.Switch(
+            "--self-signed", "Generate a self-signed certificate at startup, for a route with \"protocol: https\"");
+        var users = Flags.Switch("--users", "Require a user's token to log in. The dashboard then has that user's permissions");
+        return new Command("dashboard", "Open the web dashboard of the cluster")
             .WithAction(shell, [listen, readOnly, certificate, key, selfSigned, password, users], async (call, stop) =>
         {
             if (call.Get(selfSigned) && (call.Has(certificate) || call.Has(key)))
@@ -80,10 +83,11 @@ internal static class DashboardCommand
     /// <summary>Prints an address with a key, and another one whenever the user presses Enter.</summary>
     private static async Task PrintLoginUrlsAsync(Shell shell, DashboardServer server)
     {
-        await PrintAsync(shell, $"Open this address in a browser. It works once:\n\n    {server.NewLoginUrl()}\n\nThe dashboard ends with this command: press Ctrl+C.");
+        await PrintAsync(shell, "Open this address in a browser. It works only once:\n\n"
+            + $"    {server.NewLoginUrl()}\n\nThe dashboard runs until you press Ctrl+C.");
         if (!shell.InputIsTerminal)
             return;
-        await PrintAsync(shell, "For another browser, press Enter.");
+        await PrintAsync(shell, "Press Enter to get a link for another browser.");
         using var input = new StreamReader(shell.OpenInput());
         while (await input.ReadLineAsync() is not null)
             await PrintAsync(shell, $"    {server.NewLoginUrl()}");
@@ -152,10 +156,12 @@ internal static class DashboardCommand
         if (options.Password is { Length: < MinPasswordLength })
             problems.Add(
                 new("--password-file",
-                    $"{password} holds a password of {options.Password.Length} characters: use {MinPasswordLength} or more"));
+                    $"{password} contains a password of {options.Password.Length} characters: use {MinPasswordLength} or more"));
         var hasTls = files.Certificate is not null || options.Certificate is not null;
         if (!IPAddress.IsLoopback(options.Listen.Address) && (!hasTls || !options.HasLogin))
-            problems.Add(new("--listen", $"other hosts can reach {options.Listen}, so {TlsFiles.CertificateFlag}, {TlsFiles.KeyFlag} and --password-file are required (or --users for the last): without them, everybody there could read and change the cluster"));
+            problems.Add(new("--listen", $"other hosts can reach {options.Listen}, so {TlsFiles.CertificateFlag}, {TlsFiles.KeyFlag} and "
+                + "--password-file are required (or --users instead of --password-file): without them, anyone on those hosts could read "
+                + "and change the cluster"));
         return problems.Count == 0 ? options : throw new CommandException(string.Join('\n', problems));
 
         string At(string file) => Path.GetFullPath(file, call.Shell.Folder);

@@ -89,7 +89,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
         var result = ComposeReader.Read(inputs);
         var problems = result.Problems.Concat((result.File?.Services ?? []).Where(s => s.Build is not null)
             .Select(s => new Problem(s.Build!.At.ToString(),
-                $"service {s.Name}: the dashboard builds no images: build it with \"orch build\", and name the image here")))
+                $"service {s.Name}: the dashboard cannot build images: build it with \"orch build\", and specify the image here")))
             .ToList();
         return problems.Count == 0 ? variables.WithUses(result.File!, inputs, files: []) : throw new ApiException(
             StatusCodes.Status400BadRequest,

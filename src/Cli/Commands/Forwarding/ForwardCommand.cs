@@ -10,8 +10,9 @@ internal static class ForwardCommand
     internal static Command Create(Shell shell)
     {
         var targets = Flags.Several("[LOCAL:]SERVICE:PORT");
-        targets.Description = "A TCP port inside the service's tasks. LOCAL is the port here: by default the same, and 0 for any";
-        return new Command("forward", "Reach a service's port from this machine")
+        targets.Description =
+            "A TCP port of the service's tasks. LOCAL is the port on this machine (default: the same number; 0 picks a free port)";
+        return new Command("forward", "Forward a local port to a service")
             .WithAction(shell, [targets], (call, stop) => RunAsync(call, ForwardTarget.ParseAll(call.Get(targets)), stop));
     }
 
@@ -64,8 +65,8 @@ internal static class ForwardCommand
                 listener?.Dispose();
                 if (address.Equals(IPAddress.Loopback) || failure.SocketErrorCode == SocketError.AddressAlreadyInUse)
                 {
-                    throw new CommandException($"cannot listen on {new IPEndPoint(address, port)}: {failure.Message}. "
-                        + $"Name another local port, or 0 for any: orch forward 0:{target}");
+                    throw new CommandException($"cannot listen on {new IPEndPoint(address, port)}: {failure.Message}. Choose another local "
+                        + $"port, or 0 for a free one: orch forward 0:{target}");
                 }
             }
         }

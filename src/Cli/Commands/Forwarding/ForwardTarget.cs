@@ -17,7 +17,7 @@ internal sealed record ForwardTarget(int LocalPort, string Service, int Port)
         var targets = texts.Select(Parse).OfType<ForwardTarget>().ToList();
         var repeated = targets.Where(target => target.LocalPort != 0 && targets.Find(t => t.LocalPort == target.LocalPort) is var first
                 && !ReferenceEquals(first, target))
-            .Select(target => $"local port {target.LocalPort} is named twice: choose another one, as in 0:{target}");
+            .Select(target => $"local port {target.LocalPort} is specified twice: choose another one, as in 0:{target}");
         return wrong.Concat(repeated).ToList() is [_, ..] problems ? throw new CommandException(string.Join('\n', problems)) : targets;
     }
 

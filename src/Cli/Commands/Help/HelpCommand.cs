@@ -14,7 +14,7 @@ internal static class HelpCommand
     internal static Command Create(Shell shell)
     {
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
-        return new Command(Name, "Show the help of a command").WithAction(shell, [words], async (call, _) =>
+        return new Command(Name, "Show help for a command").WithAction(shell, [words], async (call, _) =>
         {
             var (path, command) = (CommandTable.Program, CommandTable.Root(call.Get(words), shell));
             foreach (var word in call.Get(words))
@@ -44,7 +44,7 @@ internal static class HelpCommand
             meant.Insert(0, near);
         var hint = meant.Count == 0 ? "" : $", did you mean {string.Join(" or ", meant.Select(name => $"'{name}'"))}?";
         if (path is CommandTable.Program or "orch stack" && ComposeHabits.Find(word) is { } habit)
-            hint = $". In place of 'docker compose {word}', run: {habit}";
+            hint = $". Instead of 'docker compose {word}', run: {habit}";
         return new($"orch: unknown command: {path} {word}{hint}\n{Footer(path, command)}");
     }
 

@@ -55,7 +55,7 @@ internal static class HelpGroups
         "orch" =>
         [
             ("Applications", "stack service route volume secret config network"),
-            ("See what happens", "problems top dashboard alert logs exec forward events inspect"),
+            ("Monitoring and debugging", "problems top dashboard alert logs exec forward events inspect"),
             ("The cluster", "setup swarm node user registry rebalance what-if"),
             ("Try it", "demo lab"),
             ("Setup", "daemon system info version context completion help"),
@@ -64,20 +64,20 @@ internal static class HelpGroups
                 + "commit runtime plugin"),
             ($"Images {OnThisHost}", "image images build pull push tag rmi login logout search history save load import manifest builder"),
         ],
-        "orch stack" => [("Change", "deploy rollback env maintenance stop start rm"), ("Look", "ls services ps logs history config")],
+        "orch stack" => [("Change", "deploy rollback env maintenance stop start rm"), ("Inspect", "ls services ps logs history config")],
         "orch service" =>
         [
-            ("Change", "create update scale restart run rm"), ("Look", "ls ps logs inspect history runs"),
-            ("Steer an update", "rollback pause resume promote"),
+            ("Change", "create update scale restart run rm"), ("Inspect", "ls ps logs inspect history runs"),
+            ("Control a rolling update", "rollback pause resume promote"),
         ],
         "orch swarm" =>
         [
-            ("Members", "init join join-token leave import"), ("Settings and keys", "inspect update ca unlock unlock-key"),
-            ("State", "backup restore journal"),
+            ("Membership", "init join join-token leave import"), ("Settings and keys", "inspect update ca unlock unlock-key"),
+            ("Backup and restore", "backup restore journal"),
         ],
         "orch container" =>
         [
-            ("Run", "run create start stop restart kill pause unpause wait exec attach"), ("Look", "ls logs inspect stats top port"),
+            ("Run", "run create start stop restart kill pause unpause wait exec attach"), ("Inspect", "ls logs inspect stats top port"),
             ("Files", "cp diff export commit"), ("Change", "update rename rm prune"),
         ],
         _ => [],
@@ -108,9 +108,9 @@ internal static class HelpGroups
             ("Privileges and namespaces",
                 "user group cap privileged security sysctl userns pid ipc uts cgroup cgroupns isolation credential runtime"),
             ("Logs", "log"),
-            ("Certificates", "acme"),
-            ("Proxy", "proxy traefik"),
-            ("Notifications", "notify"),
+            ("HTTPS certificates", "acme"),
+            ("Reverse proxy", "proxy traefik"),
+            ("Alerts", "notify"),
             ("Backups", "backup"),
         ];
 }

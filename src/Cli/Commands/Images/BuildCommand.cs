@@ -26,7 +26,8 @@ internal static class BuildCommand
         var compress = Flags.Switch("--compress", "Compress the build context using gzip");
         var output = Flags.List("--output", BuildOutputTarget.Words, "stringArray", "-o");
         var progress = Flags.Text(
-            "--progress", "Set type of progress output: auto, plain and tty are the same, quiet prints only the image ID");
+            "--progress",
+            "Set type of progress output (auto, plain, tty, quiet). The first three are identical; quiet prints only the image ID");
         var (settings, extras) = (new BuildSettings(), new BuildExtrasFlags());
         var folder = Flags.One("PATH|URL|-");
         var build = new Command("build", "Build an image from a Dockerfile").WithAction(
@@ -36,7 +37,7 @@ internal static class BuildCommand
             var results = (call.Get(output) ?? []).Select(BuildOutputTarget.Parse).ToList();
             var keepsImage = results.Count == 0 || results.Exists(r => r.KeepsImage);
             if (results.Find(r => r.Type is "local" or "tar") is { } files && settings.Platforms(call).Skip(1).Any())
-                throw new CommandException($"--output type={files.Type} writes the files for one platform: name one with --platform");
+                throw new CommandException($"--output type={files.Type} writes the files for one platform: specify one with --platform");
             var isQuiet = call.Get(quiet) || FlagValues.OneOf(call, progress, "auto", "plain", "tty", "quiet") == "quiet";
             var args = new Dictionary<string, string>(StringComparer.Ordinal);
             foreach (var text in (call.Get(arg) ?? []).Prepend("SOURCE_DATE_EPOCH")) // buildx, too, takes it from the environment

@@ -24,7 +24,7 @@ internal sealed class BuildContextArchive : HttpContent
         {
             var path = Path.GetFullPath(files.Dockerfile, files.Top);
             throw new CommandException(
-                $"unable to prepare context: there is no {path}{(File.Exists(path) ? ": its name has other upper and lower case" : "")}");
+                $"unable to prepare context: there is no {path}{(File.Exists(path) ? ": the name differs in upper and lower case" : "")}");
         }
 
         (this.files, this.others) = (files, others);

@@ -13,14 +13,14 @@ internal sealed class BuildSettings
 {
     private readonly Option<string[]> addHost = Flags.List("--add-host", "Add a custom host-to-IP mapping (\"host:ip\")", "list");
     private readonly Option<string[]> allow = Flags.List(
-        "--allow", "Let RUN use more of the host: network.host, security.insecure", "list");
+        "--allow", "Allow extra privileges for RUN instructions: network.host, security.insecure", "list");
     private readonly Option<string?> cgroupParent = Flags.Text("--cgroup-parent", "Set the parent cgroup for RUN instructions");
     private readonly Option<string?> cpuPeriod = Flags.Text("--cpu-period", "Limit the CPU CFS (Completely Fair Scheduler) period", "int");
     private readonly Option<string?> cpuQuota = Flags.Text("--cpu-quota", "Limit the CPU CFS (Completely Fair Scheduler) quota", "int");
     private readonly Option<string?> cpuShares = Flags.Text("--cpu-shares", "CPU shares (relative weight)", "int", "-c");
     private readonly Option<string?> cpusetCpus = Flags.Text("--cpuset-cpus", "CPUs in which to allow execution (0-3, 0,1)");
     private readonly Option<string?> cpusetMems = Flags.Text("--cpuset-mems", "MEMs in which to allow execution (0-3, 0,1)");
-    private readonly Option<bool> forceRm = Flags.Switch("--force-rm", "Accepted without effect: containers of steps are always removed");
+    private readonly Option<bool> forceRm = Flags.Switch("--force-rm", "No effect: intermediate containers are always removed");
     private readonly Option<string?> isolation = Flags.Text("--isolation", "Container isolation technology: default");
     private readonly Option<string?> memory = Flags.Text("--memory", "Memory limit", "bytes", "-m");
     private readonly Option<string?> memorySwap = Flags.Text(
@@ -28,16 +28,16 @@ internal sealed class BuildSettings
     private readonly Option<string?> network = Flags.Text(
         "--network", "Set the networking mode for the RUN instructions: default, none, host or a network's name");
     private readonly Option<string[]> attest = Flags.List(
-        "--attest", "Say in the image how it was built (format: \"type=provenance,mode=max\")", "stringArray");
+        "--attest", "Add an attestation that records how the image was built (format: \"type=provenance,mode=max\")", "stringArray");
     private readonly Option<string[]> platform = Flags.List(
         "--platform", "Set target platforms for build: linux/amd64,linux/arm64", "stringArray");
     private readonly Option<string?> provenance = Flags.Text(
         "--provenance", "Shorthand for \"--attest=type=provenance\": true, false, mode=min or mode=max");
-    private readonly Option<bool> rm = Flags.Switch("--rm", "Accepted without effect: containers of steps are always removed");
-    private readonly Option<string?> sbom = Flags.Text("--sbom", "Refused: orch has no scanner that lists an image's packages");
+    private readonly Option<bool> rm = Flags.Switch("--rm", "No effect: intermediate containers are always removed");
+    private readonly Option<string?> sbom = Flags.Text("--sbom", "Not supported: orch has no SBOM scanner to list an image's packages");
     private readonly Option<string[]> securityOpt = Flags.List("--security-opt", "Security options", "strings");
     private readonly Option<string?> shmSize = Flags.Text("--shm-size", "Size of \"/dev/shm\"", "bytes");
-    private readonly Option<bool> squash = Flags.Switch("--squash", "Refused: use a last stage with COPY --from");
+    private readonly Option<bool> squash = Flags.Switch("--squash", "Not supported: use a final stage with COPY --from");
     private readonly Option<string[]> ulimit = Flags.List("--ulimit", "Ulimit options", "ulimit");
 
     internal IEnumerable<Option> All =>

@@ -12,17 +12,17 @@ internal static class BuildWatchCommands
     internal static Command Create(Shell shell)
     {
         var tag = Flags.Text("--tag", "Name and optionally a tag of the image", "name", "-t");
-        var stack = Flags.Text("--stack", "Deploy this stack file of the folder after each build", "file");
-        var push = Flags.Switch("--push", "Push the image to the registry in its name");
-        var name = Flags.Text("--name", "Name of the watch and of its stack (default: the repository's)");
+        var stack = Flags.Text("--stack", "After each build, deploy this stack file from the build's folder", "file");
+        var push = Flags.Switch("--push", "Push the image to the registry that its name specifies");
+        var name = Flags.Text("--name", "Name of the watch and of its stack (default: the repository name)");
         var source = Flags.One("URL#BRANCH:FOLDER");
-        var watch = new Command("watch", "Build a branch of a Git repository whenever it moves, on the leading manager")
+        var watch = new Command("watch", "Watch a Git branch, and build it on the leading manager whenever it changes")
             .WithAction(shell, [tag, stack, push, name, source], async (call, stop) =>
         {
             var wanted = new BuildWatch
             {
                 Name = call.Get(name) ?? NameOf(call.Get(source)), Source = call.Get(source),
-                Tag = call.Get(tag) ?? throw new CommandException("--tag is missing: name the image that is built"),
+                Tag = call.Get(tag) ?? throw new CommandException("--tag is missing: specify the name of the image to build"),
                 Stack = call.Get(stack) ?? "", Push = call.Get(push),
             };
             if (!ImageReference.TryParse(wanted.Tag, out _, out var problem))
@@ -59,7 +59,7 @@ internal static class BuildWatchCommands
     private static Command Logs(Shell shell)
     {
         var name = Flags.One("WATCH");
-        return new Command("logs", "Show the end of what the last build printed").WithAction(shell, [name], async (call, stop) =>
+        return new Command("logs", "Show the last lines of the latest build's output").WithAction(shell, [name], async (call, stop) =>
         {
             var watch = BuildWatch.FromConfig((await FindAsync(call, call.Get(name), stop)).Spec)!;
             await call.Shell.Out.WriteLineAsync(string.Join('\n', new[] { watch.Log, watch.Problem }.Where(text => text.Length > 0)));
@@ -70,7 +70,7 @@ internal static class BuildWatchCommands
     private static Command Remove(Shell shell)
     {
         var names = Flags.Several("WATCH");
-        return new Command("rm", "End watches. Images and stacks stay").Also("remove")
+        return new Command("rm", "Stop watching branches. Images and stacks are kept").Also("remove")
             .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
         {
             await call.Client.SendAsync(HttpMethod.Delete, $"/configs/{(await FindAsync(call, name, stop)).Id}", stop);
@@ -81,7 +81,7 @@ internal static class BuildWatchCommands
     private static Command Run(Shell shell)
     {
         var name = Flags.One("WATCH");
-        return new Command("run", "Build the branch again although it has not moved").WithAction(shell, [name], async (call, stop) =>
+        return new Command("run", "Rebuild the branch even if it has not changed").WithAction(shell, [name], async (call, stop) =>
         {
             var config = await FindAsync(call, call.Get(name), stop);
             var next = (BuildWatch.FromConfig(config.Spec)! with { Commit = "", State = "waiting" }).ToConfig();

@@ -28,7 +28,7 @@ internal static class ProgressStream
         }
         catch (HttpIOException)
         {
-            throw new CommandException("the daemon closed the connection before its answer ended: repeat the command when it is back");
+            throw new CommandException("the daemon closed the connection before its answer ended: retry when the daemon is back");
         }
     }
 

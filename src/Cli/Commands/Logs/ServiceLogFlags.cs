@@ -14,9 +14,9 @@ internal sealed class ServiceLogFlags
     private readonly Option<bool> noResolve = Flags.Switch("--no-resolve", "Do not map IDs to Names in output");
     private readonly Option<bool> noTaskIds = Flags.Switch("--no-task-ids", "Do not include task IDs in output");
     private readonly Option<string?> grep = Flags.Text(
-        "--grep", "Show only the lines with this text, in upper or lower case. The nodes search all their logs", "text");
+        "--grep", "Show only lines that contain this text (case-insensitive). The nodes search their entire logs", "text");
     private readonly Option<int?> context = Flags.Integer(
-        "--grep-context", "With --grep, also show this many lines before and after each match, such as a stack trace", "lines");
+        "--grep-context", "With --grep, also show this many lines before and after each match, for example to see a stack trace", "lines");
 
     internal LogFlags Common { get; init; } = new();
 

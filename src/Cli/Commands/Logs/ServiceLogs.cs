@@ -14,7 +14,7 @@ internal static class ServiceLogs
     {
         var flags = new ServiceLogFlags();
         var name = Flags.One("SERVICE|TASK");
-        var run = Flags.Text("--run", "Show only this run of a job, from \"orch service runs\"", "uint");
+        var run = Flags.Text("--run", "Show only this run of a job (see \"orch service runs\")", "uint");
         return new Command("logs", "Fetch the logs of a service or task").WithAction(shell, [.. flags.All, run, name], async (call, stop) =>
         {
             if (FlagValues.Count(call, run) is { } number)

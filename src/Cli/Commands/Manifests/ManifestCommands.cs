@@ -50,7 +50,7 @@ internal static class ManifestCommands
             {
                 var manifest = await AskAsync(call, image, stop);
                 if (manifest.Os.Length == 0)
-                    throw new CommandException($"{image} is itself a manifest list: name the image of one platform, by its digest");
+                    throw new CommandException($"{image} is itself a manifest list: specify the image of one platform, by its digest");
                 found.RemoveAll(m => m.Source == manifest.Source);
                 found.Add(manifest);
             }

@@ -45,7 +45,7 @@ internal static class ServiceNames
         {
             [var only] => only.Status.ContainerStatus!.ContainerId,
             [] => throw new CommandException($"service {name} has no running task. See why: orch service ps {name}"),
-            _ => throw new CommandException($"service {name} runs {running.Count} tasks. Name one: "
+            _ => throw new CommandException($"service {name} runs {running.Count} tasks. Specify one: "
                 + NameHintPlan.List(running.ConvertAll(t => $"{name}.{TaskSlotKey.From(t)}"))),
         };
     }

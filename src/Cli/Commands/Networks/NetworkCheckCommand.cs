@@ -16,7 +16,7 @@ internal static class NetworkCheckCommand
     internal static Command Create(Shell shell)
     {
         var (nodes, format) = (new Argument<string[]>("NODE") { Arity = ArgumentArity.ZeroOrMore }, PlacementOutput.Format());
-        return new Command("check", "Try the cluster port, the tunnel and the packet size between every pair of nodes").WithAction(
+        return new Command("check", "Test the cluster port, the tunnel and the packet size (MTU) between every pair of nodes").WithAction(
             shell, [format, nodes], async (call, stop) =>
         {
             var isJson = PlacementOutput.WantsJson(call, format);
@@ -24,7 +24,7 @@ internal static class NetworkCheckCommand
             var report = await TraceCommand.PostAsync<NetworkCheckReport>(
                 call, EngineClient.Query("/orch/network/check", parameters), stop);
             await (isJson ? PlacementOutput.WriteJsonAsync(call, report) : WriteAsync(call, report));
-            await call.WarnAsync(report.MissingNodes.Select(node => $"WARNING: {node.Hostname} was not examined: {node.Problem}"));
+            await call.WarnAsync(report.MissingNodes.Select(node => $"WARNING: {node.Hostname} was not checked: {node.Problem}"));
             return TraceCommand.ExitCode(report.Verdict);
         });
     }
@@ -53,10 +53,10 @@ internal static class NetworkCheckCommand
         await TraceCommand.WriteHopsAsync(call.Shell, [.. report.Findings.Take(MaxRows)]);
         var lines = new List<string>(report.Findings.Count > 0 ? [""] : []);
         var (faulty, paths) = (report.Paths.Count(HasFault), Humanized.Count(report.Paths.Count, "path"));
-        lines.Add(report.Nodes == 1 ? "The cluster has one node, so there is no pair to try."
+        lines.Add(report.Nodes == 1 ? "The cluster has only one node, so there is nothing to test."
             : faulty > 0 ? $"Faults on {faulty} of {paths}."
             : report.Verdict == TraceVerdict.Passes ? $"All {paths} work."
-            : $"No fault on {paths}, but some nodes were not examined.");
+            : $"No fault on {paths}, but some nodes were not checked.");
         if (shown.Count < report.Paths.Count || report.Findings.Count > MaxRows)
         {
             lines.Add($"The longest round trip is {Time(report.Paths.Max(path => path.RoundTripMilliseconds))}. --format json lists all paths and findings.");
@@ -64,7 +64,7 @@ internal static class NetworkCheckCommand
 
         if (report.OmittedPairs > 0)
             lines.Add(
-                $"{Humanized.Count(report.OmittedPairs, "more pair")} not tried. For more of one node's pairs: orch network check NODE");
+                $"{Humanized.Count(report.OmittedPairs, "more pair")} not tested. For more of one node's pairs: orch network check NODE");
         foreach (var line in lines)
             await call.Shell.Out.WriteLineAsync(line);
     }

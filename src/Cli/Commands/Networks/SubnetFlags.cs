@@ -15,10 +15,10 @@ internal sealed class SubnetFlags
     private readonly Option<string[]> gateway = Flags.List("--gateway", "IPv4 or IPv6 Gateway for the master subnet", "strings");
     private readonly Option<string[]> range = Flags.List("--ip-range", "Allocate container ip from a sub-range", "strings");
     private readonly Option<string[]> auxiliary = Flags.List(
-        "--aux-address", "Auxiliary IPv4 or IPv6 addresses used by Network driver, which no container gets", "NAME=IP");
+        "--aux-address", "Auxiliary IPv4 or IPv6 addresses used by Network driver, never assigned to containers", "NAME=IP");
     private readonly Option<string?> driver = Flags.Text("--ipam-driver", "IP Address Management Driver: default, or the name of a plugin");
     private readonly Option<string[]> options = Flags.List(
-        "--ipam-opt", "Set IPAM driver specific options (the default driver only shows them)", "map");
+        "--ipam-opt", "Set IPAM driver specific options (the default driver displays them, but ignores them)", "map");
 
     internal IEnumerable<Option> All => [auxiliary, gateway, range, driver, options, subnet];
 

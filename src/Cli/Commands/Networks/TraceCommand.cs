@@ -17,7 +17,8 @@ internal static class TraceCommand
     internal static Command Create(Shell shell)
     {
         var (from, to, format) = (Flags.One("FROM"), Flags.One("TO[:PORT[/udp]]"), PlacementOutput.Format());
-        return new Command("trace", "Explain where a connection from a container, task, service or node goes, or why it stops").WithAction(
+        return new Command(
+            "trace", "Trace a connection from a container, task, service or node: where it goes, or why it fails").WithAction(
             shell, [format, from, to], async (call, stop) =>
         {
             var isJson = PlacementOutput.WantsJson(call, format);

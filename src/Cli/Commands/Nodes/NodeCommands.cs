@@ -158,7 +158,8 @@ internal static class NodeCommands
     {
         var force = Flags.Switch("--force", "Force remove a node from the cluster", "-f");
         var wipe = Flags.Switch(
-            "--wipe", "Also remove orch from the node, with all its data: name the node as [USER@]HOST, as for \"orch node add\"");
+            "--wipe",
+            "Also uninstall orch from the node and delete all its data. Specify the node as [USER@]HOST, as for \"orch node add\"");
         var ssh = NodeAddCommand.SshOptions();
         var names = Flags.Several("NODE");
         return new Command("rm", "Remove one or more nodes from the cluster").Also("remove")

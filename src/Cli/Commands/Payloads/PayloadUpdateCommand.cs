@@ -16,7 +16,7 @@ internal static class PayloadUpdateCommand
         var quiet = Flags.Quiet("Suppress progress output");
         var name = Flags.One(noun.ToUpperInvariant());
         var file = new Argument<string?>("FILE|-") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("update", $"Give a {noun} new content from a file or STDIN, and update the services that use it")
+        return new Command("update", $"Replace the content of a {noun} from a file or STDIN, and update the services that use it")
             .WithAction(shell, [detach, quiet, name, file], async (call, stop) =>
         {
             var data = await PayloadCommands.DataAsync(call, noun, call.Get(file), stop);

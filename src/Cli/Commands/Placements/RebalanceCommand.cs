@@ -16,16 +16,16 @@ internal static class RebalanceCommand
 
     internal static Command Create(Shell shell)
     {
-        var dryRun = Flags.Switch("--dry-run", "Only show the moves");
+        var dryRun = Flags.Switch("--dry-run", "Show the planned moves, but change nothing");
         var yes = Flags.Switch("--yes", "Do not ask for confirmation", "-y");
         var withData = Flags.Switch(
-            "--with-data", "Also move tasks that have volumes or may not run twice; each stops before its replacement starts");
-        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the moves to end", "-d");
-        var status = Flags.Switch("--status", "Show the present or last rebalancing");
-        var cancel = Flags.Switch("--cancel", "Skip the moves that have not begun");
+            "--with-data", "Also move tasks that have volumes or must not run twice at once. Each one stops before its replacement starts");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the moves to finish", "-d");
+        var status = Flags.Switch("--status", "Show the status of the current or last rebalance");
+        var cancel = Flags.Switch("--cancel", "Cancel the moves that have not started");
         var format = Format();
         var names = new Argument<string[]>("SERVICE") { Arity = ArgumentArity.ZeroOrMore };
-        return new Command("rebalance", "Move tasks to emptier nodes, after a preview").WithAction(
+        return new Command("rebalance", "Move tasks to less loaded nodes, after showing a preview").WithAction(
             shell, [dryRun, yes, withData, detach, status, cancel, format, names], async (call, stop) =>
         {
             var (services, isJson) = (call.Get(names) ?? [], WantsJson(call, format));
@@ -47,7 +47,7 @@ internal static class RebalanceCommand
             if (preview.Moves.Count == 0 || call.Get(dryRun))
                 return 0;
             if (!call.Get(yes) && !await Confirmation.AskAsync(call, $"Move {Humanized.Count(preview.Moves.Count, "task")}?", stop))
-                throw new CommandException("nothing was moved: --yes moves the tasks without a question");
+                throw new CommandException("nothing was moved: use --yes to move the tasks without confirmation");
             var request = new RebalanceRequest
             {
                 Services = services, WithData = call.Get(withData), Digest = call.Get(yes) ? null : preview.Digest,
@@ -55,7 +55,7 @@ internal static class RebalanceCommand
             var run = await call.Client.SendAsync<RebalanceRequest, RebalanceRun>(HttpMethod.Post, Route, request, stop);
             if (!call.Get(detach))
                 return await FollowAsync(call, run, stop);
-            await shell.Out.WriteLineAsync("The moves have begun. Follow them with: orch rebalance --status");
+            await shell.Out.WriteLineAsync("The moves have started. Follow them with: orch rebalance --status");
             return 0;
         });
     }
@@ -69,7 +69,7 @@ internal static class RebalanceCommand
             new("Node", "NODE", node => node.Name), new("Before", "TASKS", node => $"{node.Before}"),
             new("After", "AFTERWARDS", node => $"{node.After}"));
         if (preview.Moves.Count == 0)
-            await call.Shell.Out.WriteLineAsync("No task has to move.");
+            await call.Shell.Out.WriteLineAsync("No task needs to move.");
         else if (preview.IsPartial)
             await call.Shell.Out.WriteLineAsync($"One run makes at most {preview.Moves.Count} moves. Run the command again afterwards.");
     }
@@ -121,7 +121,8 @@ internal static class RebalanceCommand
                 await Task.Delay(PollInterval, call.Shell.Time, stop);
                 run = await PollAsync(call, stop) ?? run;
                 if (run.Id != id)
-                    throw new CommandException("the moves have ended, and another run has begun: \"orch service ps\" has the results");
+                    throw new CommandException(
+                        "the moves have finished, and another rebalance has started: \"orch service ps\" shows the results");
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -130,7 +131,7 @@ internal static class RebalanceCommand
             return 130;
         }
 
-        await call.Shell.Out.WriteLineAsync(run.Moves.Count == 0 ? "No task has to move." : Summarize(run));
+        await call.Shell.Out.WriteLineAsync(run.Moves.Count == 0 ? "No task needs to move." : Summarize(run));
         return run.Moves.All(move => move.State == RebalanceMoveState.Done) ? 0 : 1;
     }
 

@@ -15,11 +15,11 @@ internal static class WhatIfCommand
 
     internal static Command Create(Shell shell)
     {
-        var lose = Several("--lose", "Assume that these nodes fail; without any flag, each node in turn", "NODE");
-        var drain = Several("--drain", "Assume that these nodes are drained", "NODE");
-        var scale = Several("--scale", "Assume that a service has this number of replicas", "SERVICE=REPLICAS");
+        var lose = Several("--lose", "Simulate the failure of these nodes (default without any flag: each node, one at a time)", "NODE");
+        var drain = Several("--drain", "Simulate draining these nodes", "NODE");
+        var scale = Several("--scale", "Simulate scaling a service to this number of replicas", "SERVICE=REPLICAS");
         var format = Format();
-        return new Command("what-if", "Predict the loss or drain of nodes, or a scaling; changes nothing").WithAction(
+        return new Command("what-if", "Simulate a node failure, a drain or scaling, without changing anything").WithAction(
             shell, [lose, drain, scale, format], async (call, stop) =>
         {
             var isJson = WantsJson(call, format);
@@ -70,7 +70,7 @@ internal static class WhatIfCommand
         var verdict = report.Verdict switch
         {
             WhatIfVerdict.Survives => "survives",
-            WhatIfVerdict.Degraded => "goes on, degraded",
+            WhatIfVerdict.Degraded => "keeps running, degraded",
             _ => "does not survive",
         };
         await call.Shell.Out.WriteLineAsync(
@@ -105,6 +105,6 @@ internal static class WhatIfCommand
             _ => $"The cluster does not survive the loss of {which}. Details: orch what-if --lose NODE",
         });
         if (survey.Unchecked > 0)
-            await call.WarnAsync([$"The time did not suffice for {Humanized.Count(survey.Unchecked, "node")}: ask for them with --lose."]);
+            await call.WarnAsync([$"Timed out before checking {Humanized.Count(survey.Unchecked, "node")}: check them with --lose."]);
     }
 }

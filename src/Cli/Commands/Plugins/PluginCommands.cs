@@ -58,12 +58,12 @@ internal static class PluginCommands
     {
         var compress = Flags.Switch("--compress", "Compress the context using gzip (no effect: the daemon is sent the files as they are)");
         var (name, folder) = (Flags.One("PLUGIN"), Flags.One("PLUGIN-DATA-DIR"));
-        return new Command("create", "Create a plugin from a folder with its config.json and its root file system, rootfs")
+        return new Command("create", "Create a plugin from a folder that contains config.json and the root file system, rootfs")
             .WithAction(shell, [compress, name, folder], async (call, stop) =>
         {
             var path = Path.GetFullPath(call.Get(folder), call.Shell.Folder);
             if (!File.Exists(Path.Combine(path, "config.json")) || !Directory.Exists(Path.Combine(path, "rootfs")))
-                throw new CommandException($"{path} is no plugin: it needs a file config.json and a folder rootfs");
+                throw new CommandException($"{path} is not a plugin: it needs a file config.json and a folder rootfs");
             using var content = new TarContent(call.Shell.Files, null, path, ".")
             {
                 Headers = { ContentType = new MediaTypeHeaderValue("application/x-tar") },

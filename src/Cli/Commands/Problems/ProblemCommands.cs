@@ -15,8 +15,9 @@ internal static class ProblemCommands
 
     internal static Command Create(Shell shell)
     {
-        var (format, all) = (Flags.Format(), Flags.Switch("--all", "Also show notices, silenced problems, and each effect by itself", "-a"));
-        var command = new Command("problems", "Show what is wrong, and exit with 1 if something needs a person")
+        var (format, all) = (Flags.Format(), Flags.Switch(
+            "--all", "Also show notices and silenced problems, and list each effect of a problem separately", "-a"));
+        var command = new Command("problems", "Show what is wrong. Exits with 1 if a problem needs attention")
             .WithAction(shell, [format, all], (call, stop) => ListAsync(call, call.Get(format), call.Get(all), stop));
         command.Subcommands.Add(Acknowledge(shell));
         command.Subcommands.Add(Silence(shell));
@@ -69,7 +70,7 @@ internal static class ProblemCommands
         }
 
         if (list.Problems.All(problem => problem.IsOfPreview))
-            await output.WriteLineAsync($"Nothing needs a person.");
+            await output.WriteLineAsync(list.Problems.Count == 0 ? "No problems." : "No problems outside previews.");
         if (list.Omitted > 0)
             await output.WriteLineAsync($"Notices and silenced problems: {list.Omitted}. See: orch problems --all");
     }
@@ -108,8 +109,8 @@ internal static class ProblemCommands
     private static Command Silence(Shell shell)
     {
         var (code, subject) = (new Argument<string>("CODE"), new Argument<string?>("SUBJECT") { Arity = ArgumentArity.ZeroOrOne });
-        var period = Flags.Text("--for", "Length of the silence, such as 2h; 0 ends the silence");
-        return new Command("silence", "Keep a problem of one subject, or of all subjects, out of alerts and lists for a time")
+        var period = Flags.Text("--for", "How long to silence the problem, such as 2h; 0 removes the silence");
+        return new Command("silence", "Temporarily hide a problem from alerts and lists, for one subject or for all")
             .WithAction(shell, [code, subject, period], (call, stop) =>
         {
             var length = FlagValues.Parse(call, period, GoDurations.Parse)

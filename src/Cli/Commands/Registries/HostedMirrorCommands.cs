@@ -12,13 +12,14 @@ internal static class HostedMirrorCommands
 
     internal static Command Create(Shell shell) =>
         Flags.Group(
-            "mirror", "Let the cluster's registry fetch and keep images of other registries", Add(shell), List(shell), Remove(shell));
+            "mirror",
+            "Use the cluster's registry as a mirror (pull-through cache) of other registries", Add(shell), List(shell), Remove(shell));
 
     private static Command Add(Shell shell)
     {
-        var address = Flags.Text("--address", "Ask here instead of at the registry's own address", "http(s)://host[:port]");
+        var address = Flags.Text("--address", "Pull from this URL instead of the registry's own address", "http(s)://host[:port]");
         var registry = new Argument<string>("REGISTRY") { Description = "Registry to mirror, such as docker.io or registry.example:5000" };
-        return new Command("add", "Mirror a registry. Every node then gets its images through the cluster")
+        return new Command("add", "Mirror a registry. All nodes then pull its images through the cluster's registry")
             .WithAction(shell, [address, registry], async (call, stop) =>
         {
             var mirror = new RegistryMirror { Registry = RegistryNames.Parse(call.Get(registry)), Address = call.Get(address) ?? "" };
@@ -41,7 +42,7 @@ internal static class HostedMirrorCommands
     private static Command Remove(Shell shell)
     {
         var registries = Flags.Several("REGISTRY");
-        return new Command("rm", "End mirrors. The images that they have fetched stay until \"orch registry rm\"").Also("remove")
+        return new Command("rm", "Stop mirroring registries. Cached images are kept until you run \"orch registry rm\"").Also("remove")
             .WithAction(shell, [registries], (call, stop) => call.EachAsync(call.Get(registries), async registry =>
         {
             await ChangeAsync(
@@ -56,7 +57,7 @@ internal static class HostedMirrorCommands
         Invocation call, Func<IReadOnlyList<RegistryMirror>, IEnumerable<RegistryMirror>> change, CancellationToken stop)
     {
         var spec = (await call.Client.GetAsync<RegistryStatus>(Route, stop)).Spec
-            ?? throw new CommandException("the cluster's registry is off: switch it on with \"orch registry enable\"");
+            ?? throw new CommandException("the cluster's registry is off: enable it with \"orch registry enable\"");
         await call.Client.SendAsync(
             HttpMethod.Put, Route, spec with { Mirrors = [.. change(spec.Mirrors).OrderBy(m => m.Registry, StringComparer.Ordinal)] },
             stop);

@@ -19,18 +19,21 @@ internal static class HostedRegistryCommands
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     internal static Command Create(Shell shell) => Flags.Group(
-        "registry", "Manage the cluster's own registry", Disable(shell), Enable(shell), List(shell), HostedMirrorCommands.Create(shell),
+        "registry",
+        "Manage the cluster's built-in image registry", Disable(shell), Enable(shell), List(shell), HostedMirrorCommands.Create(shell),
         Remove(shell), Status(shell), HostedTokenCommands.Create(shell));
 
     private static Command Enable(Shell shell)
     {
-        var port = Flags.Integer("--port", $"Port that every node opens (default {RegistrySpec.DefaultPort})");
-        var copies = Flags.Integer("--copies", $"Number of nodes that keep each image (default {RegistrySpec.DefaultCopies})");
-        var names = Flags.List("--name", "Further name or address at which clients reach the nodes, for the nodes' certificates", "host");
-        var route = Flags.Text("--route", "Host name at which the proxies serve the registry with their certificate, or none", "host");
+        var port = Flags.Integer("--port", $"Port that every node listens on (default {RegistrySpec.DefaultPort})");
+        var copies = Flags.Integer("--copies", $"Number of nodes that store each image (default {RegistrySpec.DefaultCopies})");
+        var names = Flags.List("--name",
+            "Additional host name or address that clients use to reach the nodes. It is added to the nodes' certificates", "host");
+        var route = Flags.Text(
+            "--route", "Host name at which the proxies serve the registry, using the proxies' certificate; or none", "host");
         var strict = Flags.Switch(
-            "--strict", "Demand a token for a push on a worker, and refuse users' tokens for the cluster (default for a new registry)");
-        return new Command("enable", "Switch the registry on, or change its settings")
+            "--strict", "Require a token to push on a worker, and reject users' cluster tokens (default for a new registry)");
+        return new Command("enable", "Enable the registry, or change its settings")
             .WithAction(shell, [port, copies, names, route, strict], async (call, stop) =>
         {
             var now = (await call.Client.GetAsync<RegistryStatus>(Route, stop)).Spec ?? new();
@@ -57,7 +60,7 @@ internal static class HostedRegistryCommands
     }
 
     private static Command Disable(Shell shell) =>
-        new Command("disable", "Switch the registry off. Its images stay for the next time").WithAction(shell, [], async (call, stop) =>
+        new Command("disable", "Disable the registry. Its images are kept").WithAction(shell, [], async (call, stop) =>
     {
         await call.Client.SendAsync(HttpMethod.Delete, Route, stop);
         return 0;
@@ -66,7 +69,7 @@ internal static class HostedRegistryCommands
     private static Command Status(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("status", "Show the registry's settings, and what each node keeps")
+        return new Command("status", "Show the registry's settings, and what each node stores")
             .WithAction(shell, [format], async (call, stop) =>
         {
             var status = await call.Client.GetAsync<RegistryStatus>(Route, stop);

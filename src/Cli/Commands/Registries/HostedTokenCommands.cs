@@ -11,13 +11,13 @@ internal static class HostedTokenCommands
     private const string Route = "/orch/registry/tokens";
 
     internal static Command Create(Shell shell) =>
-        Flags.Group("token", "Manage the tokens with which clients outside of the cluster log in", Add(shell), List(shell), Remove(shell));
+        Flags.Group("token", "Manage login tokens for clients outside the cluster", Add(shell), List(shell), Remove(shell));
 
     private static Command Add(Shell shell)
     {
-        var push = Flags.Switch("--push", "Also allow to push and delete");
+        var push = Flags.Switch("--push", "Also allow pushing and deleting images");
         var repositories = Flags.Text("--repository", "Allow only this repository, or a folder such as team/*", "name");
-        var note = new Argument<string?>("NAME") { Arity = ArgumentArity.ZeroOrOne, Description = "A note about the token's use" };
+        var note = new Argument<string?>("NAME") { Arity = ArgumentArity.ZeroOrOne, Description = "A note on what the token is for" };
         return new Command("create", "Create a token and print it. It is shown only once")
             .WithAction(shell, [push, repositories, note], async (call, stop) =>
         {
@@ -46,7 +46,7 @@ internal static class HostedTokenCommands
     private static Command Remove(Shell shell)
     {
         var ids = Flags.Several("TOKEN");
-        return new Command("rm", "Remove tokens. Their bearers can no longer log in").Also("remove")
+        return new Command("rm", "Revoke tokens, so that they can no longer be used to log in").Also("remove")
             .WithAction(shell, [ids], (call, stop) => call.EachAsync(call.Get(ids), async id =>
         {
             await call.Client.SendAsync(HttpMethod.Delete, $"{Route}/{EngineClient.Name(id)}", stop);

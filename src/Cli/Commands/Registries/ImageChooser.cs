@@ -35,7 +35,7 @@ internal sealed class ImageChooser(Invocation call, string? stack = null)
         {
             var lookup = await LookUpAsync(group.Key, [.. group], stop);
             if (lookup is { IsFound: true, Error: not null })
-                warnings.Add($"{group.Key} was found without your login, which the registry refuses: {lookup.Error}");
+                warnings.Add($"{group.Key} was found without your login, which the registry rejects: {lookup.Error}");
             foreach (var one in group)
             {
                 var choice = choices[one.Service] = ImageChoicePlan.Plan(one, lookup, await FindEquivalentAsync(one, lookup, stop));

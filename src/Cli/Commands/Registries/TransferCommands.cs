@@ -12,7 +12,7 @@ internal static class TransferCommands
     {
         var all = Flags.Switch("--all-tags", "Download all tagged images in the repository", "-a");
         var quiet = Flags.Quiet("Suppress verbose output");
-        var platform = Flags.Text("--platform", "Pull the image for this platform, such as linux/arm64; all: for every one that it has");
+        var platform = Flags.Text("--platform", "Pull the image for this platform, such as linux/arm64, or \"all\" for every platform");
         var image = Flags.One("NAME[:TAG|@DIGEST]");
         return new Command("pull", "Download an image from a registry")
             .WithAction(shell, [all, quiet, platform, NoOpFlags.ContentTrust, image], async (call, stop) =>

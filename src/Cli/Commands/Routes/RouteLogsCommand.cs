@@ -16,10 +16,10 @@ internal static class RouteLogsCommand
     {
         var follow = Flags.Switch("--follow", "Follow log output", "-f");
         var since = Flags.Text("--since", "Show requests since a timestamp (e.g. \"2013-01-02T13:23:37Z\") or for a time (e.g. \"42m\")");
-        var tail = Flags.Text("--tail", "Number of requests to show from the end of the log", "string", "-n");
+        var tail = Flags.Text("--tail", "Number of requests to show from the end of the access log", "string", "-n");
         var format = Flags.Text("--format", "'json', or a Go template over the fields that {{json .}} shows");
         var names = RouteCommands.Names();
-        return new Command("logs", "Show the requests to the routes, from all nodes")
+        return new Command("logs", "Show the access log of the routes, from all nodes")
             .WithAction(shell, [follow, since, tail, format, names], async (call, stop) =>
         {
             var template = call.Get(format) is { Length: > 0 } given ? Template.Parse(given == "json" ? "{{json .}}" : given) : null;

@@ -20,7 +20,7 @@ internal static class AutoscaleText
         yield return $"{service.Spec.Name} is autoscaled between {config.Min ?? 1} and {config.Max} replicas"
             + (status.Decisions is [.., var last] ? $"; {Describe(last, now)}" : "");
         if (status.Problem is { } problem)
-            yield return $"{service.Spec.Name} cannot follow its load: {problem}";
+            yield return $"{service.Spec.Name} cannot autoscale: {problem}";
     }
 
     /// <summary>The lines of <c>service inspect --pretty</c>.</summary>

@@ -14,7 +14,7 @@ internal sealed class HostFlags(string add)
     private readonly Option<string[]> deviceRule = Flags.List(
         "--device-cgroup-rule" + add, "Add a rule to the cgroup allowed devices list", "list");
     private readonly Option<string[]> gpus = Flags.List(
-        "--gpus", "GPUs that each task gets for itself (a number, all, or device=ID; 0 for none)", "gpu-request");
+        "--gpus", "GPUs reserved exclusively for each task (a number, all, or device=ID; 0 for none)", "gpu-request");
     private readonly Option<string?> shmSize = Flags.Text("--shm-size", "Size of /dev/shm", "bytes");
     private readonly Option<string?> ipc = Flags.Text("--ipc", "IPC mode to use (private, shareable, host, none)");
     private readonly Option<string?> pid = Flags.Text("--pid", "PID namespace to use (host)");

@@ -10,7 +10,7 @@ internal sealed class MemberFlags
 {
     private readonly SettingFlags<HealthConfig> readiness =
         new(ReadinessLabels.Table, offSwitch: Flags.Switch("--no-readiness", "Remove the readiness check"));
-    private readonly Option<string?> addresses = Flags.Text("--addresses", "Whether each replica keeps its addresses (stable, dynamic)");
+    private readonly Option<string?> addresses = Flags.Text("--addresses", "Whether each replica keeps its IP addresses (stable, dynamic)");
 
     internal IEnumerable<Option> All => [.. readiness.All, addresses];
 

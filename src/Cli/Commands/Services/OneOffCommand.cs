@@ -15,14 +15,16 @@ internal sealed class OneOffCommand
     private const int Lost = 125;
 
     private readonly Option<bool> interactive = Flags.Switch("--interactive", "Pass standard input to the command", "-i");
-    private readonly Option<bool> tty = Flags.Switch("--tty", "Give the command a terminal", "-t");
-    private readonly Option<string[]> env = Flags.List("--env", "Give the command a variable: NAME=VALUE, or NAME for this shell's", "list", "-e");
+    private readonly Option<bool> tty = Flags.Switch("--tty", "Allocate a pseudo-TTY for the command", "-t");
+    private readonly Option<string[]> env = Flags.List(
+        "--env", "Set an environment variable: NAME=VALUE, or NAME to use the value from this shell", "list", "-e");
     private readonly Option<string?> user = Flags.Text("--user", "Run the command as this user (format: <name|uid>[:<group|gid>])", "string", "-u");
-    private readonly Option<string?> entrypoint = Flags.Text("--entrypoint", "Pass the command to this program; \"\" runs it directly");
+    private readonly Option<string?> entrypoint = Flags.Text("--entrypoint", "Override the entrypoint; \"\" runs the command directly");
 
     private readonly Argument<string[]> words = new("COMMAND")
     {
-        Arity = ArgumentArity.ZeroOrMore, Description = "After --: run this once with the service's image, variables, secrets and volumes",
+        Arity = ArgumentArity.ZeroOrMore, Description =
+            "After --: a one-off command to run with the service's image, environment variables, secrets and volumes",
     };
 
     /// <summary>They follow the argument <c>SERVICE</c>.</summary>
@@ -35,7 +37,7 @@ internal sealed class OneOffCommand
         var hasCommand = call.Get(words) is { Length: > 0 } || call.Get(entrypoint) is { Length: > 0 };
         return (hasCommand ? jobOptions : Symbols.OfType<Option>()).FirstOrDefault(call.Has) is not { } other ? hasCommand
             : throw new CommandException(hasCommand
-                ? $"{other.Name} is for the run of a job, and not for a command"
+                ? $"{other.Name} applies to job runs, not to one-off commands"
                 : $"{other.Name} needs a command: orch service run {other.Name} SERVICE -- COMMAND");
     }
 

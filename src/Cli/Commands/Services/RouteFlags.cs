@@ -17,7 +17,7 @@ internal sealed class RouteFlags
 
     internal IEnumerable<Option> All => remove is null ? [add] : [add, remove];
 
-    internal static RouteFlags ForCreate() => new(Flags.List("--route", $"Serve a host name by HTTPS ({Syntax})", "route"), null);
+    internal static RouteFlags ForCreate() => new(Flags.List("--route", $"Serve a host name over HTTPS ({Syntax})", "route"), null);
 
     internal static RouteFlags ForUpdate() => new(
         Flags.List("--route-add", $"Add a route, or replace the route with the same host and path ({Syntax})", "route"),

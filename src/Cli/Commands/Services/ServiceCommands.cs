@@ -16,7 +16,7 @@ namespace Orchestrator.Cli.Commands.Services;
 internal static class ServiceCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "service", "Scale, restart, run and inspect single services",
+        "service", "Scale, restart, run and inspect individual services",
         ServiceCreateCommand.Create(shell), List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
         HistoryCommand.Create(shell, "service"), ServiceRunCommand.Create(shell), ServiceRunsCommand.Create(shell),
         ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell),

@@ -40,7 +40,8 @@ internal sealed class ServiceFlags(string add)
     private readonly MemberFlags members = new();
     private readonly SettingFlags<JobSchedule> schedule = new(ScheduleOptions.Table, off: "none");
     private readonly SettingFlags<AutoscaleConfig> autoscale =
-        new(AutoscaleOptions.Table, offSwitch: Flags.Switch("--no-autoscale", "End autoscaling, and keep the present number of replicas"));
+        new(AutoscaleOptions.Table, offSwitch: Flags.Switch(
+            "--no-autoscale", "Disable autoscaling, and keep the current number of replicas"));
     private readonly HostFlags hostOptions = new(add);
     private readonly Option<string?> user = Flags.Text("--user", "Username or UID (format: <name|uid>[:<group|gid>])", "string", "-u");
     private readonly Option<string?> workdir = Flags.Text("--workdir", "Working directory inside the container", "string", "-w");

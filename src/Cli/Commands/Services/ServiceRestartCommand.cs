@@ -13,7 +13,7 @@ internal static class ServiceRestartCommand
     {
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var (quiet, names) = (Flags.Quiet("Suppress progress output"), Flags.Several("SERVICE"));
-        return new Command("restart", "Replace the tasks of one or more services, as their update settings say")
+        return new Command("restart", "Restart one or more services by replacing their tasks, using their rolling update settings")
             .WithAction(shell, [detach, quiet, names], async (call, stop) =>
         {
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), OffersRollback = false };
@@ -34,7 +34,7 @@ internal static class ServiceRestartCommand
     {
         var (spec, name) = (service.Spec, ShellQuoting.Quote(service.Spec.Name));
         if (ScheduleOptions.Effective(spec) is not null)
-            throw new CommandException($"{spec.Name} runs by its schedule. To run it now: orch service run {name}");
+            throw new CommandException($"{spec.Name} runs on a schedule. To run it now: orch service run {name}");
         if (service.IsStopped)
             throw new CommandException($"{spec.Name} is stopped. Start it with: orch stack start {ShellQuoting.Quote(spec.Labels[StackSpec.NamespaceLabel])}");
         if (spec.Mode.Replicated?.Replicas == 0 && AutoscaleOptions.Effective(spec) is null)

@@ -18,10 +18,10 @@ internal static class ServiceRunCommand
     {
         var detach = Flags.Switch("--detach", "Print the run's number and exit instead of waiting for its result", "-d");
         var quiet = Flags.Quiet("Suppress the run's output");
-        var cancel = Flags.Switch("--cancel", "End the job's run in progress instead of starting a run; the run counts as failed");
+        var cancel = Flags.Switch("--cancel", "Stop the job's current run instead of starting one. The run is recorded as failed");
         var name = Flags.One("SERVICE");
         var oneOff = new OneOffCommand();
-        return new Command("run", "Run a job now, or a command like a service's task")
+        return new Command("run", "Run a job now, or run a one-off command with a service's settings")
             .WithAction(shell, [cancel, detach, quiet, name, .. oneOff.Symbols], async (call, stop) =>
         {
             if (oneOff.IsRequested(call, [cancel, detach, quiet]))
@@ -37,7 +37,8 @@ internal static class ServiceRunCommand
             if (job.Migration?.Hold == MigrationHold.Failed)
                 await call.WarnAsync([DeployText.DescribeFailedMigration(job)]);
             if (job is { Migration: not null, Spec.Mode.IsJob: false })
-                throw new CommandException($"{job.Spec.Name} is no job. To run it again: orch service restart {ShellQuoting.Quote(job.Spec.Name)}");
+                throw new CommandException(
+                    $"{job.Spec.Name} is not a job. To run it again: orch service restart {ShellQuoting.Quote(job.Spec.Name)}");
             var run = await call.Client.SendRawAsync(
                 HttpMethod.Post, $"/orch/services/{job.Id.Value}/run", null, json => ModelJson.Read<JobRun>(json), stop);
             var number = run.Number.ToString(CultureInfo.InvariantCulture);
@@ -141,7 +142,7 @@ internal static class ServiceRunCommand
             if (now.HasEnded)
                 return now;
             var reasons = now.State == RunState.Queued && status!.Running is { } previous && job.ScheduleStatus is not null
-                ? [$"run {previous.Number} has not ended"]
+                ? [$"run {previous.Number} has not finished"]
                 : watch.Tasks.Where(t => t.JobIteration == run.JobIteration && t.Status is { State: < TaskState.Running, Err.Length: > 0 })
                     .Select(t => t.Status.Err!);
             await call.WarnAsync(reasons.Where(printed.Add).Select(reason => $"{job.Spec.Name}: run {run.Number} waits: {reason}"));

@@ -13,7 +13,7 @@ internal static class ServiceRunsCommand
     {
         var (format, quiet) = (Flags.Format(), Flags.Quiet("Only display run numbers"));
         var name = Flags.One("SERVICE");
-        return new Command("runs", "List the last runs of a job").WithAction(shell, [format, quiet, name], async (call, stop) =>
+        return new Command("runs", "List the recent runs of a job").WithAction(shell, [format, quiet, name], async (call, stop) =>
         {
             var service = await call.ServiceAsync(call.Get(name), stop);
             if (!service.Spec.Mode.IsJob)

@@ -18,7 +18,7 @@ internal static class ServiceUpdateCommand
         var routes = RouteFlags.ForUpdate();
         var image = Flags.Text("--image", "Service image tag");
         var args = Flags.Text("--args", "Service command args", "command");
-        var force = Flags.Switch("--force", "Force update even if no changes require it, and do not ask before a loss");
+        var force = Flags.Switch("--force", "Force update even if no changes require it, and do not ask before a destructive change");
         var rollback = Flags.Switch("--rollback", "Rollback to previous specification");
         var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
         var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");

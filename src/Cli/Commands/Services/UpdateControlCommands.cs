@@ -10,7 +10,7 @@ internal static class UpdateControlCommands
     internal static Command Pause(Shell shell)
     {
         var names = Flags.Several("SERVICE");
-        return new Command("pause", "Pause the updates of services, or the schedules of jobs; their tasks keep running")
+        return new Command("pause", "Pause rolling updates of services, or schedules of jobs. Their tasks keep running")
             .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
                 await SendAsync(call, await call.ServiceAsync(name, stop), "pause", stop);
@@ -22,7 +22,7 @@ internal static class UpdateControlCommands
         Continuing(shell, "resume", "Resume a service's paused update, or a job's paused schedule");
 
     internal static Command Promote(Shell shell) =>
-        Continuing(shell, "promote", "Give the canary's version to all tasks of a service");
+        Continuing(shell, "promote", "Roll out the canary version to all tasks of a service");
 
     /// <summary>A command after which an update goes on, and which waits for its end.</summary>
     private static Command Continuing(Shell shell, string action, string description)

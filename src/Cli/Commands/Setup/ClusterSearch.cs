@@ -13,7 +13,7 @@ namespace Orchestrator.Cli.Commands.Setup;
 /// </summary>
 internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
 {
-    private const string Separate = "For a separate cluster, give --name with a new name";
+    private const string Separate = "For a separate cluster, use --name with a new name";
 
     private readonly ContextStore store = call.Contexts();
 
@@ -61,7 +61,8 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         {
             Context = context.Name,
             Warning = logins.Servers.All(named => named.IsNew)
-                ? $"{server.Name} was in the cluster of the context {context.Name}. If that cluster still runs, name a manager of it too"
+                ? $"{server.Name} was in the cluster of the context {context.Name}. If that cluster still runs, also specify one of its "
+                  + "managers"
                 : null,
         };
     }
@@ -75,7 +76,8 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         {
             return client is not null && await LeadsToManagerAsync(client, chosenBy, stop)
                 ? new() { Client = client, Context = context.Name, ChosenBy = chosenBy }
-                : throw new CommandException($"the context {context.Name} exists, and leads to no cluster of orch: choose another --name");
+                : throw new CommandException(
+                    $"the context {context.Name} exists, but does not point to an orch cluster: choose another --name");
         }
         catch (CommandException) when (Manager is not null && context is { Cluster: null } && client?.Address.Ssh is not null)
         {
@@ -95,10 +97,10 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         if (!joins)
             return target;
         if (context is null)
-            throw Uncertain("The command names no cluster", $"write 'orch -H unix://{EngineAddress.DefaultPath} setup'");
+            throw Uncertain("The command specifies no cluster", $"write 'orch -H unix://{EngineAddress.DefaultPath} setup'");
         if (NewClusterFlag is { } flag)
             throw Uncertain($"{flag} describes a new cluster", $"give --name {context.Name}");
-        return target with { Warning = $"the command names no cluster, so the servers join that of {chosenBy}. {Separate}" };
+        return target with { Warning = $"the command specifies no cluster, so the servers join the cluster of {chosenBy}. {Separate}" };
 
         CommandException Uncertain(string reason, string remedy) =>
             new($"{reason}, but {chosenBy} has one. To add the servers to that cluster, {remedy}. {Separate}");
@@ -122,7 +124,8 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         }
         catch (EngineUnreachableException failure)
         {
-            throw new CommandException($"{failure.Message}\nThe cluster of {chosenBy} cannot be reached: name a manager of it too. {Separate}");
+            throw new CommandException(
+                $"{failure.Message}\nThe cluster of {chosenBy} cannot be reached: also specify one of its managers. {Separate}");
         }
 
         if (info.DefaultRuntime != "orch" || info.Swarm.LocalNodeState == LocalNodeState.Inactive)
@@ -131,7 +134,8 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         {
             { LocalNodeState: LocalNodeState.Locked } =>
                 throw new CommandException($"the manager of {chosenBy} is locked: run 'orch swarm unlock' first. {Separate}"),
-            { ControlAvailable: false } => throw new CommandException($"{chosenBy} leads to {info.Name}, which is no manager. {Separate}"),
+            { ControlAvailable: false } => throw new CommandException(
+                $"{chosenBy} points to {info.Name}, which is not a manager. {Separate}"),
             _ => true,
         };
     }

@@ -58,7 +58,7 @@ internal sealed class ClusterSteps(Invocation call, SetupPlan plan, ServerLogins
             throw new CommandException($"{server.Name}: {CommandLine.Message(refused, call.Typed)}");
         }
 
-        await PrintAsync(server.Name, server.IsNew ? $"started the cluster at {address}" : $"has the address {address} now");
+        await PrintAsync(server.Name, server.IsNew ? $"started the cluster at {address}" : $"now has the address {address}");
         return manager ?? logins.ClientOf(server);
     }
 

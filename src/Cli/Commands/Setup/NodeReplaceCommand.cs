@@ -18,12 +18,12 @@ internal sealed class NodeReplaceCommand
     private readonly Argument<string> name = Flags.One("NODE");
 
     private readonly Option<bool> force = Flags.Switch(
-        "--force", "Remove the old node also if services or the only copies of volumes depend on it, and do not wait for them", "-f");
+        "--force", "Remove the old node without waiting, even if services depend on it or it has the only copy of a volume", "-f");
 
     internal static Command Create(Shell shell)
     {
         var own = new NodeReplaceCommand();
-        return new Command("replace", "Put a new server in the place of a node, which may be down")
+        return new Command("replace", "Replace a node with a new server. The old node may be down")
             .WithAction(shell, [own.force, own.name, .. own.flags.ForServers], own.RunAsync);
     }
 
@@ -54,7 +54,7 @@ internal sealed class NodeReplaceCommand
         var count = plan.Peers.Count(peer => peer.Node?.Id != replacement.Old.Id);
         await run.PrintAsync(["", $"{successor.Server.Name} has replaced {replacement.Name}. The cluster has {Humanized.Count(count, "node")}."]);
         await run.PrintProblemsAsync(problems);
-        await run.PrintAsync([$"Next: in DNS, put {SetupText.FindPublicAddress(successor.Server)} in the place of the old server's address."]);
+        await run.PrintAsync([$"Next: in DNS, replace the old server's address with {SetupText.FindPublicAddress(successor.Server)}."]);
         return 0;
     }
 
@@ -62,12 +62,12 @@ internal sealed class NodeReplaceCommand
     {
         List<string> problems = [];
         var old = NodeNames.Find([.. nodes.Where(node => node.Id.Value != server.Swarm?.NodeId)], call.Get(name), problems)
-            ?? throw new CommandException(problems[0] + (server.IsNew ? "" : $", apart from {server.Name}, which is a node already"));
+            ?? throw new CommandException(problems[0] + (server.IsNew ? "" : $", apart from {server.Name}, which is already a node"));
         var services = await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop);
         var volumes = (await call.Client.OwnedVolumesOrFailAsync(stop)).Select(overview => overview.Volume).ToList();
         var plan = NodeReplacePlan.Create(old, server.Facts.Hostname, services, volumes);
         return plan.IsAlive && plan.Warnings.Any() && !call.Get(force)
-            ? throw new CommandException($"{string.Join('\n', plan.Warnings)}\nNothing was changed. --force goes on all the same.")
+            ? throw new CommandException($"{string.Join('\n', plan.Warnings)}\nNothing was changed. Use --force to continue anyway.")
             : plan;
     }
 
@@ -94,7 +94,7 @@ internal sealed class NodeReplaceCommand
         catch (Exception failure) when (failure is CommandException or EngineException)
         {
             throw new CommandException(
-                $"{failure.Message}\nThe new server is a node, but {plan.Name} is not removed. The same command continues from here.");
+                $"{failure.Message}\nThe new server is a node, but {plan.Name} is not removed. Run the same command again to resume.");
         }
     }
 }

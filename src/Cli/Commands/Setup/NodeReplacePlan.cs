@@ -21,7 +21,7 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
 
     internal string Steps => (IsAlive, Old.Spec.Role) switch
     {
-        (true, _) => $"Then move the tasks and volumes of {Name} away, and take it out of the cluster. Its disk stays as it is.",
+        (true, _) => $"Then move the tasks and volumes of {Name} away, and remove it from the cluster. Its disk is not changed.",
         (_, NodeRole.Manager) => $"{Name} is down. Demote it first, and remove it after the join.",
         _ => $"{Name} is down. Remove it after the join.",
     };
@@ -31,8 +31,8 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
         .Concat(Paths.Select(path => $"the path {path} has its files only on {Name}, so that node is removed only with --force"))
         .Concat(Unmounted.Select(volume => $"volume {volume} is only on {Name}, and no service mounts it: "
             + "move it (orch volume move) or remove it (orch volume rm)"))
-        .Concat(OnlyCopies.Select(volume => $"volume {volume} has its data only on {Name}, so that node is removed only with --force. "
-            + $"To continue from a backup: orch volume restore {volume}"));
+        .Concat(OnlyCopies.Select(volume => $"volume {volume} has its data only on {Name}, so that node is removed only with --force. To "
+            + $"restore from a backup: orch volume restore {volume}"));
 
     /// <param name="hostname">The host name of the new server.</param>
     internal static NodeReplacePlan Create(Node old, string hostname, IEnumerable<Service> services, IReadOnlyList<OwnedVolume> volumes)

@@ -113,9 +113,9 @@ internal sealed record ServerAddressPlan(IReadOnlyDictionary<string, IPAddress> 
         if (isGiven || AddressScope.IsPrivate(address) == AddressScope.IsPrivate(first))
             return null;
         return AddressScope.IsPrivate(first)
-            ? $"it does not find the cluster's private address {first}: attach it to that network. If it is attached, {Override(server)}"
-            : $"it has no public address, and shares no private network with {first}: {Override(server)}. "
-                + "A host that can only call out joins with 'orch swarm join'";
+            ? $"it cannot find the cluster's private address {first}: attach it to that network. If it is attached, {Override(server)}"
+            : $"it has no public address, and shares no private network with {first}: {Override(server)}. A host that can only make "
+              + "outgoing connections joins with 'orch swarm join'";
     }
 
     private static IEnumerable<string> Duplicates(SetupState state, Dictionary<string, IPAddress> addresses)
@@ -136,5 +136,5 @@ internal sealed record ServerAddressPlan(IReadOnlyDictionary<string, IPAddress> 
     }
 
     private static string Override(Server server) =>
-        $"name its address with --advertise-addr {ShellQuoting.Quote(server.Name)}=ADDRESS";
+        $"specify its address with --advertise-addr {ShellQuoting.Quote(server.Name)}=ADDRESS";
 }

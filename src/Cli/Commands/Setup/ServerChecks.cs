@@ -16,7 +16,7 @@ internal static class ServerChecks
         var earlier = state.Servers.TakeWhile(other => other != server).ToList();
         if (earlier.Find(other => other.Facts.IsSameMachine(server.Facts)) is { } same)
         {
-            yield return $"it is the same machine as {same.Name}: name each server once";
+            yield return $"it is the same machine as {same.Name}: specify each server once";
             yield break;
         }
 
@@ -29,7 +29,7 @@ internal static class ServerChecks
         }
 
         var hostname = server.Facts.Hostname;
-        var rename = "give it a name of its own with 'hostnamectl set-hostname NAME'";
+        var rename = "give it a unique name with 'hostnamectl set-hostname NAME'";
         if (earlier.Find(other => other.IsNew && IsSameName(other.Facts.Hostname, hostname)) is { } namesake)
             yield return $"{namesake.Name} has the host name {hostname} too: {rename}";
         if (state.Nodes.FirstOrDefault(node => IsSameName(node.Description?.Hostname, hostname)) is { } node)
@@ -67,10 +67,10 @@ internal static class ServerChecks
             : $"{server.Name}: it is a locked manager: run 'orch -H {server.Url} swarm unlock' first",
         { LocalNodeState: LocalNodeState.Error, NodeId: "", Error: var error } => $"{server.Name}: {error}",
         _ when state.NodeOf(server) is not null => null,
-        _ when state.Swarm is null => $"{server.Name}: it is a node of a cluster already. To work on that cluster, name a manager of it "
-            + "too. To take the server out of that cluster, run 'orch swarm leave' there",
-        _ => $"{server.Name}: it is a node of another cluster than that of {target.ChosenBy ?? state.First?.Name}. To move it, run "
-            + "'orch swarm leave' there. To work on its cluster, name only servers of that cluster, and give --name",
+        _ when state.Swarm is null => $"{server.Name}: it is already a node of a cluster. To work on that cluster, also specify one of its "
+            + "managers. To remove the server from that cluster, run 'orch swarm leave' there",
+        _ => $"{server.Name}: it is a node of a different cluster than {target.ChosenBy ?? state.First?.Name}. To move it, run 'orch swarm "
+            + "leave' there. To work on its cluster, specify only servers of that cluster, and use --name",
     };
 
     internal static IEnumerable<string> Warnings(Server server, ClusterPorts ports, IReadOnlyList<FirewallPlan> firewalls)
@@ -79,7 +79,7 @@ internal static class ServerChecks
         {
             var denied = firewall.Denied.Where(rule => !server.IsNew || !IsBetweenNodes(rule)).ToList();
             if (denied.Count > 0)
-                yield return $"a rule in {firewall.Firewall} denies {FirewallRule.Describe(denied)}, and stays in force";
+                yield return $"a rule in {firewall.Firewall} denies {FirewallRule.Describe(denied)}, and stays in effect";
         }
 
         if (server is { IsNew: true, Facts.Addresses: var addresses } && firewalls.Count > 0

@@ -105,13 +105,13 @@ internal sealed record ServerFacts
         List<int> Ports(string key) =>
             [.. lines[key].Select(port => (int)Number(key, port, IPEndPoint.MaxPort, NumberStyles.HexNumber))];
 
-        string Needed(string key) => lines[key].FirstOrDefault() ?? throw new FormatException($"the host did not say its '{key}'");
+        string Needed(string key) => lines[key].FirstOrDefault() ?? throw new FormatException($"the host did not report its '{key}'");
     }
 
     private static uint Number(string key, string text, uint max, NumberStyles style = NumberStyles.None) =>
         uint.TryParse(text, style, CultureInfo.InvariantCulture, out var number) && number <= max
             ? number
-            : throw new FormatException($"the host's '{key}' is no number up to {max}");
+            : throw new FormatException($"the host's '{key}' is not a number up to {max}");
 
     private static LinkAddress? ParseAddress(string line) =>
         line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var text, var link, .. var mac]

@@ -41,7 +41,7 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
             try
             {
                 if (hosts.ContainsKey(name))
-                    throw new CommandException($"{name} is named twice");
+                    throw new CommandException($"{name} is specified twice");
                 var host = hosts[name] = Own(new SshHost(shell, name, options));
                 var facts = await HostInstaller.InspectAsync(host, stop);
                 var client = clients[name] = Own(host.Connect());
@@ -110,7 +110,7 @@ internal sealed class ServerLogins(Shell shell, IReadOnlyList<string> options) :
 
     private async Task<Server> SurveyAsync(string name, RemoteHostFacts host, CancellationToken stop)
     {
-        var text = await hosts[name].RunScriptAsync("looking at the network", HostScripts.Read("survey.sh"), stop);
+        var text = await hosts[name].RunScriptAsync("inspecting the network", HostScripts.Read("survey.sh"), stop);
         try
         {
             var facts = ServerFacts.Parse(text);

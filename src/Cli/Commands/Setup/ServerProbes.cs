@@ -73,7 +73,7 @@ internal static class ServerProbes
             }
             catch (EngineException refused)
             {
-                await call.WarnAsync([$"WARNING: the tunnels between the nodes were not tried: {refused.Message}"]);
+                await call.WarnAsync([$"WARNING: the tunnels between the nodes were not tested: {refused.Message}"]);
                 return;
             }
 
@@ -107,7 +107,7 @@ internal static class ServerProbes
     private static async Task<ILookup<string, string>> RunAsync(SshHost host, List<string> calls, CancellationToken stop)
     {
         var script = HostScripts.Read("probe.sh") + string.Concat(calls.Select(call => $"{call} &\n")) + "wait\n";
-        return RemoteHostFacts.ReadLines(calls.Count == 0 ? "" : await host.RunScriptAsync("trying the network", script, stop));
+        return RemoteHostFacts.ReadLines(calls.Count == 0 ? "" : await host.RunScriptAsync("testing the network", script, stop));
     }
 
     private static AddressProbe? ParseProbe(string line) =>

@@ -115,7 +115,7 @@ internal sealed class ServerSteps(Shell shell, ServerLogins logins)
         }
 
         if (failures.Count > 0)
-            throw new CommandException(string.Join('\n', failures) + "\nThe same command continues from here.");
+            throw new CommandException(string.Join('\n', failures) + "\nRun the same command again to resume.");
     }
 
     private Task PrintAsync(string server, string line) => NodeAddCommand.PrintAsync(shell, $"{server}: {line}");

@@ -10,7 +10,7 @@ internal static class SetupCommand
     internal static Command Create(Shell shell)
     {
         var flags = new SetupFlags(Flags.Several(SetupFlags.ServerName));
-        return new Command("setup", "Turn servers into a cluster through ssh, or add servers to it")
+        return new Command("setup", "Create a cluster from servers over ssh, or add servers to a cluster")
             .WithAction(shell, flags.All, (call, stop) => RunAsync(call, flags, stop));
     }
 
@@ -37,7 +37,7 @@ internal static class SetupCommand
         await run.PrintProblemsAsync(problems);
         await run.PrintAsync(plan.State.NewServers.Any() ? SetupText.NextSteps(plan) : []);
         if (context is { IsEmpty: false, Name: var name } && call.Context.Name != name)
-            await call.WarnAsync([$"WARNING: {call.Context.ChosenBy} overrides the current context: unset it, or give --context {name}"]);
+            await call.WarnAsync([$"WARNING: {call.Context.ChosenBy} overrides the current context: unset it, or use --context {name}"]);
         return 0;
     }
 }

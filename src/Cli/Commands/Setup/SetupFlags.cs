@@ -17,30 +17,30 @@ internal sealed class SetupFlags(Argument servers)
     internal const string ServerName = "[USER@]HOST[:PORT]";
 
     private readonly Option<bool> firewall = Flags.Switch(
-        "--firewall", "Switch on ufw where no firewall is active, with only ssh, routes and the cluster's ports open");
+        "--firewall", "Enable ufw if no firewall is active, with only ssh, routes and the cluster's ports open");
 
     private readonly Option<string[]> openPorts = Flags.List(
-        "--open-port", "Also open this port for everybody in ufw or firewalld, such as 2378 for users", "port[/tcp|/udp]");
+        "--open-port", "Also open this port to everyone in ufw or firewalld, such as 2378 for users", "port[/tcp|/udp]");
 
     private readonly Option<bool> deployKeys = Flags.Switch(
-        "--deploy-keys", "Give each manager git and an ssh key for watched branches, and print the keys");
+        "--deploy-keys", "Install git and create an ssh deploy key on each manager, for watched branches, and print the keys");
 
     private readonly Option<int?> managers = Flags.Integer(
-        "--managers", "Number of managers, which is odd; the first servers are chosen (default: 1, and 3 from three servers on)");
+        "--managers", "Number of managers; must be odd. The first servers are chosen (default: 1, or 3 with three or more servers)");
 
     private readonly Option<bool?> encrypt = new("--encrypt")
     {
-        Description = "Encrypt all traffic between the nodes (true|false) (default: unless they share a private network)",
+        Description = "Encrypt all traffic between the nodes (true|false) (default: true, unless they share a private network)",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private readonly Option<string[]> advertise = Flags.List(
-        "--advertise-addr", "Address at which the other nodes reach a server (default: found by trying)", "host=ip");
+        "--advertise-addr", "Address at which the other nodes reach a server (default: detected automatically)", "host=ip");
 
     private readonly ProxyFlags proxy = new();
 
     internal Option<string?> Name { get; } = Flags.Text(
-        "--name", "Context of the cluster that the servers join; a new name makes a separate cluster (default: the first host name)");
+        "--name", "Context of the cluster to join. A new name creates a separate cluster (default: the first host name)");
 
     internal Option<bool> Yes { get; } = Flags.Switch("--yes", "Do not ask for confirmation", "-y");
 
@@ -64,12 +64,12 @@ internal sealed class SetupFlags(Argument servers)
     {
         List<string> problems = [];
         if (call.Get(managers) is { } count && (count < 1 || count % 2 == 0))
-            problems.Add($"--managers {count}: give an odd number such as 1, 3 or 5, because one more manager tolerates no more failures");
+            problems.Add($"--managers {count}: use an odd number such as 1, 3 or 5, because one more manager tolerates no more failures");
         if (call.Get(Name) is { } name)
         {
             ContextEditCommands.CheckName(name);
             if (call.Context.ChosenBy is "-H" or "--context")
-                problems.Add($"--name and {call.Context.ChosenBy} both choose the cluster: give only one");
+                problems.Add($"--name and {call.Context.ChosenBy} both choose the cluster: use only one");
         }
 
         var addresses = new Dictionary<string, IPAddress>(StringComparer.Ordinal);
@@ -82,7 +82,7 @@ internal sealed class SetupFlags(Argument servers)
             else if (meant is not [var server])
                 problems.Add($"--advertise-addr {text}: write HOST=IP, where HOST is one of {string.Join(", ", names)}");
             else if (!addresses.TryAdd(server, address))
-                problems.Add($"--advertise-addr {text}: {server} has an address already");
+                problems.Add($"--advertise-addr {text}: {server} already has an address");
         }
 
         var ports = (call.Get(openPorts) ?? []).Select(text => ReadPort(text, problems)).OfType<FirewallRule>().ToList();

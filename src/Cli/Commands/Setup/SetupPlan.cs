@@ -135,7 +135,7 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
     private static IEnumerable<string> CheckRequest(SetupState state, SetupRequest request, ServerAddressPlan network)
     {
         if (request is { Encrypt: false, Spec.WireGuard.Enabled: true })
-            yield return "--encrypt=false: the cluster encrypts already; 'orch swarm update --encrypt=false' switches that off";
+            yield return "--encrypt=false: the cluster is already encrypted; 'orch swarm update --encrypt=false' disables encryption";
         foreach (var server in state.Servers.Where(server => !network.Addresses.ContainsKey(server.Name)))
         {
             if (request.Addresses.TryGetValue(server.Name, out var given) && state.NodeOf(server) is { } node
@@ -149,6 +149,6 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
         where own.Node is { } node && State.ServerOf(node) is null && !IsBehindNat(node)
         let rules = Peers.Where(peer => peer != own && (peer.Node is null || StartsEncryption)).SelectMany(peer => Ports.From(peer, own))
         where rules.Any()
-        select $"{own.Name}: setup cannot log in to this node, so name its login too, or let its firewall accept "
+        select $"{own.Name}: setup cannot log in to this node, so also specify its login, or let its firewall accept "
             + FirewallRule.Describe(rules);
 }

@@ -16,7 +16,7 @@ internal static class SetupText
         var existing = $"the cluster of {target.ChosenBy ?? plan.State.First?.Name}";
         var added = plan.State.NewServers.Count();
         var servers = Humanized.Count(added, "server");
-        yield return plan.State.Swarm is null ? $"Make a new cluster of {servers}."
+        yield return plan.State.Swarm is null ? $"Create a new cluster of {servers}."
             : added > 0 ? $"Add {servers} to {existing}, which has {Humanized.Count(plan.State.Nodes.Count, "node")}."
             : $"Complete {existing}.";
         if (added > 0 && plan.Peers.Count > 1)
@@ -44,7 +44,7 @@ internal static class SetupText
 
     internal static IEnumerable<string> Repair(IEnumerable<ServerChanges> repairs) => repairs
         .SelectMany(changes => Describe(changes, isFirst: false).Select(line => $"{changes.Server.Name}: {line}"))
-        .Prepend("The managers have no leader, and firewalls close their port. This comes before the rest of the plan:");
+        .Prepend("The managers have no leader, and firewalls close their port. This is fixed first, before the rest of the plan:");
 
     internal static IEnumerable<string> NextSteps(SetupPlan plan)
     {
@@ -71,11 +71,11 @@ internal static class SetupText
         if (changes.MakesDeployKey)
             yield return "install git, and give root an ssh key";
         if (changes.Firewalls.Any(firewall => firewall.Enables))
-            yield return "switch on ufw, which refuses all incoming traffic that no rule accepts";
+            yield return "enable ufw, which blocks all incoming traffic that no rule allows";
         foreach (var firewall in changes.Firewalls.Where(firewall => firewall.Opened.Count > 0))
             yield return $"open in {firewall.Firewall}: {FirewallRule.Describe(firewall.Opened)}";
         if (changes is { Server: { IsNew: true, Facts.Firewalls: [] }, Firewalls: [] })
-            yield return "leave the firewall alone: neither ufw nor firewalld is active (--firewall switches ufw on)";
+            yield return "leave the firewall alone: neither ufw nor firewalld is active (--firewall enables ufw)";
         if (changes.Address is { } address)
             yield return DescribeJoin(changes, isFirst, $"{address}, {DescribeLink(changes.Server.Facts.Find(address))}");
         foreach (var (key, value) in changes.Labels.Where(label => !changes.Server.IsNew || label.Key != SshLabel.Key))
@@ -99,7 +99,7 @@ internal static class SetupText
         yield return "";
         yield return "The native program is faster and needs less memory. A clone on Linux builds it with";
         yield return $"  dotnet publish src/Client -o build/bin -p:Native=true -p:Servers={ShellQuoting.Quote(string.Join(' ', cpus))}";
-        yield return "You can also change to it later: build it, and run 'orch node upgrade --all'.";
+        yield return "You can also switch to it later: build it, and run 'orch node upgrade --all'.";
     }
 
     private static string DescribeJoin(ServerChanges changes, bool isFirst, string place) => changes switch
@@ -111,7 +111,7 @@ internal static class SetupText
 
     private static string DescribeLink(LinkAddress? own) => own switch
     {
-        null => "which a router translates",
+        null => "behind NAT",
         { Mac: null } => $"on the tunnel {own.Link}",
         _ => $"on the link {own.Link}",
     };
@@ -121,12 +121,12 @@ internal static class SetupText
         foreach (var node in plan.Promoted)
             yield return $"Promote {plan.State.NameOf(node)} to a manager.";
         if (plan.StartsEncryption)
-            yield return $"Switch on WireGuard between the nodes, on {plan.Ports.Tunnels.Traffic}.";
+            yield return $"Enable WireGuard between the nodes, on {plan.Ports.Tunnels.Traffic}.";
         if (plan.ChangesAuthority)
         {
             yield return plan.Spec.Acme is { Directory: { Length: > 0 } directory }
                 ? $"Order certificates from {directory}, which accepts its terms of service."
-                : "Order no more certificates.";
+                : "Stop ordering certificates.";
         }
     }
 

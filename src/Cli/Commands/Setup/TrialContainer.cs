@@ -21,7 +21,7 @@ internal static class TrialContainer
         try
         {
             if (await RunContainerAsync(client, stop) is not 0 and var code)
-                throw new CommandException($"the program true has ended with exit code {code}");
+                throw new CommandException($"the test program 'true' exited with code {code}");
         }
         finally
         {

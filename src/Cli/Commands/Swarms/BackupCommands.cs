@@ -22,10 +22,11 @@ internal static class BackupCommands
 
     internal static Command Backup(Shell shell)
     {
-        var secret = new BackupSecretFlags("Seal with this public key, so that only its private key opens the backup");
-        var init = Flags.Switch("--init", "Go on without the snapshots of a repository that has vanished, and create it again");
+        var secret = new BackupSecretFlags("Encrypt the backup with this public key, so that only its private key can decrypt it");
+        var init = Flags.Switch("--init", "Recreate a repository that has disappeared, and accept the loss of its snapshots");
         var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("backup", "Write everything that a new cluster needs to a file: services, secrets, configs, networks, nodes, CA and tokens. - means standard output; without FILE it goes to the cluster's repository")
+        return new Command("backup", "Back up the cluster's state to a file: services, secrets, configs, networks, nodes, CA and tokens. "
+            + "Use - for standard output. Without FILE, the backup goes to the cluster's backup repository")
             .WithAction(shell, [.. secret.All, init, file], async (call, stop) =>
         {
             if (call.Get(file) is null)
@@ -34,7 +35,7 @@ internal static class BackupCommands
                 throw new CommandException("--init applies to the swarm's repository, not to a FILE");
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
-                throw new CommandException("a backup is not text: redirect the output, or name a file");
+                throw new CommandException("a backup is not text: redirect the output, or specify a file");
             var replaces = path is not null && call.Shell.Files.Find(path) is { Kind: LocalFileKind.Regular, Size: > 0 };
             if (replaces && call.Shell is { InputIsTerminal: true, IsTerminal: true } && !IsBackup(path!)
                 && !await Confirmation.AskAsync(call, $"{path} exists and is not a backup. Replace it?", stop))
@@ -56,14 +57,15 @@ internal static class BackupCommands
 
     internal static Command Restore(Shell shell)
     {
-        var secret = new BackupSecretFlags("The private key whose public key sealed the backup");
+        var secret = new BackupSecretFlags("Private key that decrypts the backup");
         var listen = Flags.Text("--listen-addr", "Listen address (format: <ip|interface>[:port])", "node-addr");
         var advertise = Flags.Text("--advertise-addr",
-            "Advertised address (format: <ip|interface>[:port]). At the address of a former manager, the workers come back by themselves");
+            "Advertised address (format: <ip|interface>[:port]). If a previous manager had this address, the workers reconnect "
+            + "automatically");
         var dataPath = Flags.Text("--data-path-addr", "Address or interface to use for data path traffic");
         var repository = new SwarmSnapshots();
         var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("restore", "Continue a cluster from a backup, with this server as its only manager. - means standard input")
+        return new Command("restore", "Restore a cluster from a backup, with this server as its only manager. Use - for standard input")
             .WithAction(shell, [.. secret.All, .. repository.All, listen, advertise, dataPath, file], async (call, stop) =>
         {
             var backup = repository.IsChosen(call, call.Get(file)) ? null : await ReadAsync(call, call.Get(file)!, stop);
@@ -146,9 +148,11 @@ internal static class BackupCommands
         if (images > 0)
             lines.Add(string.Create(CultureInfo.InvariantCulture, $"Images that were loaded from the backup: {images}."));
         if (reply.Lost.Count > 0)
-            lines.Add($"Former managers that are down now: {string.Join(", ", reply.Lost)}. Remove them with \"orch node rm\", and let new ones join: orch swarm join-token manager");
+            lines.Add($"Previous managers that are down now: {string.Join(", ", reply.Lost)}. Remove them with \"orch node rm\", and let "
+                + "new ones join: orch swarm join-token manager");
         if (reply.Workers > 0)
-            lines.Add($"Workers come back by themselves if a manager of theirs had the address {reply.Addr}. On the others, run: orch swarm join {reply.Addr}");
+            lines.Add($"Workers reconnect automatically if one of their managers had the address {reply.Addr}. On other workers, run: orch "
+                + $"swarm join {reply.Addr}");
         if (reply.Volumes.Count > 0)
             lines.Add("Volumes with backups. If the disk of one is lost, its tasks wait until you run its command:");
         lines.AddRange(reply.Volumes.Except(reply.RestoredWith.Keys).Select(volume => DescribeRecovery(reply, volume)));

@@ -22,7 +22,7 @@ internal sealed class BackupSecretFlags(string keyHelp)
     private const string Variable = "ORCH_BACKUP_PASSPHRASE";
 
     private readonly Option<string?> file = Flags.Text(
-        "--passphrase-file", $"File with the passphrase (default: the variable {Variable}, or a question)", "file");
+        "--passphrase-file", $"File with the passphrase (default: the environment variable {Variable}, or a prompt)", "file");
     private readonly Option<string?> key = Flags.Text("--key", keyHelp, "pem-file");
 
     internal Symbol[] All => [file, key];
@@ -31,7 +31,7 @@ internal sealed class BackupSecretFlags(string keyHelp)
     internal async Task<BackupSecretInput> ReadAsync(Invocation call, bool repeated)
     {
         if (call.Has(file) && call.Has(key))
-            throw new CommandException("--passphrase-file and --key cannot be used together: a backup is sealed by one of them");
+            throw new CommandException("--passphrase-file and --key cannot be used together: a backup is encrypted with one of them");
         if (call.Get(key) is { } pem)
             return new(null, InputFile.Text(Read(call, pem)));
         if (call.Get(file) is { } path)
@@ -39,7 +39,8 @@ internal sealed class BackupSecretFlags(string keyHelp)
         if (call.Shell.Environment.GetValueOrDefault(Variable) is { Length: > 0 } set)
             return new(Encoding.UTF8.GetBytes(set), null);
         if (!call.Shell.InputIsTerminal)
-            throw new CommandException($"the backup holds the swarm's secrets and the key of its CA, so it is sealed: give --passphrase-file, --key or the variable {Variable}");
+            throw new CommandException("the backup contains the swarm's secrets and the key of its CA, so it is encrypted: use "
+                + $"--passphrase-file, --key or the variable {Variable}");
         var typed = await AskAsync(call, "Passphrase of the backup: ");
         if (repeated && await AskAsync(call, "Repeat the passphrase: ") != typed)
             throw new CommandException("the two passphrases differ");

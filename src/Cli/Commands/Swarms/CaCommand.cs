@@ -54,7 +54,7 @@ internal static class CaCommand
                 swarm.Spec with { CaConfig = ca }, stop);
             var next = swarm.Spec.Backup is null ? "Make a new backup" : "The leader makes a new one";
             await call.WarnAsync(call.Get(quiet) ? []
-                : [$"Earlier backups of the swarm have the former CA, to which no node can return. {next} when the rotation has ended."]);
+                : [$"Earlier backups of the swarm have the old CA, which no node can go back to. {next} when the rotation has finished."]);
             if (call.Get(detach))
                 return 0;
             await FollowAsync(call, call.Get(quiet), stop);

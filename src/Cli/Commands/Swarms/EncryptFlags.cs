@@ -21,7 +21,7 @@ internal sealed class EncryptFlags
     };
 
     private readonly Option<string?> port = Flags.Text(
-        "--encrypt-port", "UDP port of WireGuard, which also uses the next port (default 51820)", "uint");
+        "--encrypt-port", "UDP port for WireGuard; the next port is used too (default 51820)", "uint");
 
     private readonly Option<string?> expiry = Flags.Text(
         "--encrypt-key-expiry", "Age at which the nodes' WireGuard keys are rotated (ns|us|ms|s|m|h) (default 720h)", "duration");
@@ -90,7 +90,7 @@ internal sealed class EncryptFlags
             if (call.Now - since > (isFailing ? FailureTimeout : StepTimeout))
             {
                 throw new CommandException(
-                    $"encryption is {WireGuardProgress.Describe(status)}, and the change goes on in the background. It waits for: "
+                    $"encryption is {WireGuardProgress.Describe(status)}, and the change continues in the background. It is waiting for: "
                     + (missing.Count == 0 ? "the leader" : string.Join("; ", missing.Select(Explain).Order(StringComparer.Ordinal))));
             }
         }

@@ -15,7 +15,7 @@ internal static class JoinCommand
         var dataPath = Flags.Text("--data-path-addr", "Address or interface to use for data path traffic");
         var availability = Flags.Text("--availability", "Availability of the node (active, pause, drain)");
         var managers = Flags.Several("HOST:PORT");
-        managers.Description = "Managers of the cluster, tried one after the other; separate them by spaces or commas";
+        managers.Description = "Managers of the cluster, separated by spaces or commas. They are tried in order";
         return new Command("join", "Join a cluster as a node and/or manager").WithAction(
             shell, [token, listen, advertise, dataPath, availability, managers], async (call, stop) =>
         {

@@ -12,38 +12,42 @@ internal sealed class ProxyFlags
     private const string Off = "none";
 
     private readonly Option<string?> directory = Flags.Text(
-        "--acme-directory", $"Order the routes' certificates here, and accept the terms of service (URL, letsencrypt, letsencrypt-staging, {Off})", "url");
-    private readonly Option<string?> email = Flags.Text("--acme-email", $"Contact for the certificate authority, or {Off}", "address");
+        "--acme-directory", "Get HTTPS certificates for routes from this ACME certificate authority, and accept its terms of service "
+            + $"(URL, letsencrypt, letsencrypt-staging, {Off})", "url");
+    private readonly Option<string?> email = Flags.Text(
+        "--acme-email", $"Contact email address for the certificate authority, or {Off}", "address");
     private readonly Option<string?> roots = Flags.Text(
-        "--acme-ca", $"Root certificates in PEM for the CA's own HTTPS ({Off}: the host's)", "file");
+        "--acme-ca", $"Root certificates (PEM) to trust when connecting to the certificate authority ({Off}: use the host's)", "file");
     private readonly Option<string?> hook = Flags.Text(
-        "--acme-dns-hook", $"Program in the managers' folder of hooks that sets DNS records, or {Off}", "name");
+        "--acme-dns-hook", $"Program in the managers' hooks folder that sets DNS records, or {Off}", "name");
     private readonly Option<string?> provider = Flags.Text(
-        "--acme-dns", $"Set DNS records at this provider, by its name in lexicon (such as cloudflare); rfc2136; or {Off}", "provider");
+        "--acme-dns", $"DNS provider at which to set records: its name in lexicon (such as cloudflare), rfc2136, or {Off}", "provider");
     private readonly Option<string?> login = Flags.Text(
-        "--acme-dns-env", $"Secret with the provider's credentials, as lines NAME=VALUE, or {Off}", "secret");
+        "--acme-dns-env", $"Secret with the DNS provider's credentials, as NAME=VALUE lines, or {Off}", "secret");
     private readonly Option<string?> image = Flags.Text(
-        "--acme-dns-image", $"Run lexicon from this image, and not the managers' own; or {Off}", "image");
+        "--acme-dns-image", $"Run lexicon from this image instead of the managers' own copy, or {Off}", "image");
     private readonly Option<string?> records = Flags.Text(
-        "--dns-records", "Keep the routes' address records at the DNS provider (on; adopt: also existing ones; off)", "mode");
+        "--dns-records",
+        "Manage the routes' A and AAAA records at the DNS provider (on, off, or adopt to also take over existing records)", "mode");
     private readonly Option<string?> binding = Flags.Text(
         "--acme-eab", $"External account binding: the key identifier, and the secret with the HMAC key; or {Off}", "kid:secret");
-    private readonly Option<int?> httpPort = Flags.Integer("--proxy-http-port", "Port of the routes for HTTP (default 80)", "port");
-    private readonly Option<int?> httpsPort = Flags.Integer("--proxy-https-port", "Port of the routes for HTTPS (default 443)", "port");
+    private readonly Option<int?> httpPort = Flags.Integer("--proxy-http-port", "HTTP port of the reverse proxy (default 80)", "port");
+    private readonly Option<int?> httpsPort = Flags.Integer("--proxy-https-port", "HTTPS port of the reverse proxy (default 443)", "port");
     private readonly Option<string?> nodeLabel = Flags.Text(
-        "--proxy-node-label", $"Run a proxy only on the nodes with this label ({Off}: on all)", "key[=value]");
+        "--proxy-node-label", $"Run the proxy only on nodes with this label ({Off}: on all nodes)", "key[=value]");
     private readonly Option<string[]> trusted = Flags.List(
-        "--proxy-trusted", $"Addresses of load balancers whose X-Forwarded-* headers are believed, or {Off}", "cidr");
+        "--proxy-trusted", $"Addresses of load balancers whose X-Forwarded-* headers are trusted, or {Off}", "cidr");
     private readonly Option<string[]> protocolFrom = Flags.List(
         "--proxy-protocol-from", $"Addresses of load balancers that send the PROXY protocol, or {Off}", "cidr");
     private readonly Option<bool?> traefik = new("--traefik-labels")
     {
-        Description = "Make routes from the services' labels for Traefik (true|false)", Arity = ArgumentArity.ZeroOrOne,
+        Description = "Create routes from the services' Traefik labels (true|false)", Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string?> fallback = new("--proxy-default-certificate")
     {
         Description =
-            $"Certificate for clients that name no known host: a secret with chain and key, {ProxyConfig.SelfSigned} (default), or {Off}",
+            $"Default certificate, for clients that request no known host name: a secret with chain and key, {ProxyConfig.SelfSigned} "
+            + $"(default), or {Off}",
         Arity = ArgumentArity.ZeroOrOne, HelpName = "secret",
     };
     private readonly Option<string?> accessLog = new("--proxy-access-log")
@@ -52,7 +56,7 @@ internal sealed class ProxyFlags
         HelpName = "bool",
     };
     private readonly Option<string?> dashboard = Flags.Text(
-        "--dashboard", $"Serve the dashboard at this host name, with the users' tokens as logins; or {Off}", "host");
+        "--dashboard", $"Serve the web dashboard at this host name, or {Off}. Users log in with their tokens", "host");
     private readonly TraefikFlags traefikFlags = new();
 
     internal IEnumerable<Option> All => [.. ForAcme, .. ForProxy];
@@ -144,8 +148,8 @@ internal sealed class ProxyFlags
         var url = call.Get(directory) switch
         {
             null => old?.Directory
-                ?? throw new CommandException($"{ForAcme.First(call.Has).Name} needs an authority: add {directory.Name}"),
-            "" => throw new CommandException($"{directory.Name} is empty: give a URL, letsencrypt, or {Off} to end the orders"),
+                ?? throw new CommandException($"{ForAcme.First(call.Has).Name} needs a certificate authority: add {directory.Name}"),
+            "" => throw new CommandException($"{directory.Name} is empty: give a URL, letsencrypt, or {Off} to stop ordering certificates"),
             "letsencrypt" => "https://acme-v02.api.letsencrypt.org/directory",
             "letsencrypt-staging" => "https://acme-staging-v02.api.letsencrypt.org/directory",
             var given => given,

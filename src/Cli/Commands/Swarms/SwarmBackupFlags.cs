@@ -11,13 +11,14 @@ internal sealed class SwarmBackupFlags
     private const string DefaultSchedule = "@hourly";
 
     private readonly Option<string?> to = Flags.Text(
-        "--backup-to", $"Back up the cluster into this restic repository: a folder, sftp:… or s3:… ({Off}: stop)", "repository");
+        "--backup-to", $"Back up the cluster to this restic repository: a folder, sftp:… or s3:… ({Off}: disable)", "repository");
     private readonly Option<string?> schedule = Flags.Text(
         "--backup-schedule", $"Cron expression for the cluster's backups, in UTC (default {DefaultSchedule})", "cron");
     private readonly Option<string?> keep = Flags.Text(
-        "--backup-keep", $"Snapshots to keep, such as last=24,daily=30 (default and {Off}: no limit)", "periods");
+        "--backup-keep", $"Retention: snapshots to keep, such as last=24,daily=30 (default and {Off}: no limit)", "periods");
     private readonly Option<string?> password = Flags.Text("--backup-password", "Name of the secret with the repository's password", "secret");
-    private readonly Option<string?> env = Flags.Text("--backup-env", $"Name of the secret with the repository's keys, or {Off}", "secret");
+    private readonly Option<string?> env = Flags.Text(
+        "--backup-env", $"Name of the secret with the repository's access keys, or {Off}", "secret");
 
     internal IEnumerable<Option> All => [to, schedule, keep, password, env];
 
@@ -54,7 +55,7 @@ internal sealed class SwarmBackupFlags
         foreach (var item in text == Off ? [] : FlagFields.Split("--backup-keep", text))
         {
             if (item.Value is not { } count || !periods.TryAdd(item.Key.Trim(), count.Trim()))
-                throw new CommandException($"invalid --backup-keep '{text}': name each period once, as in last=24,daily=30");
+                throw new CommandException($"invalid --backup-keep '{text}': specify each period once, as in last=24,daily=30");
         }
 
         return periods;

@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Commands.Swarms;
 internal static class SwarmCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "swarm", "Set up certificates, alerts, encryption and the backup of the cluster",
+        "swarm", "Set up HTTPS certificates, alerts, the dashboard, encryption and cluster backups",
         [
             Init(shell), JoinCommand.Create(shell), JoinTokenCommand.Create(shell), UnlockCommands.Unlock(shell), UnlockCommands.Key(shell),
             SwarmUpdateCommand.Create(shell), CaCommand.Create(shell), BackupCommands.Backup(shell), BackupCommands.Restore(shell),

@@ -11,16 +11,20 @@ namespace Orchestrator.Cli.Commands.Swarms;
 internal sealed class SwarmSnapshots
 {
     private readonly Option<string?> from = Flags.Text(
-        "--from", "Instead of FILE: the repository of \"swarm update --backup-to\". Its password is the passphrase", "repository");
-    private readonly Option<string?> envFile = Flags.Text("--env-file", "File with the keys of --from, as lines NAME=VALUE", "file");
-    private readonly Option<string?> snapshot = Flags.Text("--snapshot", "The snapshot in --from (default: the latest)", "id");
+        "--from", "Restore from this repository (see \"swarm update --backup-to\") instead of FILE. The passphrase is the repository's "
+            + "password", "repository");
+    private readonly Option<string?> envFile = Flags.Text(
+        "--env-file", "File with the access keys for --from, as NAME=VALUE lines", "file");
+    private readonly Option<string?> snapshot = Flags.Text(
+        "--snapshot", "Snapshot to restore from the --from repository (default: the latest)", "id");
 
     internal Symbol[] All => [from, envFile, snapshot];
 
     internal static async Task<int> SaveAsync(Invocation call, BackupSecretFlags secret, bool isInit, CancellationToken stop)
     {
         if (secret.All.OfType<Option>().Any(call.Has))
-            throw new CommandException("name the FILE to write: a backup into the swarm's repository is sealed with that one's password");
+            throw new CommandException(
+                "specify the FILE to write: a backup to the swarm's repository is encrypted with the repository's password");
         var saved = await call.Client.SendRawAsync(
             HttpMethod.Post, isInit ? "/orch/swarm/snapshots?init=1" : "/orch/swarm/snapshots", body: null,
             static body => ModelJson.Read<SwarmSnapshotReply>(body), stop);
@@ -33,7 +37,7 @@ internal sealed class SwarmSnapshots
     internal bool IsChosen(Invocation call, string? file)
     {
         if (call.Has(from) == (file is not null))
-            throw new CommandException("name either a FILE, or a repository with --from");
+            throw new CommandException("specify either a FILE, or a repository with --from");
         if (call.Get(from) is not { } repository)
             return call.Has(envFile) || call.Has(snapshot) ? throw new CommandException("--env-file and --snapshot need --from") : false;
         return BackupRepository.FindProblem(repository) is { } problem ? throw new CommandException($"--from: {problem}") : true;

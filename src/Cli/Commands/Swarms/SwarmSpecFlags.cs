@@ -14,9 +14,9 @@ internal sealed class SwarmSpecFlags
     private readonly Option<string?> interval = Flags.Text(
         "--snapshot-interval", "Number of log entries between Raft snapshots (default 10000)", "uint");
     private readonly Option<string?> volumes = Flags.Text(
-        "--volumes", "Whether the data of a volume moves with its task, unless the volume sets it (follow, local)");
+        "--volumes", "Whether a volume's data moves with its task, for volumes without their own setting (follow, local)");
     private readonly Option<string?> rebalance = Flags.Text(
-        "--rebalance", "Whether tasks move by themselves to a node that has joined or returned (auto, off)");
+        "--rebalance", "Whether tasks move automatically to a node that joins or comes back (auto, off)");
     private readonly ProxyFlags proxy = new();
 
     internal EncryptFlags Encrypt { get; } = new();

@@ -12,9 +12,9 @@ namespace Orchestrator.Cli.Commands.Swarms;
 internal sealed class TraefikFlags
 {
     private readonly Option<string[]> files = Flags.List(
-        "--traefik-config", "Take middlewares and entry points from Traefik's YAML files, replacing the present options, or none", "file");
+        "--traefik-config", "Load middlewares and entry points from Traefik YAML files, replacing the current options; or none", "file");
     private readonly Option<string[]> options = Flags.List(
-        "--traefik-option", "Set one option of Traefik's configuration, as its flag spells it", "key=value");
+        "--traefik-option", "Set one Traefik option, written like Traefik's command-line flag", "key=value");
 
     internal IEnumerable<Option> All => [files, options];
 
@@ -102,7 +102,7 @@ internal sealed class TraefikFlags
             if (read.Count == 0)
                 problems.Add(root.At, "the file has no middleware, entry point or other option that orch reads");
             foreach (var option in read.Where(option => option.Value.Contains("{{", StringComparison.Ordinal)))
-                problems.Add(root.At, $"{option.Key} has a template, which orch does not fill: write its value");
+                problems.Add(root.At, $"{option.Key} has a template, which orch does not expand: write its value");
             found.AddRange(read);
         }
 

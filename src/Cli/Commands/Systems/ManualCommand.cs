@@ -9,7 +9,7 @@ internal static class ManualCommand
     internal static Command Create(Shell shell)
     {
         var folder = Flags.One("FOLDER");
-        return new Command("manual", "Write the manual pages of all commands into a folder, such as /usr/local/share/man/man1")
+        return new Command("manual", "Write the man pages of all commands into a folder, such as /usr/local/share/man/man1")
             .WithAction(shell, [folder], async (call, stop) =>
         {
             var into = Directory.CreateDirectory(Path.GetFullPath(call.Get(folder), shell.Folder)).FullName;

@@ -140,7 +140,7 @@ internal static class SystemCommands
         var since = Flags.Text("--since", "Show all events created since timestamp");
         var until = Flags.Text("--until", "Stream events until this timestamp");
         var audit = Flags.Switch(
-            "--audit", "Show the audit trail: changes, execs, copies and refusals, with user and address");
+            "--audit", "Show the audit log: changes, execs, copies and denied requests, with user and address");
         return new Command("events", "Get real time events from the daemon")
             .WithAction(shell, [filter, format, since, until, audit], async (call, stop) =>
         {

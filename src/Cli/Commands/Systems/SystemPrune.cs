@@ -12,7 +12,8 @@ internal static class SystemPrune
     {
         var all = Flags.Switch("--all", "Remove all unused images not just dangling ones", "-a");
         var volumes = Flags.Switch("--volumes", "Prune anonymous volumes");
-        var cluster = Flags.Switch("--cluster", "Prune every node of the cluster; the images of services and their rollbacks stay");
+        var cluster = Flags.Switch(
+            "--cluster", "Prune every node of the cluster. Images that services use or need for a rollback are kept");
         var (filter, force) = (Flags.List("--filter", "Provide filter values (e.g. \"label=<key>=<value>\")", "filter"),
             Flags.Switch("--force", "Do not prompt for confirmation", "-f"));
         return new Command("prune", "Remove unused data").WithAction(shell, [all, volumes, cluster, filter, force], async (call, stop) =>

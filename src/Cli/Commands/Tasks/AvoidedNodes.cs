@@ -29,14 +29,14 @@ internal static class AvoidedNodes
             where penalty.Until > now && byId.ContainsKey(penalty.NodeId)
             let tasks = penalty.Failures == 1 ? "1 task" : $"{penalty.Failures} tasks"
             let time = HumanDuration.Format(penalty.Until - now).ToLowerInvariant()
-            select $"{Name(byId[penalty.NodeId])} comes last for {row.Name} for {time}: {tasks} could not run there";
+            select $"{Name(byId[penalty.NodeId])} has the lowest priority for {row.Name} for {time}: {tasks} could not run there";
         var conditions =
             from node in nodes
             where node.Status.DataRootFailedAt is null
             let types = node.Status.Conditions.Select(c => c.Type).Where(ConditionTypes.ImpairsTasks).Distinct().ToList()
             where types.Count > 0 && scheduled.Exists(row => PlacementConstraint.AllHold(row.Task.Spec.Placement, node))
             orderby Name(node)
-            select $"{Name(node)} comes last for new tasks: it has the condition {string.Join(", ", types)}";
+            select $"{Name(node)} has the lowest priority for new tasks: it has the condition {string.Join(", ", types)}";
         var lines = penalties.Concat(conditions).Distinct().ToList();
         return lines.Count <= MaxLines ? lines : [.. lines.Take(MaxLines), $"and {lines.Count - MaxLines} more"];
     }

@@ -25,8 +25,8 @@ internal static class StopDelayPlan
         foreach (var task in stopping.DistinctBy(t => t.ServiceId).Where(t => proxies.DelayFor(t.ServiceId, config) > TimeSpan.Zero))
         {
             var delay = HumanDuration.Format(proxies.DelayFor(task.ServiceId, config)).ToLowerInvariant();
-            yield return $"{task.ServiceName}: a task that has to stop runs on for {delay}, "
-                + $"so that a proxy that polls the API notices first. The label {DeregistrationDelay.Label} sets this time.";
+            yield return $"{task.ServiceName}: a stopping task keeps running for {delay}, so that a proxy that polls the API notices "
+                + $"first. The label {DeregistrationDelay.Label} sets this time.";
         }
     }
 }

@@ -13,7 +13,7 @@ internal static class TopCommand
     {
         var name = new Argument<string?>("CONTAINER") { Arity = ArgumentArity.ZeroOrOne };
         var options = LimitCommands.PsOptions();
-        return new Command("top", "Show the cluster at a glance, or the running processes of a container").WithAction(
+        return new Command("top", "Show a live overview of the cluster, or the running processes of a container").WithAction(
             shell, [name, options], async (call, stop) =>
         {
             if (call.Get(name) is { } container)

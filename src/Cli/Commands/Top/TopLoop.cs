@@ -102,8 +102,9 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, ClusterSnapsh
                 }
                 catch (Exception away) when (away is EngineUnreachableException or EngineException)
                 {
-                    var why = away is EngineException ? away.Message : "The daemon does not answer";
-                    await inbox.Writer.WriteAsync(new TopMessage.ClusterUnreachable($"{why}. Last known state; trying again"), stop);
+                    var why = away is EngineException ? away.Message : "The daemon is not responding";
+                    await inbox.Writer.WriteAsync(new TopMessage.ClusterUnreachable(
+                        $"{why}. Showing the last known state; retrying"), stop);
                     await Task.Delay(RedrawInterval, call.Shell.Time, stop);
                 }
             }

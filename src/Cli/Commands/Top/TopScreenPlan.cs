@@ -36,15 +36,15 @@ internal static class TopScreenPlan
         "Up, Down, Page Up, Page Down   select a row, or move in a log",
         "Tab                            go to the next table",
         "Enter                          show the tasks of a node or service, or the log of a task",
-        "l                              show the log of a service or task, as it is written",
-        "/                              show only rows or lines that contain a text; Escape ends it",
+        "l                              follow the log of a service or task",
+        "/                              show only rows or lines that contain a text; Escape clears it",
         "s                              sort by state, name, number of tasks, or latest change",
         "Escape                         go back",
         "q                              quit",
         "",
         "A filter also finds services by their nodes, and nodes by their services.",
-        "CPU and MEMORY are what the tasks of a node use now; RESERVED is what their services set aside.",
-        "REQUESTS, ERRORS (status 500 and above), P50 and P99 of a route count from the start of the proxies.",
+        "CPU and MEMORY are what the tasks of a node use now; RESERVED is what their services reserve.",
+        "REQUESTS, ERRORS (status 500 and above), P50 and P99 of a route are measured since the proxies started.",
     ];
 
     /// <returns>As many lines as the terminal has, and what the next key acts on.</returns>
@@ -88,9 +88,9 @@ internal static class TopScreenPlan
     {
         { IsTyping: true } => new(
             [new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter) + "_"),
-                new("   Enter keeps it, Escape ends it", Severity.Faint)]),
+                new("   Enter keeps it, Escape clears it", Severity.Faint)]),
         { Filter.Length: > 0 } =>
-            new([new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter)), new("   Escape ends it", Severity.Faint)]),
+            new([new("Filter: ", IsBold: true), new(DisplayText.Clean(view.Filter)), new("   Escape clears it", Severity.Faint)]),
         { Page: TopPage.Help } => TopLine.Create("Esc back   q quit", Severity.Faint),
         { Page: TopPage.Logs, Below: > 0 } =>
             TopLine.Create($"{view.Below} lines below   End follow   / filter   Esc back   q quit", Severity.Faint),
@@ -107,7 +107,7 @@ internal static class TopScreenPlan
         var lines = model.Log.Where(l => l.Contains(model.View.Filter, StringComparison.OrdinalIgnoreCase))
             .SelectMany(l => Wrap(l, columns)).ToList();
         if (lines.Count == 0)
-            return ([TopLine.Create(model.View.Filter.Length > 0 ? "No line matches." : "Nothing is written yet.", Severity.Faint)], 0);
+            return ([TopLine.Create(model.View.Filter.Length > 0 ? "No line matches." : "No log output yet.", Severity.Faint)], 0);
         var hidden = Math.Max(0, lines.Count - height);
         var first = Math.Max(0, hidden - model.View.Below);
         return ([.. lines.Skip(first).Take(height).Select(l => TopLine.Create(l))], hidden);

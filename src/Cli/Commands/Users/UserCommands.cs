@@ -19,7 +19,7 @@ internal static class UserCommands
         UserCredentialCommands.Rotate(shell), Update(shell), WhoAmI(shell));
 
     internal static Option<string?> RoleFlag() =>
-        Flags.Text("--role", "viewer (reads, without secrets and variables), deployer (of its stacks) or admin", "role");
+        Flags.Text("--role", "viewer (read-only, cannot see secrets or variables), deployer (manages its own stacks) or admin", "role");
 
     /// <summary>Null if the flag is not given.</summary>
     internal static UserRole? ReadRole(Invocation call, Option<string?> flag) =>
@@ -32,7 +32,7 @@ internal static class UserCommands
         };
 
     internal static Option<string?> ExpiryFlag() =>
-        Flags.Text("--expires", "Refuse the user after this time from now, as in 12h or 90d; or never", "duration");
+        Flags.Text("--expires", "Expire the user's access after this time, such as 12h or 90d; or never", "duration");
 
     /// <param name="old">The result if the flag is not given.</param>
     internal static DateTimeOffset? ReadExpiry(Invocation call, Option<string?> flag, DateTimeOffset? old) =>
@@ -66,7 +66,7 @@ internal static class UserCommands
     private static Command Remove(Shell shell)
     {
         var names = Flags.Several("USER");
-        return new Command("rm", "Remove users, and end their open connections").Also("remove", "revoke")
+        return new Command("rm", "Remove users, and close their open connections").Also("remove", "revoke")
             .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
         {
             await call.Client.SendAsync(HttpMethod.Delete, $"{Route}/{EngineClient.Name(name)}", stop);
@@ -77,14 +77,14 @@ internal static class UserCommands
     private static Command Update(Shell shell)
     {
         var (role, expiry, name) = (RoleFlag(), ExpiryFlag(), Flags.One("USER"));
-        var addStacks = Flags.List("--stack-add", "Add a stack, or a pattern of previews such as 'pr-*'", "stack");
+        var addStacks = Flags.List("--stack-add", "Add a stack, or a pattern for preview stacks such as 'pr-*'", "stack");
         var removeStacks = Flags.List("--stack-rm", "Remove a stack", "stack");
         var addGrants = Flags.List("--grant-add", UserCredentialCommands.GrantWords, "grant");
-        var removeGrants = Flags.List("--grant-rm", "Remove a grant. Services that have used it keep running", "grant");
+        var removeGrants = Flags.List("--grant-rm", "Remove a grant. Services that use it keep running", "grant");
         var addConstraints = Flags.List("--constraint-add", UserCredentialCommands.ConstraintHelp, "constraint");
         var removeConstraints =
             Flags.List("--constraint-rm", "Remove a constraint. Services keep it until their next deploy", "constraint");
-        return new Command("update", "Change a user's role, stacks, grants, constraints or expiry, and end its open connections")
+        return new Command("update", "Change a user's role, stacks, grants, constraints or expiry, and close the user's open connections")
             .WithAction(
             shell, [role, expiry, addStacks, removeStacks, addGrants, removeGrants, addConstraints, removeConstraints, name],
             async (call, stop) =>
@@ -121,7 +121,7 @@ internal static class UserCommands
     private static Command WhoAmI(Shell shell)
     {
         var format = Flags.Format();
-        return new Command("whoami", "Show the name and the rights with which this client is served")
+        return new Command("whoami", "Show the user name and permissions of this client")
             .WithAction(shell, [format], async (call, stop) =>
         {
             var self = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);

@@ -13,14 +13,17 @@ namespace Orchestrator.Cli.Commands.Users;
 /// <summary>The commands that print a user's token. <c>create</c> and <c>rotate</c> can write a file for <c>docker context</c>.</summary>
 internal static class UserCredentialCommands
 {
-    internal const string GrantWords = "Allow a deployer more than its own objects, as in network:proxy, bind-ro:/etc/localtime or port:25";
+    internal const string GrantWords =
+        "Give a deployer access beyond its own objects, such as network:proxy, bind-ro:/etc/localtime or port:25";
 
-    internal const string ConstraintHelp = "Keep a deployer's tasks and builds on the nodes that meet this, as in node.labels.pool==apps";
+    internal const string ConstraintHelp =
+        "Restrict a deployer's tasks and builds to nodes that match this constraint, such as node.labels.pool==apps";
 
     internal static Command Create(Shell shell)
     {
         var (role, hosts, output, name) = (UserCommands.RoleFlag(), Hosts(), Output(), Flags.One("NAME"));
-        var stacks = Flags.List("--stack", "A stack of a deployer, or previews such as 'pr-*'. It need not exist yet", "stack");
+        var stacks = Flags.List("--stack",
+            "A stack that the deployer may manage, or a pattern for previews such as 'pr-*'. It does not have to exist yet", "stack");
         var grants = Flags.List("--grant", GrantWords, "grant");
         var (constraints, expiry) = (Flags.List("--constraint", ConstraintHelp, "constraint"), UserCommands.ExpiryFlag());
         return new Command("create", "Create a user and print its token. It is shown only once")
@@ -43,14 +46,14 @@ internal static class UserCredentialCommands
     internal static Command Rotate(Shell shell)
     {
         var (hosts, output, name) = (Hosts(), Output(), Flags.One("USER"));
-        return new Command("rotate", "Replace a user's token and file. The former ones are no longer valid")
+        return new Command("rotate", "Replace a user's token and context file. The old ones stop working")
             .WithAction(shell, [hosts, output, name], (call, stop) => IssueAsync(
                 call, call.Get(name), $"{UserCommands.Route}/{EngineClient.Name(call.Get(name))}/rotate",
                 new() { Hosts = call.Get(hosts) ?? [] }, call.Get(output), stop));
     }
 
     internal static Command RegistryToken(Shell shell) =>
-        new Command("registry-token", "Print this user's password for the cluster's registry. It opens nothing else")
+        new Command("registry-token", "Print this user's password for the cluster's registry. It is valid only for the registry")
             .WithAction(shell, [], async (call, stop) =>
         {
             await shell.Out.WriteLineAsync((await call.Client.GetAsync<RegistryTokenReply>("/orch/whoami/registry-token", stop)).Token);
@@ -58,7 +61,7 @@ internal static class UserCredentialCommands
         });
 
     private static Option<string[]> Hosts() =>
-        Flags.List("--address", "A name or an IP address at which the user reaches a manager (default: the managers' own)", "host");
+        Flags.List("--address", "Host name or IP address that the user connects to (default: the managers' addresses)", "host");
 
     private static Option<string?> Output() =>
         Flags.Text("--output", "Also write a file for \"docker context import\" and \"orch context import\"", "file", "-o");

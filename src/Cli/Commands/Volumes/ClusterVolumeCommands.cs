@@ -47,7 +47,7 @@ internal static class ClusterVolumeCommands
     internal static Command Release(Shell shell)
     {
         var names = Flags.Several("VOLUME");
-        return new Command("release", "Take cluster volumes from nodes that are down and switched off")
+        return new Command("release", "Release cluster volumes from nodes that are down and powered off")
             .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
                 await call.Client.SendAsync(HttpMethod.Post, $"/orch/cluster-volumes/{EngineClient.Name(name)}/release", stop);

@@ -30,7 +30,7 @@ internal static class DrainNotices
                let needed = (migration.Spec.Orch?.DependsOn ?? []).Select(need => need.Service).Where(here.Contains).ToList()
                where needed.Count > 0 || here.Contains(migration.Spec.Name)
                let reason = needed.Count == 0 ? "" : $", which needs {string.Join(", ", needed)}"
-               select $"The drain waits for the end of migration {migration.Spec.Name}{reason}.";
+               select $"The drain is waiting for migration {migration.Spec.Name}{reason}.";
     }
 
     private static string? Describe(VolumeOverview overview, NodeId node, VolumeDataMode? cluster)
@@ -47,7 +47,8 @@ internal static class DrainNotices
         if (volume.IsPlacement)
             return $"WARNING: {volume.Title} cannot move, and keeps {VolumeText.Users(overview)} from leaving {host}. See: orch problems";
         return volume.Policy.Follows(cluster)
-            ? $"Volume {volume.Name} follows {VolumeText.Users(overview)}. Keep {host} running until \"orch volume ls\" shows it elsewhere."
+            ? $"Volume {volume.Name} moves with {VolumeText.Users(overview)}. Keep {host} running until \"orch volume ls\" shows it "
+              + "elsewhere."
             : $"WARNING: volume {volume.Name} stays on {host}, and {VolumeText.Users(overview)} starts on an EMPTY volume elsewhere. "
                 + "Data moves with its task after: orch swarm update --volumes follow";
     }

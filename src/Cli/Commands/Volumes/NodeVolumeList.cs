@@ -16,7 +16,7 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
             .Concat(owned.SelectMany(Recorded)).DistinctBy(row => (row.NodeId, row.Volume.Name)).Where(row => !IsPlacement(row.Volume));
 
     internal IEnumerable<string> Warnings => nodes.Where(node => node.Usage is null).OrderBy(node => node.Hostname, StringComparer.Ordinal)
-        .Select(node => $"WARNING: {node.Hostname} may have further volumes: {node.Problem}");
+        .Select(node => $"WARNING: {node.Hostname} may have more volumes: {node.Problem}");
 
     /// <param name="volume">Empty: all.</param>
     internal static string PathOf(string volume) => $"/orch/storage?volume={Uri.EscapeDataString(volume)}";

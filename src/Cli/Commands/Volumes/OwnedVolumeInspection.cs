@@ -45,7 +45,7 @@ internal static class OwnedVolumeInspection
         if ((local ?? named.Where(IsOfCluster).Select(row => (JsonElement?)ToJson(row)).FirstOrDefault()) is { } volume)
             return Extend(volume, owned, copies);
         var holders = string.Join(", ", named.Select(row => row.Node));
-        throw named.Count == 0 ? missing! : new(404, $"{missing!.Message} here; it is on {holders}: name the node with --node", []);
+        throw named.Count == 0 ? missing! : new(404, $"{missing!.Message} here; it is on {holders}: specify the node with --node", []);
     }
 
     private static bool IsOfCluster(VolumeRow row) => row.Owned is not null || VolumeCopyNames.IsOfCluster(row.Volume);

@@ -9,8 +9,8 @@ internal sealed class RepositoryFlags(string nodeHelp)
 {
     private readonly Option<string?> from = Flags.Text(
         "--from", "Use this repository instead of the volume's own: a folder, sftp:… or s3:…", "repository");
-    private readonly Option<string?> password = Flags.Text("--password", "Name of the secret with the password of --from", "secret");
-    private readonly Option<string?> env = Flags.Text("--env", "Name of the secret with the keys of --from", "secret");
+    private readonly Option<string?> password = Flags.Text("--password", "Name of the secret with the password for --from", "secret");
+    private readonly Option<string?> env = Flags.Text("--env", "Name of the secret with the access keys for --from", "secret");
 
     internal Option<string?> Node { get; } = Flags.Text("--node", nodeHelp, "node");
 

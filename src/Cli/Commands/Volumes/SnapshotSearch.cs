@@ -55,7 +55,7 @@ internal sealed class SnapshotSearch(Invocation call, RepositoryFlags repository
                 parts.Add(new(other, same.Id, source == other ? null : source));
             else
                 await call.WarnAsync(
-                    [$"WARNING: volume {other} of the same tasks stays as it is: {source} has no snapshot of that instant"]);
+                    [$"WARNING: volume {other} of the same tasks is not changed: {source} has no snapshot from that point in time"]);
         }
 
         return parts.Count == 0 ? null : parts;

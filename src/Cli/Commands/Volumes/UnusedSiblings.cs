@@ -21,10 +21,10 @@ internal static class UnusedSiblings
         from other in all
         where other.Name != changed.Name && other.Users.Count == 0 && StackOf(other) is { } stack && stack == StackOf(changed)
         where !IsAtSameInstant(changed, other)
-        select $"WARNING: volume {other.Name} of the same stack keeps its data, because no task links it with {changed.Name} at present"
+        select $"WARNING: volume {other.Name} of the same stack keeps its data, because no task links it with {changed.Name} at the moment"
             + (FindCounterpart(changed, other) is { } copy
-                ? $". For its data of the same instant, run: orch volume promote {other.Name} --from {copy}"
-                : ". If they belong together, bring it to the same instant too");
+                ? $". To get its data from the same point in time, run: orch volume promote {other.Name} --from {copy}"
+                : ". If they belong together, bring it to the same point in time too");
 
     /// <summary>Both go on from one node's copies of one epoch.</summary>
     private static bool IsAtSameInstant(OwnedVolume changed, OwnedVolume other) =>

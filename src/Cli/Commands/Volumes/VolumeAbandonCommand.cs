@@ -13,7 +13,7 @@ internal static class VolumeAbandonCommand
     {
         var force = Flags.Switch("--force", "Do not prompt for confirmation", "-f");
         var name = Flags.One("VOLUME");
-        return new Command("abandon", "Give up the data of a volume whose node is lost, so that its tasks start on an empty volume")
+        return new Command("abandon", "Discard the data of a volume whose node is lost, so that its tasks start with an empty volume")
             .WithAction(shell, [force, name], async (call, stop) =>
         {
             var path = VolumeQueries.PathOf(call.Get(name));
@@ -24,7 +24,8 @@ internal static class VolumeAbandonCommand
                 HttpMethod.Post, $"{path}/abandon", body: null, json => ModelJson.Read<VolumeOverview>(json), stop);
             var (volume, node) = (before.Volume.Name, before.NameOf(before.Volume.Primary));
             if (after.Volume.Reset is null && after.Volume.Epoch == before.Volume.Epoch)
-                await shell.Out.WriteLineAsync($"Volume {volume} goes on with its data on {node}. The data that was left behind is not deleted.");
+                await shell.Out.WriteLineAsync(
+                    $"Volume {volume} continues with its data on {node}. The data that was left behind is not deleted.");
             else
                 await shell.Out.WriteLineAsync($"Abandoned the data of {before.Volume.Title} on {node}.");
             return 0;
@@ -37,12 +38,12 @@ internal static class VolumeAbandonCommand
         if (volume.NodePath is { } path)
             return ControlCharacters.Escape($"WARNING! The users of {path} may start WITHOUT its files on {node}. No file is deleted.");
         var size = VolumeText.Size(volume) is { Length: > 0 } known ? $" ({known})" : "";
-        List<string> lines = [$"WARNING! This gives up all data of volume {volume.Name} on {node}{size}."];
+        List<string> lines = [$"WARNING! This discards all data of volume {volume.Name} on {node}{size}."];
         if (volume.FormerCopies.Where(copy => copy.KeptAs == volume.Name).Select(copy => overview.NameOf(copy.Node)).ToList()
             is [_, ..] left)
         {
-            lines = [$"WARNING! This gives up the data of volume {volume.Name} that its task left behind on {string.Join(", ", left)}.",
-                $"If its tasks cannot run on {node}, it gives up all data there{size} instead, and then:"];
+            lines = [$"WARNING! This discards the data of volume {volume.Name} that its task left behind on {string.Join(", ", left)}.",
+                $"If its tasks cannot run on {node}, it discards all data there{size} instead, and then:"];
         }
 
         if (volume.Users.Count > 0)
@@ -52,7 +53,7 @@ internal static class VolumeAbandonCommand
         {
             var name = ShellQuoting.Quote(volume.Name);
             lines.Add($"The last backup was made {VolumeText.Ago(instant, now)}. " + (volume.Policy.Backup.Dump is null
-                ? $"To go on from it instead: orch volume restore {name}"
+                ? $"To restore it instead: orch volume restore {name}"
                 : $"Load it afterwards: orch volume cat {name} {volume.Status.Backup.Snapshot} | orch exec -i TASK COMMAND"));
         }
 

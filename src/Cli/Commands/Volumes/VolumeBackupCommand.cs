@@ -12,11 +12,11 @@ internal static class VolumeBackupCommand
 {
     internal static Command Create(Shell shell)
     {
-        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the backup to end", "-d");
-        var init = Flags.Switch("--init", "Go on without the snapshots of a repository that has vanished, and create it again");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the backup to finish", "-d");
+        var init = Flags.Switch("--init", "Recreate a repository that has disappeared, and accept the loss of its snapshots");
         var name = Flags.One("VOLUME|STACK");
-        name.Description = "A volume, or a stack for all its volumes that have a backup setting";
-        return new Command("backup", "Back up a volume now, with the other volumes of its tasks. The snapshots do not expire")
+        name.Description = "A volume, or a stack to back up all of its volumes that have a backup setting";
+        return new Command("backup", "Back up a volume now, together with the other volumes of its tasks. These snapshots do not expire")
             .WithAction(shell, [detach, init, name], async (call, stop) =>
         {
             var (all, failures) = (new List<VolumeOverview>(), new List<string>());

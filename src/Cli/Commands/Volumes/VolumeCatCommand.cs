@@ -11,7 +11,8 @@ internal static class VolumeCatCommand
         var repository = new RepositoryFlags("Read the repository on this node (default: the volume's node)");
         var (name, wanted) = (Flags.One("VOLUME"), Flags.One("SNAPSHOT"));
         var path = new Argument<string?>("PATH") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("cat", "Print the dump of a snapshot, or its file PATH; a folder as a tar archive. SNAPSHOT may be \"latest\"")
+        return new Command(
+            "cat", "Print a snapshot's dump, or the file PATH in it. A folder is printed as a tar archive. SNAPSHOT may be \"latest\"")
             .WithAction(shell, [.. repository.All, name, wanted, path], async (call, stop) =>
         {
             var volume = call.Get(name);

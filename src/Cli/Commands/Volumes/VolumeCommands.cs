@@ -37,7 +37,7 @@ internal static class VolumeCommands
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display volume names"));
         var cluster = Flags.Switch("--cluster", "Display only cluster volumes, and use cluster volume list formatting");
         var owned = Flags.Switch("--owned", "List the volumes that belong to replicas, on all nodes (on a manager)");
-        var all = Flags.Switch("--all", "List the volumes and copies of all nodes, and measure them (on a manager)", "-a");
+        var all = Flags.Switch("--all", "List the volumes and copies of all nodes, with their sizes (on a manager)", "-a");
         return new Command("ls", "List volumes").Also("list")
             .WithAction(shell, [filter, format, quiet, all, owned, cluster], async (call, stop) =>
         {
@@ -86,7 +86,7 @@ internal static class VolumeCommands
             var made = await call.Client.SendAsync<VolumeCreateRequest, Volume>(HttpMethod.Post, "/volumes/create", request, stop);
             await call.Shell.Out.WriteLineAsync(made.Name);
             if (made.ClusterVolume?.Error is { } error)
-                await call.WarnAsync([$"WARNING: {error}. The leader tries again until the volume is removed."]);
+                await call.WarnAsync([$"WARNING: {error}. The leader retries until the volume is removed."]);
             return 0;
         });
     }

@@ -9,19 +9,21 @@ internal static class VolumeCopyCommand
 {
     internal static Command Create(Shell shell)
     {
-        var archive = Flags.Switch("--archive", "Keep the files' owners in the volume (default: the owner of their directory)", "-a");
-        var owner = Flags.Text("--chown", "Give the files this owner in the volume, and an empty volume too", "UID[:GID]");
-        var follow = Flags.Switch("--follow-link", "Follow a symbolic link at the end of the source's path", "-L");
-        var node = Flags.Text("--node", "Use the volume of this node, if several have one of that name (on a manager)");
+        var archive = Flags.Switch("--archive",
+            "Preserve file ownership when copying into the volume (default: use the owner of the destination directory)", "-a");
+        var owner = Flags.Text(
+            "--chown", "Set this owner on the files copied into the volume, and on the volume itself if it is empty", "UID[:GID]");
+        var follow = Flags.Switch("--follow-link", "Follow the source path if it is a symbolic link", "-L");
+        var node = Flags.Text("--node", "Use the volume on this node, if several nodes have a volume with that name (on a manager)");
         var quiet = Flags.Quiet("Suppress progress output");
         var source = new Argument<string>("VOLUME:SRC_PATH|SRC_PATH|-") { Arity = ArgumentArity.ExactlyOne };
         var destination = new Argument<string>("DEST_PATH|-|VOLUME:DEST_PATH") { Arity = ArgumentArity.ExactlyOne };
-        return new Command("cp", "Copy files between this machine and a volume, on whichever node it is").WithAction(
+        return new Command("cp", "Copy files between this machine and a volume on any node").WithAction(
             shell, [archive, owner, follow, node, quiet, source, destination], async (call, stop) =>
         {
             var (from, to) = (CopyCommand.Parse(call.Get(source)), CopyCommand.Parse(call.Get(destination)));
             if ((from.Container is null) == (to.Container is null))
-                throw new CommandException("write one side as VOLUME:PATH, and the other as a path of this machine");
+                throw new CommandException("write one side as VOLUME:PATH, and the other as a path on this machine");
             if (call.Has(owner) && (call.Get(archive) || to.Container is null))
                 throw new CommandException("--chown is for a copy into a volume, and cannot be used with --archive");
             var volume = new VolumeArchive(from.Container ?? to.Container!, call.Get(node))

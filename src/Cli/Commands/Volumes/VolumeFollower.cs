@@ -28,7 +28,7 @@ internal static class VolumeFollower
         if (ended.Volume.Epoch < epoch || (ended.Volume.Epoch > epoch && ended.Volume.Origin.Kind != VolumeOriginKind.Move))
             throw new CommandException($"the {work} of volume {name} was replaced by another change: see \"orch volume inspect\"");
         if (ended.Volume.Epoch == epoch && !ended.Volume.IsActive)
-            throw new CommandException($"volume {name} is not {done} yet, and its node goes on trying: {ended.Volume.Status.Error}");
+            throw new CommandException($"volume {name} is not {done} yet, and its node keeps retrying: {ended.Volume.Status.Error}");
         await call.Shell.Out.WriteLineAsync($"Volume {name} is {done}.");
         return ended;
     }
@@ -66,7 +66,7 @@ internal static class VolumeFollower
         var next = await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(seen.Volume.Name), stop);
         return next.IsStalled
             ? throw new CommandException(string.Join(
-                '\n', [.. VolumeText.Warnings([next]), $"volume {next.Volume.Name} makes no progress, and the cluster goes on trying"]))
+                '\n', [.. VolumeText.Warnings([next]), $"volume {next.Volume.Name} is making no progress, and the cluster keeps retrying"]))
             : next;
     }
 }

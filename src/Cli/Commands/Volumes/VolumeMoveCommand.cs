@@ -15,10 +15,12 @@ internal static class VolumeMoveCommand
 
     internal static Command Create(Shell shell)
     {
-        var rate = Flags.Text("--rate", "Limit the copy while the tasks still run, in bytes per second (such as 20m)", "bytes");
-        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the move to end", "-d");
+        var rate = Flags.Text(
+            "--rate", "Limit the copy rate while the tasks are still running, in bytes per second (such as 20m)", "bytes");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the move to finish", "-d");
         var (name, node) = (Flags.One("VOLUME"), Flags.One("NODE"));
-        return new Command("move", "Move a volume and its tasks to another node; naming its present node cancels a move").WithAction(
+        return new Command(
+            "move", "Move a volume and its tasks to another node. To cancel a move, specify the volume's current node").WithAction(
             shell, [rate, detach, name, node], async (call, stop) =>
         {
             var limit = FlagValues.Parse(call, rate, ByteSizes.Parse) ?? 0;
@@ -52,7 +54,7 @@ internal static class VolumeMoveCommand
 
         if (!seen.Volume.IsActive)
             throw new CommandException($"volume {seen.Volume.Name} is not in place on {VolumeText.Node(seen)}: {seen.Volume.Status.Error}");
-        await call.Shell.Out.WriteLineAsync($"Volume {seen.Volume.Name} goes on with its data on {VolumeText.Node(seen)}.");
+        await call.Shell.Out.WriteLineAsync($"Volume {seen.Volume.Name} continues with its data on {VolumeText.Node(seen)}.");
         return 0;
     }
 
@@ -85,10 +87,10 @@ internal static class VolumeMoveCommand
 
         // A failover can end on the move's target too, but without the last writes.
         var hasMoved = seen.Volume.Primary == target && seen.Volume.Origin.Kind == VolumeOriginKind.Move;
-        var kept = begun.Volume.IsPlacement ? "" : $"; {begun.NameOf(begun.Volume.Primary)} keeps the former copy for 24 hours";
+        var kept = begun.Volume.IsPlacement ? "" : $"; {begun.NameOf(begun.Volume.Primary)} keeps the old copy for 24 hours";
         var result = hasMoved
             ? $"moved to {begun.NameOf(target)}{kept}"
-            : $"the move to {begun.NameOf(target)} has ended early; the volume is on {VolumeText.Node(seen)}";
+            : $"the move to {begun.NameOf(target)} stopped early; the volume is on {VolumeText.Node(seen)}";
         await lines.ShowAsync([new(name, hasMoved ? VerdictState.Running : VerdictState.Failed, result)]);
         await call.WarnAsync(VolumeText.Warnings([seen]).Where(warned.Add));
         return hasMoved ? 0 : 1;

@@ -16,7 +16,7 @@ internal static class VolumeProgress
             if (line.State == VerdictState.Progressing && VolumeText.Progress(overview) is { } step)
                 return line with { Text = $"{line.Text}; {title}: {step}" };
             if (line.State == VerdictState.Running && HasLostItsData(overview))
-                return line with { Text = $"{line.Text}, but {title} began EMPTY", HasCaveat = true };
+                return line with { Text = $"{line.Text}, but {title} started EMPTY", HasCaveat = true };
         }
 
         return line;

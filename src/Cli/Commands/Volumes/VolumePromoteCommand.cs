@@ -8,10 +8,10 @@ internal static class VolumePromoteCommand
 {
     internal static Command Create(Shell shell)
     {
-        var from = Flags.Text("--from", "The copy to go on from: NODE, COPY or NODE:COPY (default: the newest standby copy)");
+        var from = Flags.Text("--from", "The copy to promote: NODE, COPY or NODE:COPY (default: the newest standby copy)");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the copy to take over", "-d");
         var name = Flags.One("VOLUME");
-        return new Command("promote", "Continue a volume from a standby, kept or orphaned copy. Its present data is kept under another name")
+        return new Command("promote", "Fail over a volume to a standby, kept or orphaned copy. The current data is kept under another name")
             .WithAction(shell, [from, detach, name], async (call, stop) =>
         {
             var request = await LocateAsync(call, call.Get(name), Parse(call.Get(from)), stop);
@@ -66,8 +66,8 @@ internal static class VolumePromoteCommand
         var volume = overview.Volume;
         var node = overview.NameOf(volume.Reset?.Node ?? volume.Primary);
         return (volume.Reset?.Origin ?? volume.Origin) is { IsRequested: true } origin
-            ? $"Volume {volume.Name} goes on from {origin.Copy ?? "its standby copy"} on {node}."
-            : $"Volume {volume.Name}, which the same tasks use, has no copy of that instant, and keeps its data of {node}.";
+            ? $"Volume {volume.Name} failed over to {origin.Copy ?? "its standby copy"} on {node}."
+            : $"Volume {volume.Name}, which the same tasks use, has no copy from that point in time, and keeps its data from {node}.";
     }
 
     private static async Task<int> FollowAsync(Invocation call, VolumeOverview begun, CancellationToken stop)

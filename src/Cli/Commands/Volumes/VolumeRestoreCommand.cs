@@ -11,13 +11,13 @@ internal static class VolumeRestoreCommand
 
     internal static Command Create(Shell shell)
     {
-        var repository = new RepositoryFlags("Restore on this node (default: the volume's node, unless that is lost)");
-        var of = Flags.Text("--of", "Restore a backup of this other volume, such as production's into staging", "volume");
+        var repository = new RepositoryFlags("Restore on this node (default: the volume's node, unless that node is lost)");
+        var of = Flags.Text("--of", "Restore a backup of this other volume, for example to copy production data into staging", "volume");
         var only = Flags.Switch("--only", "Restore only this volume, and not the other volumes of its tasks");
-        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the restore to end", "-d");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the restore to finish", "-d");
         var name = Flags.One("VOLUME");
         var wanted = new Argument<string?>("SNAPSHOT") { Arity = ArgumentArity.ZeroOrOne };
-        return new Command("restore", "Continue a volume from a backup, by default the latest. Its present data is kept under another name")
+        return new Command("restore", "Restore a volume from a backup (default: the latest). The current data is kept under another name")
             .WithAction(shell, [.. repository.All, of, only, detach, name, wanted], async (call, stop) =>
         {
             var volume = call.Get(name);
@@ -57,7 +57,7 @@ internal static class VolumeRestoreCommand
         var node = begun.Volume.Reset is { } reset ? reset.Node : begun.Volume.Primary; // null until the leader has chosen one
         return $"Restoring snapshot {SnapshotChoice.Describe(snapshot)}{(request.SourceVolume is { } source ? $" of volume {source}" : "")}"
             + $"{(node is { } chosen ? $" on {begun.NameOf(chosen)}" : "")}"
-            + $"{(request.With is { } others ? $", and the same instant of {string.Join(", ", others.Select(part => part.Name))}" : "")}.";
+            + $"{(request.With is { } others ? $", and the same point in time of {string.Join(", ", others.Select(part => part.Name))}" : "")}.";
     }
 
     /// <summary>Only the node that has read a folder is known to have it. Null leaves the choice to the leader.</summary>
@@ -88,9 +88,10 @@ internal static class VolumeRestoreCommand
             return false;
         var epoch = VolumeFollower.RequestedEpoch(begun.Volume);
         foreach (var copy in ended.Volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.Epoch == epoch - 1))
-            await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape($"{ended.NameOf(copy.Node)} keeps the former data as volume {copy.KeptAs}."));
+            await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape(
+                $"{ended.NameOf(copy.Node)} keeps the previous data as volume {copy.KeptAs}."));
         if (ended.Volume.FormerCopies.Any(copy => copy is { KeptAs: null, Kind: FormerCopyKind.Diverged } && copy.Epoch == epoch - 1))
-            await call.Shell.Out.WriteLineAsync("Its former data, if any, is kept under another name: see \"orch volume inspect\".");
+            await call.Shell.Out.WriteLineAsync("Its previous data, if any, is kept under another name: see \"orch volume inspect\".");
         return true;
     }
 

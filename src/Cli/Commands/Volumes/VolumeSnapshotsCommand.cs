@@ -12,7 +12,7 @@ internal static class VolumeSnapshotsCommand
     {
         var repository = new RepositoryFlags("Read the repository on this node (default: the volume's node)");
         var (format, quiet, name) = (Flags.Format(), Flags.Quiet("Only display snapshot IDs"), Flags.One("VOLUME"));
-        return new Command("snapshots", "List the backups of a volume, the oldest first")
+        return new Command("snapshots", "List the backups of a volume, oldest first")
             .WithAction(shell, [.. repository.All, format, quiet, name], async (call, stop) =>
         {
             var list = await repository.ListAsync(call, call.Get(name), stop);

@@ -84,7 +84,7 @@ internal static class VolumeText
         var failedOver = volumes.ToLookup(volume => volume.HasOnlyFailover);
         var names = string.Join(", ", failedOver[true].Select(one => one.Volume.Name).Order(StringComparer.Ordinal));
         var others = Warnings(failedOver[false]);
-        return names.Length == 0 ? others : [$"WARNING: a failover has lost the last writes of {names}. See: orch problems", .. others];
+        return names.Length == 0 ? others : [$"WARNING: a failover lost the last writes of {names}. See: orch problems", .. others];
     }
 
     internal static string Ago(DateTimeOffset then, DateTimeOffset now) => Humanized.Ago(then, now).ToLowerInvariant();
@@ -95,7 +95,7 @@ internal static class VolumeText
     private static string MoveStep(VolumeMove move, MoveProgress? progress, string target) => progress switch
     {
         _ when move.IsCancelled => $"cancelling the move to {target}",
-        _ when move is { StalledUntil: not null, IsRestart: false } => $"waiting to try the move to {target} again",
+        _ when move is { StalledUntil: not null, IsRestart: false } => $"waiting to retry the move to {target}",
         _ when move.IsFinal => $"sending the last changes to {target}, and verifying them",
         { IsCaughtUp: true } => $"copied to {target}, waiting for its tasks to stop",
         { TotalBytes: > 0 } => $"copying to {target}, {Humanized.Size(progress.CopiedBytes)} of {Humanized.Size(progress.TotalBytes)}",

@@ -10,9 +10,10 @@ internal static class VolumeVerifyCommand
 {
     internal static Command Create(Shell shell)
     {
-        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the test to end", "-d");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the test to finish", "-d");
         var name = Flags.One("VOLUME");
-        return new Command("verify", "Restore the newest backup of a volume into a scratch folder, compare it, and check the repository")
+        return new Command(
+            "verify", "Test the latest backup of a volume: restore it into a temporary folder, compare it, and check the repository")
             .WithAction(shell, [detach, name], async (call, stop) =>
         {
             var begun = await call.Client.SendRawAsync(HttpMethod.Post, $"{VolumeQueries.PathOf(call.Get(name))}/verify", body: null,

@@ -85,11 +85,11 @@ internal static class HostMatchPlan
         if (host.Problem is not null)
             findings.Differences.Add($"the volumes and images of host {host.Name} are unknown: {host.Problem}");
         if (match is null)
-            findings.Differences.Add($"no node takes the place and the labels of host {host.Name}; to name one: --map {host.Name}=NODE");
+            findings.Differences.Add($"no node replaces host {host.Name} and gets its labels; to choose one: --map {host.Name}=NODE");
         else if (!IsSameMachine(host, match))
             findings.Differences.Add($"clients of host {host.Name} have to connect to node {NameOf(match)} ({match.Status.Addr}): "
                 + "change DNS or the load balancer");
         if (match is not null && host.Availability != NodeAvailability.Active && TakesTasks(match))
-            findings.Differences.Add($"node {NameOf(match)} takes tasks, although host {host.Name} takes none in the Swarm");
+            findings.Differences.Add($"node {NameOf(match)} accepts tasks, although host {host.Name} accepts none in the Swarm");
     }
 }

@@ -17,7 +17,7 @@ internal static class ImportText
         Section("Images:", steps.Images.Where(image => image.IsInRegistry || image.Host is not null).Select(image =>
             $"{image.Name.Split('@')[0]}: "
                 + $"{(image.IsInRegistry ? "pulled from its registry" : $"copied from {source.Host(image.Host!).Name}")}"));
-        Section("Volumes, copied while the services run, and their changes once more after the stop:", steps.Volumes.Select(volume =>
+        Section("Volumes, copied while the services run, and synced again after the stop:", steps.Volumes.Select(volume =>
             $"{volume.Name}: from {source.Host(volume.Host).Name} to node {HostMatchPlan.NameOf(steps.Nodes[volume.Host])}"));
         Section("Changed in Docker:", Changes(source, steps));
         Section("Different afterwards:", steps.Differences.Select(text => $"- {text}"));
@@ -78,6 +78,6 @@ internal static class ImportText
         if (source.Project is null)
             yield return "Each gets 0 replicas or a constraint that no node satisfies, loses its ports of the routing mesh, "
                 + $"and gets the label {SuspensionPlan.Label}.";
-        yield return "They are away from then until they run here. \"orch swarm import --back\" starts them again.";
+        yield return "They are down from then until they run here. \"orch swarm import --back\" starts them again.";
     }
 }

@@ -45,7 +45,7 @@ internal sealed class ServiceImportPlan(
             || value.Equals(constraint.Value, StringComparison.OrdinalIgnoreCase))
             return text;
         var renamed = $"{constraint.Key}{(constraint.Equal ? "==" : "!=")}{value}";
-        Differs(service, $"gets the constraint {renamed} in place of {text}: write it into your file");
+        Differs(service, $"gets the constraint {renamed} instead of {text}: write it into your file");
         return renamed;
     }
 
@@ -59,8 +59,8 @@ internal sealed class ServiceImportPlan(
         var constraints = string.Join(", ", placement.Constraints);
         if (allowed.Count == 0 && service.IsRunning)
         {
-            findings.Problems.Add($"service {service.Name}: no active node satisfies its constraints ({constraints}). "
-                + "Give a node the role or the engine label, or name one with --map");
+            findings.Problems.Add($"service {service.Name}: no active node satisfies its constraints ({constraints}). Give a node the role "
+                + "or the engine label, or choose one with --map");
             return [];
         }
 
@@ -70,8 +70,8 @@ internal sealed class ServiceImportPlan(
         foreach (var volume in own.Where(volume => ofTasks.Contains(volume.Node) && !allowed.Exists(node => node.Id.Value == volume.Node)))
         {
             findings.Problems.Add(
-                $"service {service.Name}: node {NameOf(volume.Node)} gets its volume {volume.Name}, but does not satisfy its "
-                + $"constraints ({constraints}). Give that node the role or the engine label, or name another with --map");
+                $"service {service.Name}: node {NameOf(volume.Node)} gets its volume {volume.Name}, but does not satisfy its constraints "
+                + $"({constraints}). Give that node the role or the engine label, or choose another with --map");
         }
 
         var needsHost = own.Exists(volume => !volume.IsOwned) || (source.Project is not null
@@ -99,7 +99,7 @@ internal sealed class ServiceImportPlan(
             if (elsewhere.Count == hosts.Count)
                 return mount;
             Differs(
-                service, $"mounts {EngineAddress.DefaultPath} in place of {mount.Source}, which is Docker's until you uninstall it");
+                service, $"mounts {EngineAddress.DefaultPath} instead of {mount.Source}, which is Docker's until you uninstall it");
             return mount with { Source = EngineAddress.DefaultPath };
         }
 

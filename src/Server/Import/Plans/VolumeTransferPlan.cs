@@ -111,8 +111,8 @@ internal static class VolumeTransferPlan
                 {
                     volumes.Add(new(task.Host, point.Name!));
                     findings.Differences.Add(
-                        $"service {service.Name} starts EMPTY at {point.Destination}, as each of its tasks in Swarm does. "
-                        + $"The present files stay on host {source.Host(task.Host).Name}, in the volume {point.Name}");
+                        $"service {service.Name} starts EMPTY at {point.Destination}, as each of its tasks in Swarm does. The current "
+                        + $"files stay on host {source.Host(task.Host).Name}, in the volume {point.Name}");
                 }
             }
         }
@@ -143,16 +143,17 @@ internal static class VolumeTransferPlan
     {
         var (source, target, _, machine) = sides;
         if (node is null)
-            return $"needs a node: join that host to this cluster, or name another node with --map {use.Host.Name}=NODE";
+            return $"needs a node: join that host to this cluster, or choose another node with --map {use.Host.Name}=NODE";
         var name = HostMatchPlan.NameOf(node);
         if (!HostMatchPlan.TakesTasks(node))
-            return $"goes to node {name}, which takes no tasks: make it active, or name another node with --map {use.Host.Name}=NODE";
+            return $"goes to node {name}, which accepts no tasks: make it active, or choose another node with --map {use.Host.Name}=NODE";
         if (use.Host.Machine != machine || node.Description?.Platform.Architecture != machine)
             return $"is copied by this program, which runs only on {machine}: start the import on a machine of the hosts' architecture";
         if (Has(use.Mount, ".Node.Hostname") && name != use.Host.Name)
             return $"has the host's name in its own, and node {name} would look for another volume: give the node the same hostname";
         if (target.Nodes.FirstOrDefault(n => (isOwned || n.Id == node.Id) && target.Volumes.Contains((n.Id.Value, use.Name))) is { } holder)
-            return $"would meet the volume {use.Name} that node {HostMatchPlan.NameOf(holder)} has, with data: remove that one there";
+            return $"would conflict with the volume {use.Name} that node {HostMatchPlan.NameOf(holder)} has, with data: remove that one "
+                + "there";
         var own = source.Services.SelectMany(service => service.Tasks).Select(task => task.ContainerId);
         return use.Host.Containers.FirstOrDefault(c => c.State == ContainerRunState.Running && !own.Contains(c.Id)
             && c.Mounts.Any(mount => mount.Name == use.Volume.Name && mount.Rw)) is { } writer

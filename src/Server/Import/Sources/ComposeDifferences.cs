@@ -14,7 +14,8 @@ internal static class ComposeDifferences
         foreach (var target in named)
         {
             foreach (var caller in containers.Where(c => Mentions(c, target.Name)).Select(c => c.Service).Distinct())
-                yield return $"service {caller} names the container {target.Name}, which will NOT resolve: write {target.Service} instead";
+                yield return $"service {caller} refers to the container {target.Name}, which will NOT resolve: write {target.Service} "
+                    + "instead";
         }
 
         if (running.Count > 1 && named is [var first, ..])
@@ -24,7 +25,8 @@ internal static class ComposeDifferences
             .SelectMany(bindings => bindings ?? []).Where(binding => binding.HostIp == "::").Select(binding => binding.HostPort)
             .OfType<string>().Distinct().ToList();
         if (closed.Count > 0)
-            yield return $"these ports take IPv6 clients only on nodes with the setting ipv6: {ImportText.Join(closed)}. Switch that on";
+            yield return $"these ports accept IPv6 clients only on nodes with the setting ipv6: {ImportText.Join(closed)}. Enable that "
+                + "setting";
     }
 
     private static bool Joins(ComposeContainer container, Network network) =>

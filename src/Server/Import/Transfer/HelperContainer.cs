@@ -105,7 +105,7 @@ internal sealed class HelperContainer(EngineClient client, string id, TimeProvid
         for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < ExitTimeout; await Task.Delay(PollInterval, time, stop))
         {
             if (await client.GetAsync<ExecInspect>($"/exec/{exec}/json", stop) is { Running: false, ExitCode: { } code })
-                return code == 0 ? null : error.Length > 0 ? error : $"the program in container {id[..12]} ended with code {code}";
+                return code == 0 ? null : error.Length > 0 ? error : $"the program in container {id[..12]} exited with code {code}";
         }
 
         return $"the connection to container {id[..12]} ended before its program did";

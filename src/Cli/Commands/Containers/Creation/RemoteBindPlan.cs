@@ -9,8 +9,8 @@ internal static class RemoteBindPlan
     internal static IEnumerable<string> Find(HostConfig host, params string[] folders) =>
         from source in host.Binds.Select(SourceOf).Concat(host.Mounts.Where(mount => mount.Type == "bind").Select(mount => mount.Source))
         where source is not null && folders.Any(folder => IsWithin(source, folder))
-        select $"WARNING: {source} is a path on the daemon's host, and this machine's files are not sent. "
-            + "To bring files into a volume: orch volume cp LOCAL VOLUME:PATH";
+        select $"WARNING: {source} is a path on the daemon's host, and this machine's files are not sent. To copy files into a volume: "
+            + "orch volume cp LOCAL VOLUME:PATH";
 
     /// <summary>The search begins after the colon of a drive.</summary>
     private static string? SourceOf(string bind) => bind.Length > 2 && bind.IndexOf(':', 2) is > 0 and var end ? bind[..end] : null;

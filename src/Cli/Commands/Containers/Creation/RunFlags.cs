@@ -21,7 +21,7 @@ internal sealed class RunFlags
     private readonly Option<string?> logDriver = Flags.Text("--log-driver", "Logging driver for the container");
     private readonly Option<string[]> logOpt = Flags.List("--log-opt", "Log driver options", "list");
     private readonly Option<string?> runtime = Flags.Text(
-        "--runtime", "Runtime to use for this container (only runc, by which Docker's default is meant)");
+        "--runtime", "Runtime to use for this container (only runc, Docker's default, is accepted)");
     private readonly Argument<string> image = Flags.One("IMAGE");
     private readonly Argument<string[]> words = new("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
     private readonly StreamFlags streams = new();

@@ -15,7 +15,7 @@ internal static class HostInstaller
 
     internal static async Task<RemoteHostFacts> InspectAsync(SshHost host, CancellationToken stop)
     {
-        var text = await host.RunScriptAsync("looking at the host", HostScripts.Read("look.sh"), stop);
+        var text = await host.RunScriptAsync("inspecting the host", HostScripts.Read("look.sh"), stop);
         try
         {
             return RemoteHostFacts.Parse(text);

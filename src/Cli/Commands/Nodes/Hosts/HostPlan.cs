@@ -14,13 +14,13 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
     {
         var problems = new List<string>();
         if (host.Lacking.Length > 0)
-            problems.Add($"the installation needs programs that it lacks: install {string.Join(", ", host.Lacking)}");
+            problems.Add($"programs that the installation needs are missing: install {string.Join(", ", host.Lacking)}");
         if (package.Problem is not null && !host.Packaged)
             problems.Add(package.Problem);
         if (KernelOf(host.Kernel) < HostPlatform.OldestKernel)
             problems.Add($"its kernel {host.Kernel} is older than {HostPlatform.OldestKernel}");
         if (!host.Systemd)
-            problems.Add("systemd does not run it: install and start orch there yourself, then use 'orch swarm join'");
+            problems.Add("it does not run systemd: install and start orch there yourself, then use 'orch swarm join'");
         if (host.FreeBytes < MinFreeBytes)
             problems.Add(
                 string.Create(CultureInfo.InvariantCulture,

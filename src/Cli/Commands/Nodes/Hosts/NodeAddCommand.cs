@@ -26,7 +26,7 @@ internal static class NodeAddCommand
         var source = new ReleaseFlags();
         var ssh = SshOptions();
         var name = Flags.One("[USER@]HOST[:PORT]");
-        return new Command("add", "Install orch on a server through ssh, and add it to the cluster")
+        return new Command("add", "Install orch on a server over ssh, and add it to the cluster")
             .WithAction(shell, [manager, labels, advertise, .. source.Options, ssh, name], async (call, stop) =>
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager

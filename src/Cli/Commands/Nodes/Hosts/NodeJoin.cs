@@ -112,8 +112,8 @@ internal static class NodeJoin
                 return $"is ready as {(node.ManagerStatus is null ? "worker" : "manager")} {node.Description?.Hostname} ({id})";
             if (call.Shell.Time.GetElapsedTime(began) > Timeout)
             {
-                throw new CommandException($"{host} joined as node {id}, but is not ready after {Timeout.TotalSeconds:F0} s: "
-                    + "'journalctl -u orch' there says more");
+                throw new CommandException($"{host} joined as node {id}, but is not ready after {Timeout.TotalSeconds:F0} s: 'journalctl "
+                    + "-u orch' on that host shows details");
             }
 
             await Task.Delay(PollInterval, call.Shell.Time, stop);

@@ -83,6 +83,6 @@ internal sealed record RemoteHostFacts
         PackageFormat? Format(string key) =>
             lines[key].FirstOrDefault() switch { "deb" => PackageFormat.Deb, "rpm" => PackageFormat.Rpm, _ => null };
 
-        string Needed(string key) => lines[key].FirstOrDefault() ?? throw new FormatException($"the host did not say its '{key}'");
+        string Needed(string key) => lines[key].FirstOrDefault() ?? throw new FormatException($"the host did not report its '{key}'");
     }
 }

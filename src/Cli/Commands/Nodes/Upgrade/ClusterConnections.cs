@@ -124,7 +124,7 @@ internal sealed class ClusterConnections(Invocation call, SwarmInfo own, IReadOn
             }
             catch (CommandException failed)
             {
-                await call.WarnAsync([$"WARNING: no login leads to the manager {manager.NodeId}: {failed.Message}"]);
+                await call.WarnAsync([$"WARNING: cannot log in to the manager {manager.NodeId}: {failed.Message}"]);
             }
         }
     }
@@ -132,7 +132,7 @@ internal sealed class ClusterConnections(Invocation call, SwarmInfo own, IReadOn
     private async Task UnlockAsync(List<NodeConnection> locked, CancellationToken stop)
     {
         var names = string.Join(", ", locked.Select(node => node.Login.Name));
-        await call.WarnAsync([$"Locked: {names}. No other manager can give the unlock key, so it is read from standard input."]);
+        await call.WarnAsync([$"Locked: {names}. No other manager can provide the unlock key, so it is read from standard input."]);
         if (await UnlockCommands.ReadAsync(call, stop) is not { Length: > 0 } key)
             throw new CommandException("no unlock key was given: run 'orch swarm unlock' on the locked managers, and repeat the command");
         foreach (var node in locked)

@@ -105,7 +105,7 @@ internal sealed class NodeConnection : IDisposable
         }
         catch (Exception silent) when (silent is EngineUnreachableException or EngineException)
         {
-            throw new CommandException($"{Login.Name}: no daemon of orch responds there");
+            throw new CommandException($"{Login.Name}: no orch daemon responds there");
         }
 
         if (found != nodeId)

@@ -140,7 +140,7 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
 
         lastResponse = time.GetTimestamp();
         if (node.Facts.IsInstalling)
-            return "the installation has not ended";
+            return "the installation has not finished";
         isInstalled = PackagePlan.Create(release.Files, node.Facts).IsRunning;
         if (isInstalled)
             return null;
@@ -149,12 +149,12 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
 
         // The host may still be unpacking the end of the upload, and takes its lock only then.
         return time.GetElapsedTime(installEnded) < SettleTime ? "the installation has failed" : throw new CommandException(
-            $"{installFailure}\n{step.Target.Name} is not upgraded, and the upgrade stops here. Remove the cause, and repeat the command.");
+            $"{installFailure}\n{step.Target.Name} is not upgraded, and the upgrade stops here. Fix the cause, and run the command again.");
     }
 
     private CommandException NotBack(string missing) => new(
         (installFailure is null ? "" : installFailure + "\n")
         + $"{step.Target.Name} is not back after {Humanized.Span(Timeout)}: {missing}\n"
-        + $"The upgrade stops here. On {node.Host.Name}, 'journalctl -u orch' says why. While its daemon is away, the cluster treats the "
-        + "node as lost. When 'orch node ls' shows it as ready, repeat the command.");
+          + $"The upgrade stops here. On {node.Host.Name}, 'journalctl -u orch' shows why. While its daemon is down, the cluster treats "
+          + "the node as lost. When 'orch node ls' shows it as ready, run the command again.");
 }

@@ -58,7 +58,7 @@ internal static class NodeReturnPlan
     {
         var node = now.Node;
         if (now.Own.LocalNodeState != LocalNodeState.Active)
-            return now.Own.Error.Length > 0 ? now.Own.Error : "it takes no part in the cluster";
+            return now.Own.Error.Length > 0 ? now.Own.Error : "it is not active in the cluster";
 
         // With the long heartbeat period, the state "ready" alone proves nothing. A node learns the state of the encryption in its session.
         if (node.Status.State != NodeState.Ready || node.Description?.Engine.EngineVersion != version || now.Own.Encryption is null)
@@ -72,6 +72,6 @@ internal static class NodeReturnPlan
             return "its proxy does not respond";
         var stopped = now.Tasks.FirstOrDefault(task => task.Status.State != TaskState.Running && before.Tasks.Any(earlier =>
             earlier.Status.State == TaskState.Running && earlier.ServiceId == task.ServiceId && earlier.Slot == task.Slot));
-        return stopped is null ? null : $"its task {stopped.Id.Value} does not run";
+        return stopped is null ? null : $"its task {stopped.Id.Value} is not running";
     }
 }

@@ -18,7 +18,7 @@ internal sealed class NodeUpgradeCommand
     private readonly Option<bool> yes = Flags.Switch("--yes", "Do not ask for confirmation", "-y");
     private readonly Option<bool> dryRun = Flags.Switch("--dry-run", "Check the nodes and print the plan, but change nothing");
     private readonly Option<string[]> logins = Flags.List(
-        "--ssh", $"Login of a node, if neither its label {SshLabel.Key} nor its address leads to it", "node=[user@]host[:port]");
+        "--ssh", $"SSH login for a node that cannot be reached through its label {SshLabel.Key} or its address", "node=[user@]host[:port]");
 
     private readonly Option<string[]> sshOptions = NodeAddCommand.SshOptions();
     private readonly ReleaseFlags source = new();
@@ -27,14 +27,14 @@ internal sealed class NodeUpgradeCommand
     internal static Command Create(Shell shell)
     {
         var own = new NodeUpgradeCommand();
-        return new Command("upgrade", "Upgrade orch on nodes through ssh, one at a time").WithAction(
+        return new Command("upgrade", "Upgrade orch on nodes over ssh, one node at a time").WithAction(
             shell, [own.all, own.yes, own.dryRun, own.logins, own.sshOptions, .. own.source.Options, own.names], own.RunAsync);
     }
 
     private async Task<int> RunAsync(Invocation call, CancellationToken stop)
     {
         if (call.Get(all) == (call.Get(names) is { Length: > 0 }))
-            throw new CommandException("name the nodes to upgrade, or give --all, but not both");
+            throw new CommandException("specify either the nodes to upgrade or --all, but not both");
         using var release = await source.OpenAsync(call, stop);
         var own = (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm;
         using var cluster = new ClusterConnections(call, own, NodeAddCommand.ListSshOptions(call, sshOptions));
@@ -42,7 +42,7 @@ internal sealed class NodeUpgradeCommand
         if (abandoned is not null)
         {
             var duration = Humanized.Span(UpgradeLease.Duration);
-            await PrintAsync(call, $"Another upgrade has not ended. Waiting {duration} to see whether it still runs.");
+            await PrintAsync(call, $"Another upgrade has not finished. Waiting {duration} to see whether it is still running.");
             abandoned = await UpgradeLease.AwaitEndAsync(cluster, abandoned, call.Shell.Time, stop);
         }
 
@@ -73,7 +73,7 @@ internal sealed class NodeUpgradeCommand
         await call.Shell.Out.WriteLineAsync();
         return call.Get(yes) || (call.Shell.InputIsTerminal
             ? await Confirmation.AskAsync(call, "Continue?", stop)
-            : throw new CommandException("there is no terminal to ask on: add --yes to carry out this plan"));
+            : throw new CommandException("there is no terminal to prompt on: add --yes to run this plan"));
     }
 
     /// <summary>Logs in to one node after the other, because ssh may have questions.</summary>
@@ -109,7 +109,8 @@ internal sealed class NodeUpgradeCommand
             }
             catch (CommandException failed)
             {
-                var label = target.Label is null || SshLabel.IsValid(target.Label) ? "" : $"its label {SshLabel.Key} is no login; ";
+                var label = target.Label is null || SshLabel.IsValid(target.Label) ? "" : $"its label {SshLabel.Key} is "
+                    + "not a valid login; ";
                 surveyed.Add(new(node, Facts: null) { Failure = label + failed.Message });
             }
         }

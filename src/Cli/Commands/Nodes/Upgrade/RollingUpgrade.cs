@@ -46,7 +46,7 @@ internal sealed class RollingUpgrade(Invocation call, ClusterConnections cluster
     {
         if (await WaitUntilSafeAsync(target, stop) is not { } step)
         {
-            await PrintAsync($"{target.Name}: runs this release by now");
+            await PrintAsync($"{target.Name}: already runs this release");
             return;
         }
 
@@ -55,11 +55,11 @@ internal sealed class RollingUpgrade(Invocation call, ClusterConnections cluster
         await PrintAsync($"{target.Name}: installing {step.File.Name}");
 
         // A signal must not leave the node locked, or its restart without the long heartbeat period.
-        using (stop.Register(() => call.Shell.Error.WriteLine($"Stopping when {target.Name} is back. A second signal stops at once.")))
+        using (stop.Register(() => call.Shell.Error.WriteLine($"Stopping when {target.Name} is back. A second signal stops immediately.")))
             await restart.RunAsync(release, CancellationToken.None);
         var silence = Humanized.Span(TimeSpan.FromMilliseconds(Math.Ceiling(restart.MaxSilence.TotalSeconds * 10) * 100));
         var version = cluster[target.Node.Id].Facts.Version;
-        await PrintAsync($"{target.Name}: is back with orch {version}; its daemon was away for at most {silence}");
+        await PrintAsync($"{target.Name}: is back with orch {version}; its daemon was down for at most {silence}");
         if (step.LeasedVolumes.Count > 0 && restart.MaxSilence > UpgradePlan.MinLease)
             await call.WarnAsync([$"WARNING: the tasks of {string.Join(", ", step.LeasedVolumes)} may have been frozen meanwhile"]);
         stop.ThrowIfCancellationRequested();
@@ -89,7 +89,7 @@ internal sealed class RollingUpgrade(Invocation call, ClusterConnections cluster
             }
 
             if (time.GetElapsedTime(began) > NodeRestart.Timeout)
-                throw new CommandException($"{problem}\nThe upgrade stops before {target.Name}. Remove the cause, and repeat the command.");
+                throw new CommandException($"{problem}\nThe upgrade stops before {target.Name}. Fix the cause, and run the command again.");
             if (problem != printed)
                 await PrintAsync($"{target.Name}: waiting ({printed = problem})");
             await Task.Delay(PollInterval, time, stop);
@@ -109,7 +109,8 @@ internal sealed class RollingUpgrade(Invocation call, ClusterConnections cluster
         }
         catch (Exception failed) when (failed is EngineUnreachableException or EngineException)
         {
-            await call.WarnAsync([$"WARNING: the heartbeat period has not been put back: {failed.Message}. Repeat the command for that."]);
+            await call.WarnAsync([$"WARNING: the heartbeat period was not restored: {failed.Message}. "
+                + "Run the command again to restore it."]);
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed class UpgradeLease(ClusterConnections cluster, string? abandoned
             var lease = UpgradeLabels.FindLease(spec);
             if (IsOwn(lease) || (!isAcquired && (lease is null || lease == abandoned)))
                 return UpgradeLabels.Hold(spec, $"{id}/{++renewals}");
-            throw lease is null ? new CommandException("this upgrade was silent for so long that it has been given up") : HeldByAnother();
+            throw lease is null ? new CommandException("this upgrade was inactive for too long and has been abandoned") : HeldByAnother();
         }, stop);
         isAcquired = true;
         return before.Dispatcher.HeartbeatPeriod;
@@ -83,7 +83,8 @@ internal sealed class UpgradeLease(ClusterConnections cluster, string? abandoned
     internal Task ReleaseAsync(CancellationToken stop) => ChangeAsync(
         spec => UpgradeLabels.FindLease(spec) is { } lease && IsOwn(lease) ? UpgradeLabels.Release(spec) : null, stop);
 
-    private static CommandException HeldByAnother() => new("another 'orch node upgrade' is under way in this cluster: wait for its end");
+    private static CommandException HeldByAnother() => new(
+        "another 'orch node upgrade' is in progress in this cluster: wait for it to finish");
 
     private bool IsOwn(string? lease) => lease?.StartsWith(id + "/", StringComparison.Ordinal) == true;
 

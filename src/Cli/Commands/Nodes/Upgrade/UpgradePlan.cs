@@ -43,7 +43,7 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
         }
 
         if (current.Count < chosen.Count)
-            problems.AddRange(ListChanges(cluster).Select(change => $"{change}: wait for its end"));
+            problems.AddRange(ListChanges(cluster).Select(change => $"{change}: wait for it to finish"));
         if (steps.Exists(step => step.Target.Node.ManagerStatus is not null) && CheckQuorum(cluster, chosen) is { } quorum)
             problems.Add(quorum);
 
@@ -60,11 +60,11 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
     private static IEnumerable<string> CheckNode(SurveyedNode target)
     {
         if (target.Facts is { IsInstalling: true })
-            yield return "an installation of orch is still running there: wait for its end";
+            yield return "an installation of orch is still running there: wait for it to finish";
         if (target.IsLocked)
             yield break; // the upgrade unlocks it first
         if (target.Node.Status is { State: not NodeState.Ready } or { ShutdownAt: not null })
-            yield return "it is not ready: bring it back or remove it, or name only the other nodes";
+            yield return "it is not ready: bring it back or remove it, or specify only the other nodes";
         else if (target.Node.ManagerStatus is { Reachability: not Reachability.Reachable })
             yield return "its manager is not reachable: bring it back or demote it";
     }
@@ -73,20 +73,20 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
     {
         if (target.Facts is not { } host)
         {
-            yield return $"no login leads to it ({target.Failure}): give one with --ssh {ShellQuoting.Quote(target.Name)}=USER@HOST";
+            yield return $"no ssh login reaches it ({target.Failure}): specify one with --ssh {ShellQuoting.Quote(target.Name)}=USER@HOST";
             yield break;
         }
 
         if (package?.Problem is { } problem)
             yield return problem;
         if (host.Lacking.Length > 0)
-            yield return $"the installation needs programs that it lacks: install {string.Join(", ", host.Lacking)}";
+            yield return $"programs that the installation needs are missing: install {string.Join(", ", host.Lacking)}";
         if (!host.Active)
             yield return "its daemon does not run as systemd's orch.service: replace the program and restart the daemon yourself";
         if (host.FreeBytes < MinFreeBytes)
             yield return $"only {Humanized.BinarySize(host.FreeBytes)} are free, and {Humanized.BinarySize(MinFreeBytes)} are needed";
         if (Version.TryParse(version, out var next) && ClusterCapability.GetRelease(target.Node) is var running && running > next)
-            yield return $"it runs orch {running}, and cannot go back to {next}";
+            yield return $"it runs orch {running}, and cannot be downgraded to {next}";
     }
 
     /// <summary>A restart would interrupt these, and the long heartbeat period would hide a failure from them.</summary>
@@ -96,9 +96,9 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
         where operation is { IsStalled: false, Kind: not (OperationKind.Shutdown or OperationKind.Upgrade) }
         select operation.Kind switch
         {
-            OperationKind.Deploy => $"a deploy of the stack {operation.Subject} is under way",
-            OperationKind.Update => $"an update of the service {operation.Subject} is under way",
-            _ => $"a {operation.Kind.ToString().ToLowerInvariant()} of the volume {operation.Subject} is under way",
+            OperationKind.Deploy => $"a deploy of the stack {operation.Subject} is in progress",
+            OperationKind.Update => $"an update of the service {operation.Subject} is in progress",
+            _ => $"a {operation.Kind.ToString().ToLowerInvariant()} of the volume {operation.Subject} is in progress",
         };
 
     /// <summary>With one or two managers every restart interrupts the quorum. The plan says so, and all of them must be there.</summary>

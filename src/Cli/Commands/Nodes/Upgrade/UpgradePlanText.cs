@@ -33,21 +33,20 @@ internal static class UpgradePlanText
             yield return $"{target.Name} is locked, and is unlocked first.";
         if (plan.Steps.Count == 0)
             yield break;
-        yield return "The daemons restart in this order, one at a time. Containers and routes keep serving. "
-            + "A restart ends the node's sessions of exec, attach and logs, its builds and backups, and connections that it relays "
-            + "between IPv4 and IPv6.";
+        yield return "The daemons restart in this order, one at a time. Containers and routes keep serving. A restart interrupts the "
+            + "node's exec, attach and logs sessions, its builds and backups, and connections that it relays between IPv4 and IPv6.";
         if (version is null)
-            yield return "The program does not name its version, so a downgrade is not refused.";
+            yield return "The program does not report its version, so a downgrade cannot be detected.";
         if (UpgradeLabels.Release(cluster.Swarm.Spec).Dispatcher.HeartbeatPeriod is var period && period < UpgradeLabels.HeartbeatPeriod)
         {
-            yield return $"Until the end, the heartbeat period is {Humanized.Span(UpgradeLabels.HeartbeatPeriod)} instead of "
-                + $"{Humanized.Span(period)}, so that no restart counts as a failure. A node that really fails is noticed after "
-                + $"up to {Humanized.Span(UpgradeLabels.HeartbeatPeriod * 3)}.";
+            yield return $"During the upgrade, the heartbeat period is {Humanized.Span(UpgradeLabels.HeartbeatPeriod)} instead of "
+                + $"{Humanized.Span(period)}, so that no restart counts as a failure. A node that really fails is noticed after up to "
+                + $"{Humanized.Span(UpgradeLabels.HeartbeatPeriod * 3)}.";
         }
 
         foreach (var step in plan.Steps.Where(step => step.LeasedVolumes.Count > 0))
         {
-            yield return $"If the daemon of {step.Target.Name} is away for more than {Humanized.Span(UpgradePlan.MinLease)}, the tasks of "
+            yield return $"If the daemon of {step.Target.Name} is down for more than {Humanized.Span(UpgradePlan.MinLease)}, the tasks of "
                 + $"{string.Join(", ", step.LeasedVolumes)} are frozen until it is back. A restart usually takes 2 to 3 s.";
         }
 
@@ -73,6 +72,6 @@ internal static class UpgradePlanText
                 : " If this command is interrupted just then, you need the unlock key. Make sure that you have it: orch swarm unlock-key");
         }
 
-        yield return "An upgraded manager may not be able to go back. Make a backup first: orch swarm backup FILE";
+        yield return "You may not be able to downgrade a manager afterwards. Make a backup first: orch swarm backup FILE";
     }
 }
