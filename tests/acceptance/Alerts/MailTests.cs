@@ -21,7 +21,7 @@ public sealed class MailTests
         await new CommandRunner([.. lab.Command("restart", "host1")]).WithVariable("SSL_CERT_FILE", $"{folder}/ca.crt").RunAsync("");
         await orch.EventuallyAsync(
             $"swarm update --notify smtps://{Account}gone@example.test,ops@example.test",
-            "not taken a test message for gone@example.test: it replies \"550 .* has taken a test message for ops@example.test: OK id=");
+            "not sent to gone@example.test through \\S+: it replies \"550 .*Test message sent to ops@example.test through \\S+: OK id=");
         await orch.RunAsync($"swarm update --notify smtp://{Account}ops@example.test --notify-after 2s --notify-name größe");
 
         await orch.WithInput("wrong").RunAsync("secret update smtp -");

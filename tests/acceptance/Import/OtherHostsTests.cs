@@ -14,7 +14,7 @@ public sealed class OtherHostsTests
         var (orch, address, tls) = (site.Orch, site.Lab.Address("host1"), site.Work.At("tls"));
 
         await StartSshAsync(site);
-        await orch.RefusedAsync($"swarm import --from ssh://root@{address} --stack blog --dry-run", "no node takes the place");
+        await orch.RefusedAsync($"swarm import --from ssh://root@{address} --stack blog --dry-run", "no node replaces host");
         await BlogGoesAndReturnsAsync(site, orch, $"ssh://root@{address}");
 
         await orch.RefusedAsync($"swarm import --from tcp://{address}:2376 --dry-run", "DOCKER_CERT_PATH");

@@ -76,7 +76,7 @@ public sealed class SameHostsTests(ITestOutputHelper output)
         Assert.Equal("always", await docker.RunAsync("inspect --format {{.HostConfig.RestartPolicy.Name}} " + database));
 
         // The volume with the discarded writes is not overwritten.
-        await orch.RefusedAsync(import, "would meet the volume notes_data");
+        await orch.RefusedAsync(import, "would conflict with the volume notes_data");
         await site.Lab.Orch("host2").EventuallyAsync("volume rm notes_data");
         await orch.RunAsync(import);
         await HasAllRowsAsync(client, orch.With("exec notes_db.1"));

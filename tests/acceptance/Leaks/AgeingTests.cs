@@ -33,7 +33,7 @@ public sealed class AgeingTests(ITestOutputHelper output)
         }
 
         Assert.Equal(database, await orch.RunAsync("service ps --quiet shop_db"));
-        await orch.EventuallyAsync("problems", "Nothing needs a person");
+        await orch.EventuallyAsync("problems", "No problems");
         AssertLevel(samples, "MiB of disk", usage => usage.Disk, maxGrowth: 40);
         AssertLevel(samples, "inodes", usage => usage.Inodes, maxGrowth: 1000);
         AssertLevel(samples, "MiB of memory", usage => usage.Memory, maxGrowth: 30);

@@ -66,7 +66,7 @@ public sealed class LoginTests
 
     private static async Task AsksForThePasswordAsync(CommandRunner shell, string server)
     {
-        await shell.RefusedAsync($"orch -H ssh://ann@{server} service ls", "sudo wants a password, and there is no terminal");
+        await shell.RefusedAsync($"orch -H ssh://ann@{server} service ls", "sudo needs a password, but there is no terminal");
         await shell.ShowsAsync($"{Typist} 'orch -H ssh://ann@{server} service ls' wrong ' pass word$'", "try again.*shop_web");
         await shell.ShowsAsync($"{Typist} 'orch setup --yes --name ann ann@{server}' ' pass word$'", "The cluster is ready");
         await shell.ShowsAsync("orch service ls", "shop_web"); // setup has added her to the socket's group

@@ -78,7 +78,7 @@ public sealed class DownTests
         await using var lab = await LabCluster.PlanAsync();
         var ran = await lab.LabAsync("up", "2", "--daemon-arg=--log-level=loud");
         Assert.Equal(1, ran.ExitCode);
-        Assert.Contains("the daemon ended before it answered. The end of its log,", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("the daemon exited before it answered. The end of its log,", ran.Error, StringComparison.Ordinal);
         Assert.Contains("'loud' is not one of debug, info, warn, error, fatal", ran.Error, StringComparison.Ordinal);
         Assert.Empty(Traces(lab));
     }

@@ -150,7 +150,7 @@ public sealed class ApiTlsTests : IDisposable
     [InlineData("engine.example", "engine.example", null)]
     [InlineData("192.0.2.7", "192.0.2.7", null)]
     [InlineData("192.0.2.7", "192.0.2.8", "its certificate is for 192.0.2.7, not for 192.0.2.8")]
-    [InlineData("", "daemon", "its certificate 'CN=daemon' names no host: its subjectAltName must include daemon")]
+    [InlineData("", "daemon", "its certificate 'CN=daemon' has no host name: its subjectAltName must include daemon")]
     public void A_daemons_certificate_must_match_its_address(string named, string host, string? sentence)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -54,7 +54,7 @@ public sealed class AutoscaleCommandTests
         Assert.Contains(
             " Replicas:\t7\nAutoscale:\n Min:\t\t2\n Max:\t\t9\n CPU:\t\t70%\n Cooldown:\t2m\n", text, StringComparison.Ordinal);
         Assert.Matches(
-            "^web is autoscaled between 2 and 9 replicas; from 2 to 7 .* ago: CPU is at 240%\nweb cannot follow its load: no node can take",
+            "^web is autoscaled between 2 and 9 replicas; from 2 to 7 .* ago: CPU is at 240%\nweb cannot autoscale: no node can take",
             (await engine.RunAsync("service", "ps", "web")).Error);
     }
 

@@ -39,7 +39,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
         File.WriteAllText(At("empty"), "\n");
         Assert.Contains("its directory does not exist", (await RunAsync("backup", "nowhere/file")).Error, StringComparison.Ordinal);
         Assert.Contains(
-            "give --passphrase-file, --key or the variable", (await RunAsync(null, ["backup", "file"])).Error, StringComparison.Ordinal);
+            "use --passphrase-file, --key or the variable", (await RunAsync(null, ["backup", "file"])).Error, StringComparison.Ordinal);
         Assert.Contains("is empty", (await RunAsync("backup", "--passphrase-file", At("empty"), "file")).Error, StringComparison.Ordinal);
         Assert.Contains("cannot be used together",
             (await RunAsync("backup", "--passphrase-file", At("empty"), "--key", At("empty"), "file")).Error, StringComparison.Ordinal);
@@ -68,8 +68,8 @@ public sealed class BackupCommandTests : IAsyncLifetime
             """
             The swarm of 2026-03-01 12:00:00 UTC is restored. Services: 2, secrets: 1, configs: 0, networks: 3.
             This node (n1) is its only manager, with the id and the labels of host1.
-            Former managers that are down now: host2, host3. Remove them with "orch node rm", and let new ones join: orch swarm join-token manager
-            Workers come back by themselves if a manager of theirs had the address 192.0.2.1:2377. On the others, run: orch swarm join 192.0.2.1:2377
+            Previous managers that are down now: host2, host3. Remove them with "orch node rm", and let new ones join: orch swarm join-token manager
+            Workers reconnect automatically if one of their managers had the address 192.0.2.1:2377. On other workers, run: orch swarm join 192.0.2.1:2377
 
             """, ran.Out);
         var sent = ModelJson.Read<SwarmRestoreRequest>(System.Text.Encoding.UTF8.GetBytes(engine.Calls.Single().Body));

@@ -48,10 +48,10 @@ public sealed class EverydayCommandTests : IDisposable
     [Theory]
     [InlineData("stack env set shop A=1 MISSING", "this shell does not export MISSING")]
     [InlineData("service run -it web", "--interactive needs a command")]
-    [InlineData("service run -d web -- sh", "--detach is for the run of a job")]
+    [InlineData("service run -d web -- sh", "--detach applies to job runs")]
     [InlineData("forward db", "invalid argument 'db'")]
     [InlineData("forward 70000:db:1 db:0", "invalid argument 'db:0'")]
-    [InlineData("forward db:80 web:80", "local port 80 is named twice")]
+    [InlineData("forward db:80 web:80", "local port 80 is specified twice")]
     public async Task Wrong_arguments_are_refused_before_any_call(string line, string expected)
     {
         await using var engine = await FakeEngine.StartAsync();

@@ -35,6 +35,6 @@ public sealed class FlagFieldsTests
 
     [Fact]
     public void An_open_quote_is_refused_without_its_value() => Assert.Equal(
-        "--route: the field 'auth' lacks a closing double quote",
+        "--route: the field 'auth' is missing a closing double quote",
         Assert.Throws<CommandException>(() => FlagFields.Split("--route", "a.test,\"auth=secret")).Message);
 }

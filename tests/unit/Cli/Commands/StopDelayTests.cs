@@ -17,7 +17,7 @@ public sealed class StopDelayTests
 
     [Fact]
     public void A_stop_that_waits_for_a_proxy_is_explained() => Assert.Equal(
-        "web: a task that has to stop runs on for 20 seconds, so that a proxy that polls the API notices first. "
+        "web: a stopping task keeps running for 20 seconds, so that a proxy that polls the API notices first. "
         + "The label orch.deregistration-delay sets this time.",
         Assert.Single(Explain("traefik.enable", NodeState.Ready, Serving, Stopping)));
 

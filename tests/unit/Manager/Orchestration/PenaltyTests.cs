@@ -121,8 +121,8 @@ public sealed class PenaltyTests
         web.Run(Scene.Spec("web"));
         Assert.Equal(
             [
-                "host-2 comes last for web.1 for 56 seconds: 1 task could not run there",
-                "host-1 comes last for new tasks: it has the condition DiskPressure",
+                "host-2 has the lowest priority for web.1 for 56 seconds: 1 task could not run there",
+                "host-1 has the lowest priority for new tasks: it has the condition DiskPressure",
             ],
             AvoidedNodes.Describe(
                 TaskRow.Order(web.Scene.Tasks, _ => "web", n => n.Value), [.. web.Scene.State.Nodes.Values], web.Scene.Now));

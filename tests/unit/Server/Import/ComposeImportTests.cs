@@ -159,7 +159,7 @@ public sealed class ComposeImportTests
 
         var differences = Read(Web, app).Differences;
 
-        Assert.Contains("service app names the container notes-web-1, which will NOT resolve: write web instead", differences);
+        Assert.Contains("service app refers to the container notes-web-1, which will NOT resolve: write web instead", differences);
         Assert.Contains(differences, text => text.Contains("with the setting ipv6: 8080.", StringComparison.Ordinal));
     }
 

@@ -41,7 +41,7 @@ public sealed class ImportCommandTests : IAsyncLifetime
         var result = await RunAsync("--back", "--finish", "--map", "a");
 
         Assert.Equal(
-            (125, "--back and --finish exclude each other\n--map needs --from\ninvalid value 'a' for --map: write HOST=NODE\n"),
+            (125, "--back and --finish are mutually exclusive\n--map needs --from\ninvalid value 'a' for --map: write HOST=NODE\n"),
             (result.Code, result.Error));
     }
 

@@ -88,7 +88,7 @@ public sealed class SwarmImportTests
 
         Assert.Empty(steps.Services);
         Assert.Empty(scene.Read().Workloads);
-        Assert.StartsWith("service shop_report is a job that still runs", Assert.Single(steps.Problems), StringComparison.Ordinal);
+        Assert.StartsWith("service shop_report is a job that is still running", Assert.Single(steps.Problems), StringComparison.Ordinal);
     }
 
     [Fact]

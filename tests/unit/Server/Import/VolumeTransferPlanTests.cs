@@ -69,7 +69,7 @@ public sealed class VolumeTransferPlanTests
     [Theory]
     [InlineData("unread", "on host a, but it is down")]
     [InlineData("unmatched", "--map a=NODE")]
-    [InlineData("occupied", "would meet the volume data that node c has")]
+    [InlineData("occupied", "would conflict with the volume data that node c has")]
     [InlineData("written", "is also written by container backup")]
     [InlineData("arm", "runs only on x86_64")]
     public void A_volume_that_cannot_come_safely_stops_the_import(string situation, string expected)

@@ -43,10 +43,10 @@ public sealed class SavedArchiveTests : IDisposable
     {
         await using var engine = await FakeEngine.StartAsync();
         Assert.Equal(
-            "invalid output path '/nowhere/x.tar': its directory does not exist; name a file in an existing directory\n",
+            "invalid output path '/nowhere/x.tar': its directory does not exist; specify a file in an existing directory\n",
             (await engine.RunAsync("save", "-o", "/nowhere/x.tar", "a")).Error);
         Assert.Equal(
-            $"invalid output path '{folder}': it is a directory; name a file in an existing directory\n",
+            $"invalid output path '{folder}': it is a directory; specify a file in an existing directory\n",
             (await engine.RunAsync("export", "-o", folder, "c")).Error);
         Assert.Empty(engine.Calls);
     }

@@ -83,7 +83,7 @@ public sealed class NameTests
             "Did you mean the service hello_web?\n", (await engine.RunAsync("exec", "-d", "web", "true")).Error, StringComparison.Ordinal);
         engine.On("GET /tasks", $"[{Running(2)},{Running(1)}]");
         Assert.Equal(
-            new CliResult(1, "", "service hello_web runs 2 tasks. Name one: hello_web.1 or hello_web.2\n"),
+            new CliResult(1, "", "service hello_web runs 2 tasks. Specify one: hello_web.1 or hello_web.2\n"),
             await engine.RunAsync("exec", "-d", "hello_web", "true"));
         Assert.Single(engine.Calls, c => c.Call == "POST /exec/e/start");
     }

@@ -70,7 +70,7 @@ public sealed class ProxyFlagTests
     }
 
     [Theory]
-    [InlineData("--acme-email needs an authority: add --acme-directory", "--acme-email", "a@b.test")]
+    [InlineData("--acme-email needs a certificate authority: add --acme-directory", "--acme-email", "a@b.test")]
     [InlineData("--acme-directory is empty", "--acme-directory", "")]
     [InlineData("--acme-directory none conflicts", "--acme-directory", "none", "--acme-email", "a@b.test")]
     public async Task A_flag_that_can_have_no_effect_is_refused(string message, params string[] flags)

@@ -37,7 +37,7 @@ public sealed class ServerAddressPlanTests
         Assert.Equal(51822, alone.Swarm!.Spec.WireGuard!.Port);
 
         pair.Run("a b");
-        Assert.Matches("^c: it does not find the cluster's private address", Assert.Single(pair.Plan("c").Problems));
+        Assert.Matches("^c: it cannot find the cluster's private address", Assert.Single(pair.Plan("c").Problems));
     }
 
     [Fact]

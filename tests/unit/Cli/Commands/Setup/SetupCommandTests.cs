@@ -39,15 +39,15 @@ public sealed class SetupCommandTests : IDisposable
         var result = await RunAsync(command);
         Assert.Contains(error, result.Error, StringComparison.Ordinal);
         Assert.Equal(code, result.Code);
-        Assert.Matches("(?s)^Make a new cluster.*join as a worker at 198.51.100.2.*WireGuard.*Save the context web1", result.Out);
+        Assert.Matches("(?s)^Create a new cluster.*join as a worker at 198.51.100.2.*WireGuard.*Save the context web1", result.Out);
         Assert.False(File.Exists(At("changed")) || Directory.Exists(At(".docker")));
     }
 
     [Theory]
-    [InlineData("setup --yes down1 web1 web1 a/b", "(?s)down1: ssh cannot log in.*web1 is named twice.*'a/b' is not.*Nothing was changed")]
+    [InlineData("setup --yes down1 web1 web1 a/b", "(?s)down1: ssh cannot log in.*web1 is specified twice.*'a/b' is not.*Nothing was changed")]
     [InlineData("setup --managers 2 --advertise-addr web3=10.0.0.1 --advertise-addr web1=x web1",
         "(?s)odd.*HOST is one of web1.*'x' is not")]
-    [InlineData("setup --yes root@cloud late1", "(?s)exit code 142:\n.*as the user \"debian\".*late1: the host's 'time' is no number")]
+    [InlineData("setup --yes root@cloud late1", "(?s)exit code 142:\n.*as the user \"debian\".*late1: the host's 'time' is not a number")]
     [InlineData("setup --open-port 0 --open-port 53/icmp web1", "(?s)--open-port 0: write.*--open-port 53/icmp")]
     [InlineData("-H ssh://web1 setup --name other web2", "--name and -H")]
     public async Task All_problems_are_named_at_once(string command, string expected)
@@ -72,11 +72,11 @@ public sealed class SetupCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--yes web1", 0, "(?s)^Add 1 server to the cluster of the context shop.*WARNING: .* join that of the context shop")]
+    [InlineData("--yes web1", 0, "(?s)^Add 1 server to the cluster of the context shop.*WARNING: .* join the cluster of the context shop")]
     [InlineData("--yes --managers 3 web1 web2", 0, "^Add 2 servers to the cluster of the context shop")]
     [InlineData("--acme-directory https://localhost:1/dir web1", 0, "^Add 1 server to the cluster of the context shop")]
-    [InlineData("--yes --acme-directory https://localhost:1/dir web1", 1, "--acme-directory describes a new cluster.*give --name shop")]
-    [InlineData("--yes --managers 3 web1 web2 web3", 1, "--managers describes a new cluster.*give --name shop")]
+    [InlineData("--yes --acme-directory https://localhost:1/dir web1", 1, "--acme-directory describes a new cluster.*use --name shop")]
+    [InlineData("--yes --managers 3 web1 web2 web3", 1, "--managers describes a new cluster.*use --name shop")]
     public async Task Servers_join_the_current_context_s_cluster_unless_unconfirmed_flags_describe_a_new_one(
         string arguments, int code, string expected)
     {
@@ -99,7 +99,7 @@ public sealed class SetupCommandTests : IDisposable
     public async Task A_server_costs_one_login_and_its_plan_has_the_firewall_and_the_keys()
     {
         var result = await RunAsync("setup --dry-run --firewall --open-port 2378 --deploy-keys web1");
-        Assert.Matches("(?s)ssh key.*switch on ufw.*22/tcp, 80/tcp, 443/tcp, 2378/tcp from everywhere.*on the link eth0", result.Out);
+        Assert.Matches("(?s)ssh key.*enable ufw.*22/tcp, 80/tcp, 443/tcp, 2378/tcp from everywhere.*on the link eth0", result.Out);
         Assert.Single(File.ReadLines(At("logins")), login => !login.StartsWith("-G", StringComparison.Ordinal));
     }
 

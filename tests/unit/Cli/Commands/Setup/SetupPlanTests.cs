@@ -12,7 +12,7 @@ public sealed class SetupPlanTests
     {
         var plan = InNetwork().Plan("a b");
         Assert.Equal("""
-            Make a new cluster of 2 servers.
+            Create a new cluster of 2 servers.
             The servers share a private network.
 
             a: a, Linux 6.1.0, x86_64, 8 GiB free
@@ -156,7 +156,7 @@ public sealed class SetupPlanTests
         foreach (var expected in (string[])["b: a has the host name A", "b: .*Docker's Swarm", "b: .*4789/udp", "c: .* by 7 minutes",
             "f: .*install tar", "d: .*daemon is not running", "e: a rule in ufw denies 2377/tcp"])
             Assert.Matches(expected, problems);
-        Assert.Contains("a: it is the same machine as a: name each server once", hosting.Plan("a a").Problems);
+        Assert.Contains("a: it is the same machine as a: specify each server once", hosting.Plan("a a").Problems);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class RouteTableTests
             .OnWatch("""{"Services":[{"ID":"s","Spec":{"Name":"web","Labels":{"orch.routes":"a.test"}}}]}""")
             .On("GET /orch/routes", """[{"Route":{"Host":"a.test"},"ServiceID":"s","URL":"https://a.test"}]""")
             .On("GET /orch/routes/traffic", """[{"NodeID":"two","Problem":"the node is down"}]""");
-        Assert.EndsWith("the numbers lack two\n", (await engine.RunAsync("top")).Out, StringComparison.Ordinal);
+        Assert.EndsWith("the numbers do not include two\n", (await engine.RunAsync("top")).Out, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -8,7 +8,7 @@ public sealed class UnusedSiblingTests
 {
     [Theory]
     [InlineData(0, "run: orch volume promote shop_log --from shop_log.diverged-1")]
-    [InlineData(1, "bring it to the same instant too")]
+    [InlineData(1, "bring it to the same point in time too")]
     public void A_promotion_without_tasks_names_the_other_volumes_of_the_stack(int hour, string advice)
     {
         var origin = new VolumeOrigin { Kind = VolumeOriginKind.Failover, Copy = "shop_data.diverged-1" };

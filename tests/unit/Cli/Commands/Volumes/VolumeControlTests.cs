@@ -12,7 +12,7 @@ public sealed class VolumeControlTests
         await using var engine = await FakeEngine.StartAsync();
         engine.OnData(Data.Shown(), Next(VolumeOriginKind.Move).Shown()).On("POST /orch/volumes/data/move", Json(Moving().Shown()));
         Assert.Equal(
-            new(0, "data  copying to one, 500kB of 2MB\ndata  moved to one; two keeps the former copy for 24 hours\n", ""),
+            new(0, "data  copying to one, 500kB of 2MB\ndata  moved to one; two keeps the old copy for 24 hours\n", ""),
             await engine.RunAsync("volume", "move", "--rate", "1m", "data", "one"));
         Assert.Contains(("POST /orch/volumes/data/move", """{"Node":"one","BytesPerSecond":1048576}"""), engine.Calls);
     }
@@ -27,7 +27,7 @@ public sealed class VolumeControlTests
             .On("POST /orch/volumes/data/move", Json(Moving().Shown()));
         var ran = await engine.RunAsync("volume", "move", "data", "one");
         Assert.Equal(1, ran.Code);
-        Assert.Contains("the move to one has ended early", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("the move to one stopped early", ran.Out, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class VolumeControlTests
         engine.OnData(Data.Shown()).On("POST /orch/volumes/data/abandon", Json(Data.Shown()));
         var ran = await Run.OrchAsync(["-H", "unix://" + engine.Socket, "volume", "abandon", "data"], input: input);
         Assert.StartsWith(
-            "WARNING! This gives up all data of volume data on two (2MB).\ndb.1 will start on an EMPTY", ran.Out, StringComparison.Ordinal);
+            "WARNING! This discards all data of volume data on two (2MB).\ndb.1 will start on an EMPTY", ran.Out, StringComparison.Ordinal);
         Assert.Equal((isDone, isDone), (ran.Code == 0, engine.Calls.Exists(c => c.Call.StartsWith("POST", StringComparison.Ordinal))));
     }
 

@@ -109,7 +109,7 @@ public sealed class VolumeListTests
                 "local|old.diverged-1|two|orphaned", "local|scratch|one",
             ],
             Cells(ran.Out).Skip(1));
-        Assert.Equal("WARNING: three may have further volumes: the node is down\n", ran.Error);
+        Assert.Equal("WARNING: three may have more volumes: the node is down\n", ran.Error);
         Assert.Equal("mine\nscratch\n", (await engine.RunAsync("volume", "ls", "-q")).Out);
         Assert.Equal("cache\ndata\nold.diverged-1\n", (await engine.RunAsync("volume", "ls", "-q", "--all", "-f", "node=two")).Out);
 

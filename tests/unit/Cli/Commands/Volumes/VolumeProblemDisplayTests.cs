@@ -39,7 +39,7 @@ public sealed class VolumeProblemDisplayTests
             new() { Volume = Data with { Name = "logs" }, Problems = ["full"] },
         ];
         Assert.Equal(
-            ["WARNING: a failover has lost the last writes of data, files. See: orch problems", "WARNING: full"],
+            ["WARNING: a failover lost the last writes of data, files. See: orch problems", "WARNING: full"],
             VolumeText.BriefWarnings(volumes));
     }
 
@@ -55,7 +55,7 @@ public sealed class VolumeProblemDisplayTests
     public void A_task_on_an_empty_volume_is_no_plain_success_but_that_on_a_new_volume_is()
     {
         var empty = At(0, TaskState.Running, Next(VolumeOriginKind.Existing).Shown("its data is on two"));
-        Assert.Equal(("1/1 running, but volume data began EMPTY", true), (empty.Text, empty.HasCaveat));
+        Assert.Equal(("1/1 running, but volume data started EMPTY", true), (empty.Text, empty.HasCaveat));
         var created = Data with { Status = Data.Status with { BeganEmpty = true } };
         Assert.Equal("1/1 running", At(1, TaskState.Running, created.Shown("it has no standby copy")).Text);
     }

@@ -10,8 +10,8 @@ public sealed class VolumeRestoreTests
         """;
 
     [Theory]
-    [InlineData("n1", "host1 keeps the former data as volume data.diverged-1.")]
-    [InlineData("n2", "Its former data, if any, is kept under another name")]
+    [InlineData("n1", "host1 keeps the previous data as volume data.diverged-1.")]
+    [InlineData("n2", "Its previous data, if any, is kept under another name")]
     public async Task A_restore_waits_for_the_name_of_the_former_data_only_on_its_own_node(string node, string expected)
     {
         await using var engine = await FakeEngine.StartAsync();

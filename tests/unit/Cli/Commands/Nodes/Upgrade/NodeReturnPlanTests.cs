@@ -30,7 +30,7 @@ public sealed class NodeReturnPlanTests
     {
         Assert.Equal("its manager is not reachable", FindMissing(Back with { Node = Back.Node with { ManagerStatus = new() } }));
         Assert.Equal("its proxy does not respond", FindMissing(Back with { HasProxy = false }));
-        Assert.Equal("its task web.1 does not run", FindMissing(Back with { Tasks = [Task("web", TaskState.Starting)] }));
+        Assert.Equal("its task web.1 is not running", FindMissing(Back with { Tasks = [Task("web", TaskState.Starting)] }));
         Assert.Equal("TunnelDown: why", FindMissing(With(ConditionTypes.TunnelDown)));
     }
 

@@ -23,7 +23,7 @@ public sealed class NodeUpgradeCommandTests
 
     [Theory]
     [InlineData("--all --dry-run --yes", 0, "")]
-    [InlineData("--all", 1, "there is no terminal to ask on: add --yes to carry out this plan\n")]
+    [InlineData("--all", 1, "there is no terminal to prompt on: add --yes to run this plan\n")]
     public async Task Without_consent_the_plan_is_printed_and_nothing_changes(string arguments, int code, string error)
     {
         await using var servers = await FakeServers.StartAsync(managers: 1, workers: 1);
@@ -38,12 +38,12 @@ public sealed class NodeUpgradeCommandTests
     }
 
     [Theory]
-    [InlineData("--yes", "name the nodes to upgrade, or give --all, but not both\n")]
-    [InlineData("--all host1", "name the nodes to upgrade, or give --all, but not both\n")]
+    [InlineData("--yes", "specify either the nodes to upgrade or --all, but not both\n")]
+    [InlineData("--all host1", "specify either the nodes to upgrade or --all, but not both\n")]
     [InlineData("elsewhere id- --ssh host1", "node elsewhere not found\nnode id- is ambiguous (2 matches found): use its id\n"
         + "invalid value 'host1' for --ssh: write NODE=[USER@]HOST[:PORT]\n")]
-    [InlineData("host2 --yes --ssh host2=admin@10.0.0.1", "host2: no login leads to it (admin@10.0.0.1: that host is another node "
-        + "(id-host1)): give one with --ssh host2=USER@HOST\nNo node was upgraded.\n")]
+    [InlineData("host2 --yes --ssh host2=admin@10.0.0.1", "host2: no ssh login reaches it (admin@10.0.0.1: that host is another node "
+        + "(id-host1)): specify one with --ssh host2=USER@HOST\nNo node was upgraded.\n")]
     public async Task Wrong_names_and_logins_are_refused(string arguments, string error)
     {
         await using var servers = await FakeServers.StartAsync(managers: 1, workers: 1);
@@ -131,7 +131,7 @@ public sealed class NodeUpgradeCommandTests
 
         var result = await servers.UpgradeAsync("--all --yes");
 
-        Assert.Equal((1, "another 'orch node upgrade' is under way in this cluster: wait for its end\n"), (result.Code, result.Error));
+        Assert.Equal((1, "another 'orch node upgrade' is in progress in this cluster: wait for it to finish\n"), (result.Code, result.Error));
         Assert.Empty(servers.Acts);
         Assert.Equal(0UL, servers.Swarm.Version.Index);
     }

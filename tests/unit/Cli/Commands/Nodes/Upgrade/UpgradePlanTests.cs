@@ -28,7 +28,7 @@ public sealed class UpgradePlanTests
         Assert.Empty(plan.Problems);
         Assert.Equal(["e", "d db", "c", "b files", "a"], plan.Steps.Select(Describe));
         Assert.Contains(
-            "If the daemon of d is away for more than 9s, the tasks of db are frozen",
+            "If the daemon of d is down for more than 9s, the tasks of db are frozen",
             UpgradePlanText.Render(plan, cluster, "0.12.0", null), StringComparison.Ordinal);
     }
 
@@ -85,11 +85,11 @@ public sealed class UpgradePlanTests
         Assert.Equal(
         [
             "a: its daemon does not run as systemd's orch.service", "a: only 1MiB are free, and 512MiB are needed",
-            "b: an installation of orch is still running there", "b: it runs orch 0.13.0, and cannot go back to 0.12.0",
-            "c: it is not ready", "c: no login leads to it (refused)",
+            "b: an installation of orch is still running there", "b: it runs orch 0.13.0, and cannot be downgraded to 0.12.0",
+            "c: it is not ready", "c: no ssh login reaches it (refused)",
             "d: its CPU is aarch64, but the release has packages only for x86_64",
-            "a deploy of the stack shop is under way: wait for its end", "an update of the service web is under way: wait for its end",
-            "a move of the volume db is under way: wait for its end",
+            "a deploy of the stack shop is in progress: wait for it to finish", "an update of the service web is in progress: wait for it to finish",
+            "a move of the volume db is in progress: wait for it to finish",
         ], plan.Problems.Select(problem => string.Join(':', problem.Split(':').Take(2))));
     }
 
