@@ -104,8 +104,7 @@ internal static class CommandLine
         var message = e.Problems.Where(problem => problem.Where.Length > 0).Aggregate(
             e.Message, (text, one) => text.Replace(one.ToString(), FlagLocator.Locate(one, typed).ToString(), StringComparison.Ordinal));
         return $"Error response from daemon: {message.ReplaceLineEndings("\n  ")}"
-            + (e.IsUnknownRoute ? "\n  The daemon or a manager is older than this client and does "
-                + "not support the command: upgrade it." : "");
+            + (e.IsUnknownRoute ? "\n  The daemon or a manager is older than this client and has no such command: upgrade it." : "");
     }
 
     private static async Task<int> FailAsync(Shell shell, string message, int code)

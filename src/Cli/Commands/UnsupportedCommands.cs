@@ -5,8 +5,8 @@ internal static class UnsupportedCommands
 {
     internal static string? Reason(string name, params IEnumerable<string> arguments) => name switch
     {
-        "trust" => "orch has no content trust: it identifies images by their digests, so specify an image as NAME@sha256:DIGEST to get "
-            + "exactly that one",
+        "trust" => "orch has no content trust: it identifies images by their digests, "
+            + "so specify an image as NAME@sha256:DIGEST to get exactly that one",
         "checkpoint" =>
         "orch cannot freeze a container's processes to disk: stop the container, or freeze it in memory with \"orch pause\"",
         "compose" => ComposeHabits.Advise(arguments),

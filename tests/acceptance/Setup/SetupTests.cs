@@ -22,7 +22,7 @@ public sealed class SetupTests
         var printed = await laptop.RunAsync("kill-at-each-step orch setup --yes host2 host3");
 
         Assert.Matches(
-            "(?s)has the address 203.0.113.11 now.*killed.*host2: is ready.*killed.*host3: is ready.*killed.*Nothing to", printed);
+            "(?s)now has the address 203.0.113.11.*killed.*host2: is ready.*killed.*host3: is ready.*killed.*Nothing to", printed);
         await laptop.ShowsAsync("orch info --format '{{.Swarm.Managers}} {{.Swarm.Encryption}}'", "^3 on$");
         await laptop.ShowsAsync("orch network check", "All 6 paths work");
         Assert.Equal(task, await laptop.RunAsync("orch service ps -q web"));

@@ -40,8 +40,8 @@ internal static class AlertCommands
             if (overview.Receivers.Count == 0)
             {
                 throw new CommandException(
-                    "the cluster tracks alerts only if it has a receiver: add one with 'orch swarm update --notify URL', or run 'orch "
-                    + "problems'");
+                    "the cluster tracks alerts only if it has a receiver: add one with 'orch swarm update --notify URL', "
+                    + "or run 'orch problems'");
             }
 
             var listing = new Listing<Alert>(

@@ -67,8 +67,8 @@ internal static class ContextCommands
     private static Command Use(Shell shell)
     {
         var name = Flags.One("CONTEXT");
-        return new Command("use", "Set the current context. This also sets it for "
-            + "docker, unless the context uses ssh").WithAction(shell, [name], async (call, _) =>
+        return new Command("use", "Set the current context. This also sets it for docker, unless the context uses ssh")
+            .WithAction(shell, [name], async (call, _) =>
         {
             var wanted = call.Get(name);
             Select(call, call.Contexts().Named(wanted));

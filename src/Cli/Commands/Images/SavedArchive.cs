@@ -54,8 +54,8 @@ internal static class SavedArchive
         var path = Path.GetFullPath(output, call.Shell.Folder);
         return Directory.Exists(path) || !Directory.Exists(Path.GetDirectoryName(path))
             ? throw new CommandException($"invalid output path '{output}': "
-                + $"{(Directory.Exists(path) ? "it is a directory" : "its directory does not exist")}; specify a file in an existing "
-                + "directory")
+                + $"{(Directory.Exists(path) ? "it is a directory" : "its directory does not exist")}; "
+                + "specify a file in an existing directory")
             : path;
     }
 }

@@ -8,8 +8,9 @@ namespace Orchestrator.Cli.Commands.Routes;
 internal static class RouteCommands
 {
     internal static Command Create(Shell shell) =>
-        Flags.Group("route", "Show the host names, certificates and access "
-            + "log of the reverse proxy", Ca(shell), RouteLogsCommand.Create(shell), List(shell));
+        Flags.Group(
+            "route", "Show the host names, certificates and access log of the reverse proxy",
+            Ca(shell), RouteLogsCommand.Create(shell), List(shell));
 
     /// <summary>A host name in its normal form; any other text, such as the name of a service, as it is.</summary>
     internal static IEnumerable<string> Spellings(string name) => new[] { name, HostNames.Normalize(name) ?? name }.Distinct();

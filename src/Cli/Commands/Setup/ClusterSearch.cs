@@ -61,8 +61,8 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         {
             Context = context.Name,
             Warning = logins.Servers.All(named => named.IsNew)
-                ? $"{server.Name} was in the cluster of the context {context.Name}. If that cluster still runs, also specify one of its "
-                  + "managers"
+                ? $"{server.Name} was in the cluster of the context {context.Name}. If that cluster still runs, "
+                  + "also specify one of its managers"
                 : null,
         };
     }
@@ -99,7 +99,7 @@ internal sealed class ClusterSearch(Invocation call, ServerLogins logins)
         if (context is null)
             throw Uncertain("The command specifies no cluster", $"write 'orch -H unix://{EngineAddress.DefaultPath} setup'");
         if (NewClusterFlag is { } flag)
-            throw Uncertain($"{flag} describes a new cluster", $"give --name {context.Name}");
+            throw Uncertain($"{flag} describes a new cluster", $"use --name {context.Name}");
         return target with { Warning = $"the command specifies no cluster, so the servers join the cluster of {chosenBy}. {Separate}" };
 
         CommandException Uncertain(string reason, string remedy) =>

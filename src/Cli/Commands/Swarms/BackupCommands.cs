@@ -60,8 +60,8 @@ internal static class BackupCommands
         var secret = new BackupSecretFlags("Private key that decrypts the backup");
         var listen = Flags.Text("--listen-addr", "Listen address (format: <ip|interface>[:port])", "node-addr");
         var advertise = Flags.Text("--advertise-addr",
-            "Advertised address (format: <ip|interface>[:port]). If a previous manager had this address, the workers reconnect "
-            + "automatically");
+            "Advertised address (format: <ip|interface>[:port]). If a previous manager had this address, "
+            + "the workers reconnect automatically");
         var dataPath = Flags.Text("--data-path-addr", "Address or interface to use for data path traffic");
         var repository = new SwarmSnapshots();
         var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
@@ -148,11 +148,11 @@ internal static class BackupCommands
         if (images > 0)
             lines.Add(string.Create(CultureInfo.InvariantCulture, $"Images that were loaded from the backup: {images}."));
         if (reply.Lost.Count > 0)
-            lines.Add($"Previous managers that are down now: {string.Join(", ", reply.Lost)}. Remove them with \"orch node rm\", and let "
-                + "new ones join: orch swarm join-token manager");
+            lines.Add($"Managers that are now down: {string.Join(", ", reply.Lost)}. "
+                + "Remove them with \"orch node rm\", and add new ones: orch swarm join-token manager");
         if (reply.Workers > 0)
-            lines.Add($"Workers reconnect automatically if one of their managers had the address {reply.Addr}. On other workers, run: orch "
-                + $"swarm join {reply.Addr}");
+            lines.Add($"Workers that had a manager at {reply.Addr} reconnect automatically. "
+                + $"On other workers, run: orch swarm join {reply.Addr}");
         if (reply.Volumes.Count > 0)
             lines.Add("Volumes with backups. If the disk of one is lost, its tasks wait until you run its command:");
         lines.AddRange(reply.Volumes.Except(reply.RestoredWith.Keys).Select(volume => DescribeRecovery(reply, volume)));

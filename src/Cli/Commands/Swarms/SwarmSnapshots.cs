@@ -11,8 +11,8 @@ namespace Orchestrator.Cli.Commands.Swarms;
 internal sealed class SwarmSnapshots
 {
     private readonly Option<string?> from = Flags.Text(
-        "--from", "Restore from this repository (see \"swarm update --backup-to\") instead of FILE. The passphrase is the repository's "
-            + "password", "repository");
+        "--from", "Restore from this repository (see \"swarm update --backup-to\") instead of FILE. "
+            + "The passphrase is the repository's password", "repository");
     private readonly Option<string?> envFile = Flags.Text(
         "--env-file", "File with the access keys for --from, as NAME=VALUE lines", "file");
     private readonly Option<string?> snapshot = Flags.Text(

@@ -23,8 +23,8 @@ internal static class SwarmUpdateCommand
         var lost = Flags.Text(
             "--node-lost-after", "Time from a node's last heartbeat until its tasks are replaced (ns|us|ms|s|m|h)", "duration");
         var history = Flags.Text("--task-history-limit", "Task history retention limit", "int");
-        return new Command("update", "Change cluster settings: HTTPS certificates, alerts, the dashboard, the reverse proxy, encryption "
-            + "and backups").WithAction(shell, [locked, expiry, heartbeat, lost, history], async (call, stop) =>
+        return new Command("update", "Change cluster settings: HTTPS certificates, alerts, dashboard, proxy, encryption and backups")
+            .WithAction(shell, [locked, expiry, heartbeat, lost, history], async (call, stop) =>
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop);
             var before = swarm.Spec.EncryptionConfig.AutoLockManagers;

@@ -29,8 +29,8 @@ internal static class RouteTablePlan
     {
         var (route, traffic) = (load.Overview, load.Traffic);
         string[] remarks =
-            [RouteRow.Problem(route), load.MissingNodes.Count == 0 ? "" : "the numbers do not include "
-                + $"{string.Join(", ", load.MissingNodes)}"];
+            [RouteRow.Problem(route),
+                load.MissingNodes.Count == 0 ? "" : $"the numbers do not include {string.Join(", ", load.MissingNodes)}"];
         var problem = string.Join("; ", remarks.Where(note => note.Length > 0));
         var isDown = route is { Route.Redirect: null, Backends.Count: 0, IsScaledToZero: false };
         return new(

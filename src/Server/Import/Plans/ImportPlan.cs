@@ -135,8 +135,8 @@ internal static class ImportPlan
     private static IEnumerable<string> GeneralDifferences(SourceSnapshot source, TargetSnapshot target, List<VolumeTransfer> volumes)
     {
         foreach (var service in source.Services.Where(service => service.IsFinished))
-            yield return $"service {service.Name} has finished, and is not created, because that would run it again. Your next deploy runs "
-                + "it";
+            yield return $"service {service.Name} has finished, and is not created, because that would run it again. "
+                + "Your next deploy runs it";
         var own = source.Services.SelectMany(service => service.Tasks).Select(task => task.ContainerId).ToHashSet(StringComparer.Ordinal);
         var others = source.Hosts.SelectMany(host => host.Containers).Where(c => c.State == ContainerRunState.Running && !own.Contains(c.Id)
             && !c.Labels.ContainsKey("com.docker.swarm.task.id")
@@ -150,8 +150,8 @@ internal static class ImportPlan
         if (source.Project is not null && hasPorts && target.Nodes.Count > 1)
             yield return "published ports are open on every node";
         if (source.Project is not null)
-            yield return "a task that exits is replaced by a new container, without the files that it wrote outside of volumes. Those are "
-                + "not copied";
+            yield return "a task that exits is replaced by a new container, without the files that it wrote outside of volumes. "
+                + "Those are not copied";
         if (volumes.Exists(volume => volume.IsOwned) && target.Nodes.Count > 1)
             yield return "a task stays with its volume, and waits if that node is down";
         if (source.Services.Any(s => s.Spec.EndpointSpec is { Ports.Count: > 0 }))

@@ -152,8 +152,8 @@ internal static class VolumeTransferPlan
         if (Has(use.Mount, ".Node.Hostname") && name != use.Host.Name)
             return $"has the host's name in its own, and node {name} would look for another volume: give the node the same hostname";
         if (target.Nodes.FirstOrDefault(n => (isOwned || n.Id == node.Id) && target.Volumes.Contains((n.Id.Value, use.Name))) is { } holder)
-            return $"would conflict with the volume {use.Name} that node {HostMatchPlan.NameOf(holder)} has, with data: remove that one "
-                + "there";
+            return $"would conflict with the volume {use.Name} that node {HostMatchPlan.NameOf(holder)} has, with data: "
+                + "remove that one there";
         var own = source.Services.SelectMany(service => service.Tasks).Select(task => task.ContainerId);
         return use.Host.Containers.FirstOrDefault(c => c.State == ContainerRunState.Running && !own.Contains(c.Id)
             && c.Mounts.Any(mount => mount.Name == use.Volume.Name && mount.Rw)) is { } writer

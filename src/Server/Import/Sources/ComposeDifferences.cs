@@ -25,8 +25,8 @@ internal static class ComposeDifferences
             .SelectMany(bindings => bindings ?? []).Where(binding => binding.HostIp == "::").Select(binding => binding.HostPort)
             .OfType<string>().Distinct().ToList();
         if (closed.Count > 0)
-            yield return $"these ports accept IPv6 clients only on nodes with the setting ipv6: {ImportText.Join(closed)}. Enable that "
-                + "setting";
+            yield return $"these ports accept IPv6 clients only on nodes with the setting ipv6: {ImportText.Join(closed)}. "
+                + "Enable that setting";
     }
 
     private static bool Joins(ComposeContainer container, Network network) =>

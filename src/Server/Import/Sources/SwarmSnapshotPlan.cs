@@ -95,13 +95,13 @@ internal static class SwarmSnapshotPlan
     internal static string? StackOf(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 
     private static string? FindProblem(Service service, SourceService converted, IEnumerable<ServiceTask> tasks) =>
-        SuspensionPlan.IsMarked(service.Spec) ? "was stopped by another import: complete that import with --back or --finish, where it "
-            + "was started"
+        SuspensionPlan.IsMarked(service.Spec) ? "was stopped by another import: complete that import with --back or --finish, "
+            + "where it was started"
         : service.Spec.TaskTemplate.ContainerSpec is null ? "runs a plugin, not a container: leave it out with --stack, or remove it"
         : converted.Mounts.Any(m => m.Type == "cluster") ? "mounts a cluster volume, which cannot be imported: leave it out with --stack"
         : service.UpdateStatus is { IsInProgress: true } ? "is being updated: wait until the update has finished"
-        : converted.IsFinished && tasks.Any(t => !t.Status.State.IsTerminal()) ? "is a job that is still running: wait until it has "
-            + "finished"
+        : converted.IsFinished && tasks.Any(t => !t.Status.State.IsTerminal()) ? "is a job that is still running: "
+            + "wait until it has finished"
         : null;
 
     private static SourceService Convert(

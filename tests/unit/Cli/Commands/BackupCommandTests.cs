@@ -68,8 +68,8 @@ public sealed class BackupCommandTests : IAsyncLifetime
             """
             The swarm of 2026-03-01 12:00:00 UTC is restored. Services: 2, secrets: 1, configs: 0, networks: 3.
             This node (n1) is its only manager, with the id and the labels of host1.
-            Previous managers that are down now: host2, host3. Remove them with "orch node rm", and let new ones join: orch swarm join-token manager
-            Workers reconnect automatically if one of their managers had the address 192.0.2.1:2377. On other workers, run: orch swarm join 192.0.2.1:2377
+            Managers that are now down: host2, host3. Remove them with "orch node rm", and add new ones: orch swarm join-token manager
+            Workers that had a manager at 192.0.2.1:2377 reconnect automatically. On other workers, run: orch swarm join 192.0.2.1:2377
 
             """, ran.Out);
         var sent = ModelJson.Read<SwarmRestoreRequest>(System.Text.Encoding.UTF8.GetBytes(engine.Calls.Single().Body));

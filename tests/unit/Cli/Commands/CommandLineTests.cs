@@ -293,7 +293,7 @@ public sealed class CommandLineTests
         await using var engine = await FakeEngine.StartAsync();
         var ran = await engine.RunAsync("volume", "verify", "data");
         Assert.Equal(1, ran.Code);
-        Assert.EndsWith("is older than this client and does not support the command: upgrade it.\n", ran.Error, StringComparison.Ordinal);
+        Assert.EndsWith("is older than this client and has no such command: upgrade it.\n", ran.Error, StringComparison.Ordinal);
     }
 
     [Fact]

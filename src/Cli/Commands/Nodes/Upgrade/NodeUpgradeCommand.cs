@@ -109,8 +109,9 @@ internal sealed class NodeUpgradeCommand
             }
             catch (CommandException failed)
             {
-                var label = target.Label is null || SshLabel.IsValid(target.Label) ? "" : $"its label {SshLabel.Key} is "
-                    + "not a valid login; ";
+                var label = target.Label is null || SshLabel.IsValid(target.Label)
+                    ? ""
+                    : $"its label {SshLabel.Key} is not a valid login; ";
                 surveyed.Add(new(node, Facts: null) { Failure = label + failed.Message });
             }
         }

@@ -29,8 +29,8 @@ internal static class ServerFirewallPlan
         if (!NeedsFirewall(server, request))
             yield break;
         if (server.Host.PackageManager != PackageFormat.Deb)
-            yield return "--firewall installs ufw with apt, which this server does not have: run 'systemctl enable --now firewalld' there "
-                + "instead";
+            yield return "--firewall installs ufw with apt, which this server does not have: "
+                + "run 'systemctl enable --now firewalld' there instead";
         if (server.Facts.Ufw.Denies(Ssh(server.Facts)))
             yield return $"a rule in ufw denies {Ssh(server.Facts).Traffic}, so --firewall would lock ssh out: remove that rule";
     }

@@ -44,7 +44,8 @@ public sealed class SetupCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("setup --yes down1 web1 web1 a/b", "(?s)down1: ssh cannot log in.*web1 is specified twice.*'a/b' is not.*Nothing was changed")]
+    [InlineData(
+        "setup --yes down1 web1 web1 a/b", "(?s)down1: ssh cannot log in.*web1 is specified twice.*'a/b' is not.*Nothing was changed")]
     [InlineData("setup --managers 2 --advertise-addr web3=10.0.0.1 --advertise-addr web1=x web1",
         "(?s)odd.*HOST is one of web1.*'x' is not")]
     [InlineData("setup --yes root@cloud late1", "(?s)exit code 142:\n.*as the user \"debian\".*late1: the host's 'time' is not a number")]

@@ -52,7 +52,7 @@ public sealed class VolumeControlTests
     }
 
     [Theory]
-    [InlineData("follow", "Volume data follows db.1.")]
+    [InlineData("follow", "Volume data moves with db.1.")]
     [InlineData("local", "WARNING: volume data stays on two, and db.1 starts on an EMPTY volume elsewhere.")]
     public async Task A_drain_says_whether_the_data_follows(string mode, string expected)
     {

@@ -131,7 +131,8 @@ public sealed class NodeUpgradeCommandTests
 
         var result = await servers.UpgradeAsync("--all --yes");
 
-        Assert.Equal((1, "another 'orch node upgrade' is in progress in this cluster: wait for it to finish\n"), (result.Code, result.Error));
+        Assert.Equal(
+            (1, "another 'orch node upgrade' is in progress in this cluster: wait for it to finish\n"), (result.Code, result.Error));
         Assert.Empty(servers.Acts);
         Assert.Equal(0UL, servers.Swarm.Version.Index);
     }

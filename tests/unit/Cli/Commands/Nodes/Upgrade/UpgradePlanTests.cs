@@ -88,7 +88,8 @@ public sealed class UpgradePlanTests
             "b: an installation of orch is still running there", "b: it runs orch 0.13.0, and cannot be downgraded to 0.12.0",
             "c: it is not ready", "c: no ssh login reaches it (refused)",
             "d: its CPU is aarch64, but the release has packages only for x86_64",
-            "a deploy of the stack shop is in progress: wait for it to finish", "an update of the service web is in progress: wait for it to finish",
+            "a deploy of the stack shop is in progress: wait for it to finish",
+            "an update of the service web is in progress: wait for it to finish",
             "a move of the volume db is in progress: wait for it to finish",
         ], plan.Problems.Select(problem => string.Join(':', problem.Split(':').Take(2))));
     }
