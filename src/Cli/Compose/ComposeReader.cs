@@ -167,7 +167,7 @@ internal static class ComposeReader
             var written = fromFile.GetValueOrDefault(name);
             var isInNamedFile = inputs.EnvFiles is not null && written is not null;
             if (isInNamedFile && inputs.Stored(name) is { } stored && stored != written)
-                problems.Warn($"The value of {name} that the cluster keeps for the stack replaces the env file's.");
+                problems.Warn($"The stack's stored value of {name} overrides the value in the env file.");
             var value = OfShellOrCluster(name);
             if (value is null && written is not null && !isInNamedFile)
                 inputs.UsedFromDotEnv(name);
@@ -183,7 +183,7 @@ internal static class ComposeReader
         {
             var (own, stored) = (OfShell(name), inputs.Stored(name));
             if (own is not null && stored is not null && own != stored)
-                problems.Warn($"The shell's value of {name} replaces the one that the cluster keeps for the stack.");
+                problems.Warn($"The shell's value of {name} overrides the stack's stored value.");
             return own ?? stored;
         }
 

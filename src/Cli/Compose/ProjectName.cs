@@ -13,8 +13,8 @@ internal sealed class ProjectName(ComposeInputs inputs)
     internal bool IsSupplied { get; private set; }
 
     internal static string DescribeUnset(DeployedStack stack) =>
-        $"WARNING: {Variable} is not set, because stack {stack.Name} was deployed without it, so other stacks may share what is named "
-        + $"after it. To change that: orch stack env set {stack.Name} {Variable}={stack.Name}";
+        $"WARNING: {Variable} is not set, because stack {stack.Name} was deployed without it, so resources named after it may be "
+        + $"shared with other stacks. To set it: orch stack env set {stack.Name} {Variable}={stack.Name}";
 
     /// <summary>Only new services count: for the others, the manager refuses a change that leaves data behind.</summary>
     /// <param name="unnamed">The same file, read without the variable.</param>
@@ -37,14 +37,14 @@ internal sealed class ProjectName(ComposeInputs inputs)
         if (ofUser is not null)
         {
             if (stack is not null && stack != ofUser)
-                problems.Warn($"{Variable} is set to '{ofUser}', not to '{stack}', so other stacks may share what is named after it.");
+                problems.Warn($"{Variable} is set to '{ofUser}', not to '{stack}', so other stacks may share resources named after it.");
             return ofUser;
         }
 
         IsSupplied = true;
         if (stack is not null)
             return stack;
-        problems.Warn($"The stack has no name, so {Variable} is that of the folder. A deploy uses the stack's name.");
+        problems.Warn($"The stack has no name, so {Variable} is the folder's name. A deploy uses the stack's name.");
         var folder = Path.GetFileName(Path.TrimEndingDirectorySeparator(inputs.Folder)).ToLowerInvariant();
         return string.Concat(folder.Where(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')).TrimStart('_', '-');
     }

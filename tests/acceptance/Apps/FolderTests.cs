@@ -16,7 +16,9 @@ public sealed class FolderTests
     {
         await using var lab = await AppTasks.UpAsync();
         using var app = Checkout(lab);
-        await app.DeployAsync("site is the volume app_site: 2 files sent.*uploads is the volume app_uploads: it begins empty.*run on one node");
+        await app.DeployAsync(
+            "site is stored in the volume app_site: 2 files uploaded.*"
+            + "uploads is stored in the volume app_uploads: it starts empty.*run on one node");
         var first = await lab.OneHostAsync(2);
         Assert.Equal("one\nstarted\nstart", await app.ExecAsync("web.1", "cat /etc/web.conf; /app/start; readlink /app/link"));
         await app.ExecAsync("web.1", "echo photo >/uploads/a; echo cache >/site/cache; ! touch /app/new 2>/dev/null");
@@ -31,7 +33,7 @@ public sealed class FolderTests
         second.Write("site/index", "new\n");
         second.Write("uploads/a", "the laptop's\n");
         await second.Local.RunAsync("rm site/old");
-        await second.DeployAsync(@"site is the volume app_site: 1 file sent \(4B\), 1 deleted");
+        await second.DeployAsync(@"site is stored in the volume app_site: 1 file uploaded \(4B\), 1 deleted");
         const string Show = "cat /etc/web.conf /site/index /uploads/a; ls /site";
         Assert.Equal("two\nnew\nphoto\ncache\nindex", await app.ExecAsync("web.1", Show));
         await app.ExecAsync("web.1", "echo edited online >/site/index");

@@ -87,7 +87,7 @@ public sealed class HealthTests : IAsyncLifetime
             """);
         Assert.Equal(
             (1, "sick_db.1: unhealthy container: no database here (if it starts slowly, raise start_period)\n"
-                + "sick_db is DOWN (0/1). It has no earlier version. Remove it: orch service rm sick_db\n"),
+                + "sick_db is DOWN (0/1). There is no earlier version to roll back to. To remove the service: orch service rm sick_db\n"),
             (ran.ExitCode, ran.Error));
         Assert.Contains("unhealthy container: no database here", (await host.OrchAsync("stack", "ps", "--no-trunc", "sick")).Output,
             StringComparison.Ordinal);
@@ -178,7 +178,7 @@ public sealed class HealthTests : IAsyncLifetime
         Assert.Equal(
             (1, "roll_web: the update failed and was rolled back: unhealthy container: broken on purpose "
                 + "(if it starts slowly, raise start_period)\n"
-                + "roll_web serves its previous version (3/3). See: orch service ps roll_web\n"),
+                + "roll_web is serving its previous version (3/3). See: orch service ps roll_web\n"),
             (ran.ExitCode, ran.Error));
         Assert.Equal("rollback_completed", after.GetProperty("UpdateStatus").GetProperty("State").GetString());
         Assert.Contains(

@@ -16,7 +16,7 @@ internal sealed class LossPrompt(Invocation call, bool isForced)
         && string.IsNullOrEmpty(call.Shell.Environment.GetValueOrDefault("CI"));
 
     internal static Option<bool> ForceFlag() =>
-        Flags.Switch("--force", "Do not ask before the change takes something away, also in a protected stack");
+        Flags.Switch("--force", "Do not ask for confirmation of destructive changes, even in a protected stack");
 
     /// <param name="send">Gets the path with the user's consent. A refused request has changed nothing.</param>
     /// <exception cref="CommandException">The user has declined.</exception>

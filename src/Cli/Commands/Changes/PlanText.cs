@@ -75,7 +75,7 @@ internal static partial class PlanText
     private static IEnumerable<string> ListDetails(PlannedChange change) =>
     [
         .. change.Action == StackAction.Updated ? change.Settings.Select(setting => $"  {setting.Key}: {Values(setting)}") : [],
-        .. change.StartsAgain ? ["  it has ended, and starts again"] : Array.Empty<string>(),
+        .. change.StartsAgain ? ["  it has exited and is restarted"] : Array.Empty<string>(),
         .. change is { ReplacesTasks: true, StartsAgain: false } ? ["  its tasks are replaced"] : Array.Empty<string>(),
     ];
 

@@ -19,7 +19,7 @@ internal static class HistoryCommand
     {
         var (format, noTrunc, quiet) = (Flags.Format(), Flags.NoTrunc(), Flags.Quiet("Only display version numbers"));
         var name = Flags.One(noun.ToUpperInvariant());
-        return new Command("history", $"Show the last versions of a {noun}")
+        return new Command("history", $"Show the version history of a {noun}")
             .WithAction(shell, [format, noTrunc, quiet, name], async (call, stop) =>
         {
             var entries = await call.Client.GetAsync<IReadOnlyList<HistoryEntry>>(
@@ -59,7 +59,7 @@ internal static class HistoryCommand
 
     /// <summary>The flag <c>--to</c> of the rollback commands.</summary>
     internal static Option<string?> ToFlag(string noun, string byDefault) =>
-        Flags.Text("--to", $"Version to go back to, from \"orch {noun} history\" (default: {byDefault})", "uint");
+        Flags.Text("--to", $"Version to roll back to, from \"orch {noun} history\" (default: {byDefault})", "uint");
 
     private static string Action(HistoryEntry entry) => entry.Cause.ToWireName().Replace('_', ' ')
         + (entry.RestoredNumber is { } number ? FormattableString.Invariant($" to {number}") : "");

@@ -12,7 +12,7 @@ internal static class StackRollbackCommand
 {
     internal static Command Create(Shell shell)
     {
-        var to = HistoryCommand.ToFlag("stack", "the last earlier release that worked");
+        var to = HistoryCommand.ToFlag("stack", "the most recent earlier version that worked");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
         var force = LossPrompt.ForceFlag();

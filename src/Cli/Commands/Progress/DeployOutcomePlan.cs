@@ -12,7 +12,7 @@ internal static class DeployOutcomePlan
     internal static string Heading(DeployStep step) => step.State switch
     {
         DeployState.Preparing => $"Preparing {DeployText.Names(step)} for the migration",
-        DeployState.Migrating => $"Migrating with {DeployText.Names(step)}",
+        DeployState.Migrating => $"Running migration {DeployText.Names(step)}",
         DeployState.RollingBack => $"Rolling back {DeployText.Names(step)}",
         _ => $"Updating {DeployText.Names(step)}",
     };
@@ -22,7 +22,7 @@ internal static class DeployOutcomePlan
     {
         { HasSucceeded: true } => [],
         { HasEnded: false } =>
-            [$"In progress: {DeployText.Describe(deploy)}{(deploy.AwaitsOperator ? ", which waits for a promote or a resume" : "")}"],
+            [$"In progress: {DeployText.Describe(deploy)}{(deploy.AwaitsOperator ? ", which is waiting to be promoted or resumed" : "")}"],
         _ => [.. deploy.Steps.Select(step => step.Failure?.Message).OfType<string>(), .. Describe(stack, deploy)],
     };
 
@@ -37,17 +37,17 @@ internal static class DeployOutcomePlan
         {
             { State: DeployState.RolledBack, KeptWriters: [_, ..] kept } =>
             [
-                $"The deploy of {stack} has failed, and its services are back at {previous}, except {string.Join(", ", kept)}.",
-                $"That stays at the new version, because it works and has written its volume, which {previous} may no longer read.",
-                $"To take it back too: orch stack rollback {ShellQuoting.Quote(stack)} --to {deploy.PreviousVersion}",
+                $"The deploy of {stack} has failed, and its services were rolled back to {previous}, except {string.Join(", ", kept)}.",
+                $"A working service that has written to its volume keeps the new version: {previous} may not read the data.",
+                $"To roll it back too: orch stack rollback {ShellQuoting.Quote(stack)} --to {deploy.PreviousVersion}",
             ],
-            { State: DeployState.RolledBack } => [$"The deploy of {stack} has failed, and all services are back at {previous}."],
+            { State: DeployState.RolledBack } => [$"The deploy of {stack} has failed, and all services were rolled back to {previous}."],
             { Step.State: DeployState.RollingBack } => [$"The rollback of {stack} has failed. See: {StatusCommand(stack)}"],
             { Step.IsEarly: true } =>
             [
                 $"The deploy of {stack} has failed while {DeployText.Word(deploy.Step.State)}. "
                 + (deploy.PreviousVersion is null ? $"No service was started{except}."
-                    : $"No service was changed{except}: {previous} runs on."),
+                    : $"No service was changed{except}: {previous} is still running."),
                 .. DescribeRepair(deploy),
             ],
             _ => DescribeVersions(stack, deploy) is [_, ..] lines ? lines
@@ -67,7 +67,7 @@ internal static class DeployOutcomePlan
         [
             string.Create(CultureInfo.InvariantCulture, $"The deploy of {stack} from version {previous} to {deploy.Version} has failed:"),
             .. services.Select(service => $"  {service.Name.PadRight(width)}  {Versions(service.Running!, deploy)}"),
-            $"Go back with all services: orch stack rollback {ShellQuoting.Quote(stack)}{to}",
+            $"To roll back all services: orch stack rollback {ShellQuoting.Quote(stack)}{to}",
         ];
     }
 
@@ -79,24 +79,24 @@ internal static class DeployOutcomePlan
             return [];
         var early = deploy.Steps.Where(step => step.IsEarly).SelectMany(step => step.Services).Select(service => service.Name);
         return string.Join(", ", created.Except(early, StringComparer.Ordinal)) is { Length: > 0 } names
-            ? [$"The migration ran before {names} had started. If it needs such a service, name that in the migration's depends_on."]
+            ? [$"The migration ran before {names} had started. If it needs one of them, add that service to the migration's depends_on."]
             : [];
     }
 
     /// <summary>A console of the failed migration has its files, which the tools for a repair of the schema's state need.</summary>
     private static IEnumerable<string> DescribeRepair(DeployStatus deploy) =>
         deploy is { Step.State: DeployState.Migrating, Failure.Service: { } name } && deploy.Step.Services.Any(job => job.Name == name)
-            ? [$"Deploy again to retry, or open a console of the migration: orch service run -it {ShellQuoting.Quote(name)} -- sh"]
+            ? [$"Deploy again to retry, or open a shell to debug the migration: orch service run -it {ShellQuoting.Quote(name)} -- sh"]
             : [];
 
     private static string Versions(RunningVersions running, DeployStatus deploy)
     {
         var (newer, older) =
             (FormattableString.Invariant($"version {deploy.Version}"), FormattableString.Invariant($"version {deploy.PreviousVersion}"));
-        var parts = new[] { Part(running.New, newer), Part(running.Previous, older), Part(running.Other, "a version between them") };
+        var parts = new[] { Part(running.New, newer), Part(running.Previous, older), Part(running.Other, "an intermediate version") };
         return string.Join(" and ", parts.OfType<string>()) is { Length: > 0 } text
             ? $"runs {text}{(running is { HasNewSpec: false, New: > 0 } ? ", and is being rolled back" : "")}"
-            : $"{(running.IsJob ? "is a job with" : "does not serve, and has")} {(running.HasNewSpec ? newer : older)}";
+            : $"{(running.IsJob ? "is a job with" : "is not serving, and is set to")} {(running.HasNewSpec ? newer : older)}";
 
         static string? Part(int tasks, string version) =>
             tasks == 0 ? null : FormattableString.Invariant($"{version} ({tasks} task{(tasks == 1 ? "" : "s")})");

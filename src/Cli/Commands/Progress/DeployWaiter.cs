@@ -55,7 +55,7 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
                 if (time.GetElapsedTime(readAt) >= OutageTimeout)
                     throw new CommandException(
                         $"{e.Message}\nThe deploy continues. See its state with: {DeployOutcomePlan.StatusCommand(stack)}");
-                await call.WarnAsync(hasWarned ? [] : ["The manager does not respond. The deploy continues; trying again."]);
+                await call.WarnAsync(hasWarned ? [] : ["The manager is not responding. The deploy continues; retrying."]);
                 hasWarned = true;
                 await Task.Delay(PollInterval * 5, time, stop);
             }
@@ -192,7 +192,7 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     private void Take(IReadOnlyList<DeployStatus> deploys)
     {
         status = deploys.FirstOrDefault(deploy => deploy.Id == deployId)
-            ?? throw new CommandException($"stack {stack} was {(deploys.Count == 0 ? "removed" : "deployed again")} during the wait");
+            ?? throw new CommandException($"stack {stack} was {(deploys.Count == 0 ? "removed" : "deployed again")} while waiting for it");
         isSuperseded = deploys[0].Id != deployId;
     }
 }

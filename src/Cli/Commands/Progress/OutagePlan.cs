@@ -12,13 +12,14 @@ internal static class OutagePlan
     {
         var (name, desired) = (service.Spec.Name, ServiceProgress.DesiredFor(service, unplaced: 0));
         if (service.Spec.Mode.IsJob)
-            return service.ScheduleStatus is { Problem: not null } ? $"{name} does not run." : $"{name} has not completed.";
+            return service.ScheduleStatus is { Problem: not null } ? $"{name} is not running." : $"{name} has not completed.";
         // In an update that starts first, a slot can have two tasks that serve.
         var serving = (ulong)tasks.Where(Serves).DistinctBy(t => t.Slot > 0 ? (t.Slot, default) : (0, t.NodeId)).Count();
         return serving == 0 ? $"{name} is DOWN (0/{desired})."
-            : serving < desired ? $"{name} serves with only {serving} of {desired} replicas."
-            : service.UpdateStatus?.State == UpdateState.RollbackCompleted ? $"{name} serves its previous version ({serving}/{desired})."
-            : $"{name} still serves ({serving}/{desired}).";
+            : serving < desired ? $"{name} is serving with only {serving} of {desired} replicas."
+            : service.UpdateStatus?.State == UpdateState.RollbackCompleted
+                ? $"{name} is serving its previous version ({serving}/{desired})."
+            : $"{name} is still serving ({serving}/{desired}).";
     }
 
     /// <param name="stack">Set if the deploy has also updated other services of this stack, which must not be left behind.</param>
@@ -28,9 +29,9 @@ internal static class OutagePlan
         // After a rollback the previous spec is the one that failed.
         if (service.UpdateStatus?.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused or UpdateState.RollbackCompleted)
             return $"See: orch service ps {name}";
-        return service.PreviousSpec is null ? $"It has no earlier version. Remove it: orch service rm {name}"
-            : stack is null ? $"Go back: orch service rollback {name}"
-            : $"Go back with all services: orch stack rollback {ShellQuoting.Quote(stack)}";
+        return service.PreviousSpec is null ? $"There is no earlier version to roll back to. To remove the service: orch service rm {name}"
+            : stack is null ? $"To roll back: orch service rollback {name}"
+            : $"To roll back all services: orch stack rollback {ShellQuoting.Quote(stack)}";
     }
 
     /// <summary>A task that listens on a wrong port or is not ready; else the newest one that failed during the wait.</summary>

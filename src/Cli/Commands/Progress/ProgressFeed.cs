@@ -102,7 +102,7 @@ internal sealed class ProgressFeed(
     internal void ThrowIfRemoved()
     {
         if (Removed is { } id)
-            throw new CommandException($"service {id} was removed during the wait");
+            throw new CommandException($"service {id} was removed while waiting for it");
     }
 
     public async ValueTask DisposeAsync()

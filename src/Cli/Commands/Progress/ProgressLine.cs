@@ -41,7 +41,7 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
         }
 
         if (service.ServiceStatus is { PreviousRunTasks: > 0 })
-            return Line($"waits for its previous run, which \"orch service run --cancel {name}\" would end");
+            return Line($"waiting for its previous run; to cancel that run: orch service run --cancel {name}");
 
         var error = problem?.Argument("error") ?? "";
         var task = tasks.FirstOrDefault(t => problem?.Tasks.Contains(t.Id) == true);
@@ -82,15 +82,15 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
     /// <summary>The cluster's next step after a failure.</summary>
     private static string Outlook(Service service, ClusterProblem problem, DateTimeOffset now) => problem.Code switch
     {
-        nameof(ProblemTypes.TaskNotReady) => $" (for {Lower(now - problem.Since ?? default)}; it runs on and gets no traffic)",
-        nameof(ProblemTypes.TaskVolumeFailing) => " (orch keeps trying)",
+        nameof(ProblemTypes.TaskNotReady) => $" (for {Lower(now - problem.Since ?? default)}; it keeps running but gets no traffic)",
+        nameof(ProblemTypes.TaskVolumeFailing) => " (orch keeps retrying)",
         _ when problem.Argument("givenUp") is not null => "",
         _ => problem.Argument("times") switch
         {
             "1" when service.Spec.TaskTemplate.RestartPolicy is { Condition: not RestartCondition.None, Delay: { } delay } =>
-                $" (orch tries again after {Lower(delay)})",
+                $" (orch retries after {Lower(delay)})",
             null or "0" or "1" => "",
-            var times => $" ({times} times; orch keeps trying)",
+            var times => $" ({times} times; orch keeps retrying)",
         },
     };
 

@@ -18,7 +18,7 @@ internal static class RestartWarningPlan
         {
             var (name, logs) = (service.Spec.Name, $"See: orch service logs {ShellQuoting.Quote(service.Spec.Name)}");
             if (tasksOf[service.Id].Any(task => Completion.IsLoopRun(service, task)))
-                yield return $"WARNING: {name} exits with 0, and its restart policy starts it again each time. {logs}";
+                yield return $"WARNING: {name} exits with code 0, and its restart policy restarts it each time. {logs}";
             else if (tasksOf[service.Id].Any(task => task.Status.State == TaskState.Failed))
                 yield return $"WARNING: {name} failed at first, and worked after a restart. {logs}";
         }

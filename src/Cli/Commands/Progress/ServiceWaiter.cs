@@ -156,7 +156,7 @@ internal sealed class ServiceWaiter(Invocation call)
     private static IEnumerable<string> DescribeOthers(IEnumerable<ProgressLine> lines) =>
         from line in lines
         where line.State != VerdictState.Running
-        select $"WARNING: {line.Name} is not part of this change, and does not work: {line.Text}. "
+        select $"WARNING: {line.Name} is not part of this change, but is not working: {line.Text}. "
             + $"See: orch service ps {ShellQuoting.Quote(line.Name)}";
 
     /// <summary>

@@ -39,10 +39,10 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         await WriteRoutesAsync(watch.Services, stop);
         await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
         await call.WarnAsync(watch.Services.Where(s => baseline.LeftOnPausedNodes(s, tasksOf[s.Id]).Count > 0)
-            .Select(s => $"WARNING: {s.Spec.Name} keeps its old version on paused nodes, until they are active. See: orch node ls"));
+            .Select(s => $"WARNING: {s.Spec.Name} keeps its old version on paused nodes until they are active again. See: orch node ls"));
         await call.WarnAsync(RestartWarningPlan.List(watch.Services, watch.Tasks.Where(t => !baseline.Ended.Contains(t.Id))));
         var silent = services.Where(s => tasksOf[s.Id].All(t => t.Status.PortMismatch is { IsTotal: true } && !ServesPeers(s, t)));
-        await call.WarnAsync(silent.Select(s => $"{s.Spec.Name} runs, but does NOT answer yet. {Remedy(s, watch)}"));
+        await call.WarnAsync(silent.Select(s => $"{s.Spec.Name} is running, but is NOT responding yet. {Remedy(s, watch)}"));
         await call.WarnAsync(blocked.Select(s => s.Endpoint.Ports.Count == 0
             ? $"{s.Spec.Name} is DOWN: no node can open the proxy's ports for its routes. See: orch route ls"
             : $"{s.Spec.Name} is DOWN: no node can publish its ports. {Remedy(s, watch)}"));
@@ -64,7 +64,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             await ExplainAsync(service, progress, OutagePlan.FindCulprit([.. tasksOf[service.Id]], baseline.Ended), stop);
         await call.WarnAsync(open.Select(o => o.Progress.State == VerdictState.Failed
             ? $"{OutagePlan.Describe(baseline.WithoutOldUpdate(o.Service), [.. tasksOf[o.Service.Id]])} {Remedy(o.Service, watch)}"
-            : $"{o.Progress.Name} has not settled yet: {o.Progress.Text}"));
+            : $"{o.Progress.Name} has not converged yet: {o.Progress.Text}"));
     }
 
     /// <summary>Prints a failure that the cluster has recorded. Of a task that a rollback has removed, only the log is left.</summary>
@@ -141,7 +141,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         if (await TaskLogTail.ReadAsync(call, Stack, service, task, stop) is not { Count: > 0 } lines)
             return;
         var id = CellFormat.Id(task.Value, noTrunc: !call.Shell.ErrorIsTerminal);
-        await call.WarnAsync([$"Last lines of {name} (all of them: orch service logs {id}):", .. lines.Select(l => $"  | {l}")]);
+        await call.WarnAsync([$"Last lines of {name} (full log: orch service logs {id}):", .. lines.Select(l => $"  | {l}")]);
     }
 
     private async Task<string?> FindSimilarImageAsync(string image, CancellationToken stop)

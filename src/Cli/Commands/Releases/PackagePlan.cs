@@ -14,7 +14,7 @@ internal sealed record PackagePlan(ReleaseFile? File, string? Problem, bool IsRu
         if (forMachine.Count == 0)
             return Refuse(files is [{ Format: null } program]
                 ? $"its CPU is {host.Machine}, but this orch is for {program.Machine}: "
-                    + $"name a release with --release, or a binary for {host.Machine} with --program"
+                    + $"specify a release with --release, or a binary for {host.Machine} with --program"
                 : $"its CPU is {host.Machine}, but the release has packages only for "
                     + string.Join(" and ", files.Select(f => f.Machine).Distinct()));
 
@@ -30,7 +30,7 @@ internal sealed record PackagePlan(ReleaseFile? File, string? Problem, bool IsRu
             return new(same, null, IsRunning: true);
         return Refuse(
             forMachine is [{ Format: null }]
-                ? $"orch is installed there from its {Describe(wanted)}, which a bare program cannot replace: name a release with --release"
+                ? $"orch is installed there from its {Describe(wanted)}, which a plain binary cannot replace: use --release"
             : isInstalled ? $"orch is installed there from its {Describe(wanted)}, but the release has none for {host.Machine}"
             : $"the release has no {Describe(wanted)} for {host.Machine}");
     }

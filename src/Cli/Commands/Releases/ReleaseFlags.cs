@@ -48,7 +48,7 @@ internal sealed class ReleaseFlags
             return await ReleaseSource.OpenDirectoryAsync(url.LocalPath, stop);
         if (url.Scheme == "http" && !url.IsLoopback)
             await call.WarnAsync(
-                [$"WARNING: the release comes from {url.Host} by plain HTTP: others on the way can replace its files and checksums"]);
+                [$"WARNING: the release comes from {url.Host} over plain HTTP: its files and checksums can be tampered with in transit"]);
         return await ReleaseSource.OpenUrlAsync(url, shell, stop);
     }
 

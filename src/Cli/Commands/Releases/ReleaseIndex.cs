@@ -18,7 +18,7 @@ internal static partial class ReleaseIndex
     internal static Dictionary<string, string> Parse(string text, string location)
     {
         if (text.TrimStart().StartsWith('<'))
-            throw new CommandException($"{location} is a web page, not a list of checksums: name the directory that has the files");
+            throw new CommandException($"{location} is a web page, not a list of checksums: specify the directory that contains the files");
         var sums = new Dictionary<string, string>(StringComparer.Ordinal);
         var number = 0;
         foreach (var line in text.ReplaceLineEndings("\n").Split('\n'))
@@ -63,7 +63,7 @@ internal static partial class ReleaseIndex
                 throw new CommandException($"{origin} has packages of several versions, such as {other.Name} and {name}: keep one version");
             files.Add(file);
         }
-        return files.Count > 0 ? [.. files] : throw new CommandException($"{origin} has no package of orch for servers in its {Checksums}");
+        return files.Count > 0 ? [.. files] : throw new CommandException($"{origin} lists no orch server package in its {Checksums}");
     }
 
     /// <summary>An asterisk marks a file that was read as binary. <c>sha256sum ./*</c> writes the leading directory.</summary>

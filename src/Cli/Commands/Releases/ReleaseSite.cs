@@ -58,7 +58,7 @@ internal sealed class ReleaseSite : IDisposable
             while (await body.ReadAsync(chunk, either.Token) is > 0 and var count)
             {
                 if (Math.Max(file.Position + count, response.Content.Headers.ContentLength ?? 0) > limit)
-                    throw new CommandException($"{url} cannot be downloaded: it is longer than {limit >> 20} MiB");
+                    throw new CommandException($"{url} cannot be downloaded: it is larger than {limit >> 20} MiB");
                 await file.WriteAsync(chunk.AsMemory(0, count), stop);
                 idle.CancelAfter(IdleTimeout);
             }

@@ -41,7 +41,7 @@ internal sealed class ReleaseSource : IDisposable
 
         Task<string> Locate(string name, CancellationToken _) => Path.Combine(directory, name) is var path && File.Exists(path)
             ? Task.FromResult(path)
-            : throw new CommandException($"the release {directory} lacks the file {name}");
+            : throw new CommandException($"the release {directory} is missing the file {name}");
     }
 
     internal static async Task<ReleaseSource> OpenUrlAsync(Uri url, Shell shell, CancellationToken stop)
@@ -110,7 +110,7 @@ internal sealed class ReleaseSource : IDisposable
     private static ReleaseFile ReadProgram(string path)
     {
         if (!File.Exists(path))
-            throw new CommandException($"{path} is not a file: --program takes the servers' program, --release a directory");
+            throw new CommandException($"{path} is not a file: --program expects the orch server binary; for a directory, use --release");
         using var file = File.OpenRead(path);
         Span<byte> header = stackalloc byte[ElfHeaderSize];
         header[file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false)..].Clear();

@@ -8,7 +8,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal sealed class DataFromFlag
 {
     internal Option<string?> Option { get; } =
-        Flags.Text("--data-from", "Fill the stack's new volumes from the latest backups of this other stack", "stack");
+        Flags.Text("--data-from", "Restore the latest backups of this other stack into the stack's new volumes", "stack");
 
     /// <summary>Null if the flag is not given. An older manager refuses the request too, but only after the builds.</summary>
     /// <exception cref="CommandException">The name is invalid, or the manager is too old.</exception>

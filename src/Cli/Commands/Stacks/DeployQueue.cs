@@ -33,7 +33,7 @@ internal static class DeployQueue
         while (await call.Client.DeploysAsync(stack, stop) is [{ HasEnded: false } holder, ..]
             && (holder.Step.IsEarly || !(takesOver || holder.AwaitsOperator)))
         {
-            var alternative = holder.Step.IsEarly ? DeployText.CancelAdvice(holder) : "with --detach, a deploy takes over at once";
+            var alternative = holder.Step.IsEarly ? DeployText.CancelAdvice(holder) : "to replace that deploy immediately, use --detach";
             var line = $"Waiting for {DeployText.Describe(holder)}{(alternative is null ? "" : $"; {alternative}")}.";
             await call.WarnAsync(line == announced ? [] : [announced = line]);
             await Task.Delay(PollInterval, call.Shell.Time, stop);

@@ -12,16 +12,16 @@ internal static class DialectLine
         if (file.Dialect is not { Reason: { } reason, Value: var dialect })
             return;
         var other = dialect == Dialect.Swarm ? Dialect.Compose : Dialect.Swarm;
-        var advice = $"\"x-orch: {{dialect: {other.Name}}}\" changes that";
+        var advice = $"to change the dialect, set \"x-orch: {{dialect: {other.Name}}}\"";
         await output.WriteLineAsync(
-            $"Stack {stack} has the dialect {dialect.Name}, because {reason}{DescribeExit(file, dialect)}; {advice}");
+            $"Stack {stack} uses the dialect {dialect.Name}, because {reason}{DescribeExit(file, dialect)}; {advice}");
     }
 
     private static string DescribeExit(ComposeFile file, Dialect dialect)
     {
         if (dialect == Dialect.Swarm)
-            return ". By default, a service starts again after an exit with 0";
+            return ". By default, a service is restarted after exit code 0";
         var ending = file.Services.Where(service => ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot)).ToList();
-        return ending.Count == 0 ? "" : $". An exit with 0 ends {string.Join(", ", ending.Select(service => service.Name))}";
+        return ending.Count == 0 ? "" : $". Not restarted after exit code 0: {string.Join(", ", ending.Select(service => service.Name))}";
     }
 }

@@ -12,7 +12,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal static class PreviewDeploy
 {
     internal static Option<string?> ExpireFlag() => Flags.Text(
-        "--expire", "Deploy a preview with its own host names, which is removed with its data this long after its last deploy, such as 7d",
+        "--expire", "Deploy as a preview with its own host names, and delete it and its data this long after its last deploy, such as 7d",
         "duration");
 
     /// <param name="stack">The argument. The name in the files is production's.</param>
@@ -31,7 +31,7 @@ internal static class PreviewDeploy
     internal static async Task RequireNewAsync(EngineClient client, DeployedStack stack, CancellationToken stop)
     {
         if (stack.Services.Count > 0)
-            throw new CommandException($"stack {stack.Name} was made without --expire, so it cannot get an expiry: use another name");
+            throw new CommandException($"stack {stack.Name} was created without --expire, so it cannot become a preview: use another name");
         var needed = ClusterCapabilities.Previews.Release;
         if (await client.ReadReleaseAsync(stop) < needed)
             throw new CommandException($"--expire needs orch {needed} on every manager: upgrade the managers first");
@@ -44,8 +44,8 @@ internal static class PreviewDeploy
         if (stack.Services.Count == 0)
             return null;
         return variables.Stored is { ExpireAfter: not null, ExpiresAt: null }
-            ? throw new CommandException($"preview {stack.Name} has stopped expiring, because the cluster was restored and its data may be "
-                + "another stack's. If the data may expire, an admin deploys it with --expire")
+            ? throw new CommandException($"preview {stack.Name} no longer expires, because the cluster was restored and its data may be "
+                + "another stack's. If the data can be deleted on expiry, have an admin deploy it with --expire")
             : variables.Stored.ExpireAfter;
     }
 
@@ -62,7 +62,7 @@ internal static class PreviewDeploy
         if (reply.PreviewUrl is { } url)
             await call.Shell.Out.WriteLineAsync($"{url}");
         else if (file.ExpireAfter is not null)
-            await call.WarnAsync([$"Preview {stack} has no route, and so no URL. To reach it, run: orch forward {stack}_SERVICE:PORT"]);
+            await call.WarnAsync([$"Preview {stack} has no route, so it has no URL. To reach it, run: orch forward {stack}_SERVICE:PORT"]);
     }
 
     private static Parsed<TimeSpan> ParseLifetime(string text)

@@ -31,7 +31,7 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
 
     /// <summary>The file does not say which services need a migration, so the user learns of each that is left out.</summary>
     internal IEnumerable<string> ListWarnings() => Skipped.Where(job => job.RunsBeforeDeploy)
-        .Select(job => $"WARNING: the migration {job.Name} does not run: add \"--only {job.Name}\" if this release needs it");
+        .Select(job => $"WARNING: the migration {job.Name} is skipped: add \"--only {job.Name}\" if this release needs it");
 
     /// <summary>The manager must not take the other services for ones that have left the file.</summary>
     internal string WithSkipped(string path) => EngineClient.Query(

@@ -96,7 +96,7 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         else if (blockers.Count > 0)
         {
             throw new CommandException(
-                $"neither this host nor a registry has the image {image} of service {service.Name}, and it cannot be built:\n"
+                $"the image {image} of service {service.Name} was not found on this host or in a registry, and it cannot be built:\n"
                 + string.Join('\n', blockers));
         }
 
@@ -123,8 +123,8 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         catch (CommandException e)
         {
             status?.Fail();
-            var hint = status is null ? "" : "\nFor the whole output of the build, repeat the command with | cat";
-            var instead = here is null ? "" : "\nTo deploy the image that this host has, set pull_policy: missing";
+            var hint = status is null ? "" : "\nTo see the full build output, rerun the command with | cat";
+            var instead = here is null ? "" : "\nTo deploy the existing image on this host, set pull_policy: missing";
             throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {e.Message}{hint}{instead}");
         }
     }

@@ -39,17 +39,17 @@ internal sealed class StackData(Invocation call, string stack)
         data.variables = [.. EnvironmentList.ByName((await call.Client.GetAsync<StackEnv>(StackEnvCommands.PathOf(stack), stop)).Env).Keys];
         data.warnings =
         [
-            .. shared.Select(pair => $"Volume {pair.Key} stays, because service {pair.Value} mounts it."),
+            .. shared.Select(pair => $"Volume {pair.Key} is kept, because service {pair.Value} mounts it."),
             .. from overview in owned
                where data.names.Contains(overview.Volume.Name) && overview.Volume.Policy.Backup is not null
-               select $"The backups of {overview.Volume.Name} stay in their repository, but are of no use without its password.",
+               select $"The backups of {overview.Volume.Name} remain in their repository, but cannot be restored without its password.",
         ];
         return data;
     }
 
     internal IEnumerable<string> Describe() =>
     [
-        $"WARNING! This removes stack {stack}, and deletes for good:",
+        $"WARNING! This removes stack {stack}, and permanently deletes:",
         .. stored.Where(volume => !placements.Contains(volume.Original)).Select(volume => $"  volume {volume.Name} on {volume.Hostname}"),
         .. names.Except(stored.Select(volume => volume.Original)).Except(placements).Concat(clusterVolumes)
             .Select(name => $"  volume {name}"),
@@ -120,10 +120,10 @@ internal sealed class StackData(Invocation call, string stack)
     {
         var nodes = await NodeVolumeList.AskAsync(call.Client, "", stop);
         if (nodes.Count == 0)
-            throw new CommandException($"stack {stack} is no preview, so --volumes needs an admin, and a connection to a manager");
+            throw new CommandException($"stack {stack} is not a preview, so --volumes needs the admin role and a connection to a manager");
         return nodes.FirstOrDefault(node => node.Usage is null) is { } silent
-            ? throw new CommandException($"node {silent.Hostname} may have data of the stack, and does not list it: {silent.Problem}. "
-                + $"Bring it back, or run \"orch node rm --force {ShellQuoting.Quote(silent.Hostname)}\" if it is gone for good")
+            ? throw new CommandException($"node {silent.Hostname} may have data of the stack, but cannot list it: {silent.Problem}. "
+                + $"Bring it back online, or run \"orch node rm --force {ShellQuoting.Quote(silent.Hostname)}\" if it is permanently gone")
             : nodes;
     }
 }

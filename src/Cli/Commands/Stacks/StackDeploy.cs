@@ -46,7 +46,7 @@ internal sealed record DeployOptions
 /// </summary>
 internal static class StackDeploy
 {
-    private const string PortAdvice = "A port is published on every node, so only one service of the cluster can have it. Choose another "
+    private const string PortAdvice = "A port is published on every node, so only one service in the cluster can use it. Choose another "
         + "for this stack, as with \"${PORT:-8080}:80\", or give the service \"ports: !reset []\" in this stack's compose.orch.yml.";
 
     internal static Command Create(Shell shell)
@@ -54,12 +54,12 @@ internal static class StackDeploy
         var files = new StackFileFlags();
         var data = new DataFromFlag();
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
-        var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, and change nothing");
+        var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, without changing anything");
         var expire = PreviewDeploy.ExpireFlag();
         var force = LossPrompt.ForceFlag();
-        var only = Flags.List("--only", "Deploy only this service of the file, with the migration that it needs", "list");
+        var only = Flags.List("--only", "Deploy only this service, and any migration that it needs", "list");
         var prune = Flags.Switch("--prune", "Prune services, secrets and configs that are no longer referenced");
-        var pull = Flags.Switch("--pull", "Move every tag to its present image, also a pinned one; fail if a registry does not say which");
+        var pull = Flags.Switch("--pull", "Update every tag to its current image, even if pinned; fail if a registry cannot resolve a tag");
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
             "--resolve-image", "Query the registry to resolve image digest and supported platforms (\"always\", \"changed\", \"never\")");

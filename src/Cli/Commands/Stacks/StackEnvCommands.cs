@@ -14,14 +14,14 @@ internal static class StackEnvCommands
     private const int GeneratedLength = 64;
 
     internal static Command Create(Shell shell) =>
-        Flags.Group("env", "Manage the variables that a stack's file can use", List(shell), Set(shell), Remove(shell));
+        Flags.Group("env", "Manage the stored variables that a stack's Compose file can use", List(shell), Set(shell), Remove(shell));
 
     internal static string PathOf(string stack) => $"/orch/stacks/{EngineClient.Name(StackDeploy.Name(stack))}/env";
 
     private static Command List(Shell shell)
     {
         var (format, quiet, stack) = (Flags.Format(), Flags.Quiet("Only display names"), Flags.One("STACK"));
-        var reveal = Flags.Switch("--show-secrets", "Show passwords and keys on a terminal too");
+        var reveal = Flags.Switch("--show-secrets", "Show passwords and keys even on a terminal");
         return new Command("ls", "List a stack's variables").Also("list").WithAction(shell, [format, quiet, reveal, stack], async (call, stop) =>
         {
             var hides = shell.IsTerminal && !call.Get(reveal) && !call.Has(format);
@@ -39,12 +39,12 @@ internal static class StackEnvCommands
 
     private static Command Set(Shell shell)
     {
-        var (files, stack) = (Flags.List("--env-file", "Read variables from a file with the syntax of .env", "list"), Flags.One("STACK"));
+        var (files, stack) = (Flags.List("--env-file", "Read variables from a file in .env format", "list"), Flags.One("STACK"));
         var variables = new Argument<string[]>("VARIABLE")
         {
-            Arity = ArgumentArity.ZeroOrMore, Description = "NAME=VALUE, or NAME for the value that this shell exports",
+            Arity = ArgumentArity.ZeroOrMore, Description = "NAME=VALUE, or NAME to use the value of that environment variable",
         };
-        var generate = Flags.Switch("--generate", "Give each NAME that has no value yet a random one, for a password or a key");
+        var generate = Flags.Switch("--generate", "Generate a random value, such as a password or key, for each NAME that is not set yet");
         return new Command("set", "Set variables for the stack's next deploys")
             .WithAction(shell, [files, generate, stack, variables], async (call, stop) =>
         {
@@ -63,16 +63,16 @@ internal static class StackEnvCommands
     /// <summary>A file's line without "=" may be a part of a key, so only arguments are named.</summary>
     private static string DescribeUnset(List<string> unset, string[] arguments) => unset.TrueForAll(arguments.Contains)
         ? $"this shell does not export {string.Join(", ", unset)}: write NAME=VALUE"
-        : "--env-file: a line has no \"=\", and names no variable that this shell exports: put a value of several lines in quotes";
+        : "--env-file: a line has no \"=\" and is not the name of an exported variable: put multi-line values in quotes";
 
     /// <summary>A value that exists stays, so a script can run the command before every deploy.</summary>
     private static async Task<int> GenerateAsync(Invocation call, string stack, string[] names, CancellationToken stop)
     {
         if (names.Length == 0 || names.Any(name => name.Contains('=', StringComparison.Ordinal)))
-            throw new CommandException("--generate takes the names of variables, without values");
+            throw new CommandException("--generate expects variable names without values");
         var stored = EnvironmentList.ByName((await call.Client.GetAsync<StackEnv>(PathOf(stack), stop)).Env);
         var isSet = names.Distinct(StringComparer.Ordinal).ToLookup(name => stored.GetValueOrDefault(name) is { Length: > 0 });
-        await call.WarnAsync([.. isSet[true].Select(name => $"{name} has a value, and keeps it.")]);
+        await call.WarnAsync([.. isSet[true].Select(name => $"{name} is already set, and was not changed.")]);
         string[] made = [.. isSet[false].Select(name => $"{name}={RandomNumberGenerator.GetHexString(GeneratedLength, lowercase: true)}")];
         return made.Length == 0 ? 0 : await ChangeAsync(call, stack, new() { Set = made }, stop);
     }
@@ -80,7 +80,7 @@ internal static class StackEnvCommands
     private static Command Remove(Shell shell)
     {
         var (stack, names) = (Flags.One("STACK"), Flags.Several("VARIABLE"));
-        return new Command("rm", "Remove variables of a stack").Also("remove").WithAction(
+        return new Command("rm", "Remove variables from a stack").Also("remove").WithAction(
             shell, [stack, names], (call, stop) => ChangeAsync(call, call.Get(stack), new() { Remove = call.Get(names) }, stop));
     }
 

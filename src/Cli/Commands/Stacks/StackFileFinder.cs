@@ -40,7 +40,7 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
         if (DefaultFile is { } found)
             return Open([found]);
         return Listed.Length > 0 ? OpenListed() : throw new CommandException(
-            $"no stack file: name one with -c, or run the command in a folder with one of {string.Join(", ", StackFileNames.Defaults)}");
+            $"no stack file: specify one with -c, or run the command in a folder with one of {string.Join(", ", StackFileNames.Defaults)}");
     }
 
     /// <summary>Takes the files that the command has not named, and says so.</summary>
@@ -78,7 +78,7 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
         {
             if (FindReasonToSkipListed(inputs with { Deployed = deployed }) is not { } reason)
                 return OpenListed();
-            await shell.Error.WriteLineAsync($"WARNING: only {first} is read, because {reason}: name each file of COMPOSE_FILE with -c");
+            await shell.Error.WriteLineAsync($"WARNING: only {first} is read, because {reason}: specify each file of COMPOSE_FILE with -c");
             return inputs;
         }
 

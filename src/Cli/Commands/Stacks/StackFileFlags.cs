@@ -6,7 +6,11 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal sealed class StackFileFlags
 {
     internal Option<string[]> Files { get; } =
-        Flags.List("--compose-file", "Path to a Compose file, or \"-\" to read from stdin", "strings", "-c");
+        Flags.List(
+            "--compose-file",
+            "Path to a Compose file, or \"-\" to read from stdin "
+            + "(default: compose.yml, plus compose.override.yml and compose.orch.yml if they exist)",
+            "strings", "-c");
 
     internal Option<string[]> EnvFiles { get; } = Flags.List("--env-file", "Read variables from this file instead of .env", "list");
 

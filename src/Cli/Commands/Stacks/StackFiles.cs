@@ -40,14 +40,15 @@ internal static class StackFiles
         if (variables.ListUnused() is [_, ..] unused)
         {
             await call.WarnAsync(
-                [$"WARNING: the file does not use the stored {string.Join(", ", unused)}: a container gets a variable only by its 'environment'"]);
+                [$"WARNING: the file does not use the stored {string.Join(", ", unused)}: "
+                    + "to pass a variable to a container, list it under 'environment'"]);
         }
 
         if (variables.ListUnstored() is [var first, ..] unstored)
         {
             await call.WarnAsync(
             [
-                $"WARNING: stack {final} has stored variables, but takes {string.Join(", ", unstored)} from this machine's .env. "
+                $"WARNING: stack {final} has stored variables, but reads {string.Join(", ", unstored)} from this machine's .env. "
                 + $"To store a value: orch stack env set {final} {first}=VALUE",
             ]);
         }
@@ -62,7 +63,7 @@ internal static class StackFiles
     {
         var inputs = await files.CompleteAsync(files.Open(), deployed: null);
         if ((stack ?? ComposeReader.ReadName(inputs)) is not { Length: > 0 } name)
-            return await ReadAsync(call.Shell, inputs, "For the stored variables of a stack, name it: orch stack config STACK");
+            return await ReadAsync(call.Shell, inputs, "To use a stack's stored variables, specify the stack: orch stack config STACK");
         inputs = inputs with { Name = name };
         try
         {

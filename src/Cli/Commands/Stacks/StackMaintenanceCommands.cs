@@ -8,9 +8,9 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal static class StackMaintenanceCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "maintenance", "Show visitors a maintenance page in place of a stack",
-        Switch(shell, "on", "Respond to the stack's routes with 503 and a page; its tasks keep running", HttpMethod.Post),
-        Switch(shell, "off", "Forward the requests of the stack's routes again", HttpMethod.Delete));
+        "maintenance", "Turn a stack's maintenance page on or off",
+        Switch(shell, "on", "Serve a maintenance page (HTTP 503) on the stack's routes; its tasks keep running", HttpMethod.Post),
+        Switch(shell, "off", "Resume normal traffic on the stack's routes", HttpMethod.Delete));
 
     private static Command Switch(Shell shell, string name, string description, HttpMethod method)
     {
@@ -24,11 +24,11 @@ internal static class StackMaintenanceCommands
                     method, $"/orch/stacks/{EngineClient.Name(given)}/maintenance?links=1", null,
                     body => body.Length == 0 ? [] : ModelJson.Read<IReadOnlyList<string>>(body), stop);
                 if (links.Count > 0)
-                    await call.WarnAsync(["A browser that opens a host's link gets past the maintenance:", .. links]);
+                    await call.WarnAsync(["To bypass the maintenance page, open the host's link in a browser:", .. links]);
             }
             catch (EngineException e) when (e.IsUnknownRoute)
             {
-                throw new CommandException("the maintenance of a stack needs orch 0.12.0 on every manager: upgrade the managers first");
+                throw new CommandException("maintenance mode for a stack needs orch 0.12.0 on every manager: upgrade the managers first");
             }
 
             await shell.Out.WriteLineAsync(given);

@@ -27,7 +27,7 @@ internal static class StackOutdatedCommand
     {
         var (format, quiet) = (Flags.Format(), Flags.Quiet("Only display the names of the outdated services"));
         var name = new Argument<string?>("STACK") { Arity = ArgumentArity.ZeroOrOne, Description = "The stack (default: all stacks)" };
-        return new Command("outdated", "List the services whose tag has moved to another image")
+        return new Command("outdated", "List the services whose image tag now points to a different image")
             .WithAction(shell, [format, quiet, name], async (call, stop) =>
         {
             var rows = await ReadAsync(call, call.Get(name), stop);
@@ -43,7 +43,7 @@ internal static class StackOutdatedCommand
 
     private static IEnumerable<string> Advise(List<OutdatedService> outdated) => outdated.Select(row => row.Stack)
         .Distinct(StringComparer.Ordinal)
-        .Select(stack => $"To update, run in the folder of its files: orch stack deploy --pull {ShellQuoting.Quote(stack)}");
+        .Select(stack => $"To update, run this in the stack's project folder: orch stack deploy --pull {ShellQuoting.Quote(stack)}");
 
     private static string Shorten(string? digest) => digest?.Split(':') is [_, { Length: >= 12 } digits] ? digits[..12] : "";
 

@@ -16,7 +16,7 @@ internal static class StackRemoveCommand
     internal static Command Create(Shell shell)
     {
         var detach = new Option<bool>("--detach", "-d") { Description = "Do not wait for stack removal", DefaultValueFactory = _ => true };
-        var volumes = Flags.Switch("--volumes", "Also delete the stack's volumes, their copies and its variables, after a question", "-v");
+        var volumes = Flags.Switch("--volumes", "Also delete the stack's volumes, their copies and its variables (asks first)", "-v");
         var (force, names) = (LossPrompt.ForceFlag(), Flags.Several("STACK"));
         return new Command("rm", "Remove one or more stacks").Also("remove", "down")
             .WithAction(shell, [detach, force, volumes, names], (call, stop) => call.EachAsync(call.Get(names), async name =>
@@ -72,7 +72,7 @@ internal static class StackRemoveCommand
         var data = await StackData.ReadAsync(call, name, stop);
         var question = ControlCharacters.EscapeKeepingLines(string.Join('\n', data.Describe()));
         if (data.HasContent && !isForced && !await Confirmation.ConfirmAsync(call, question, stop))
-            throw new CommandException("nothing was changed. A script gives its consent with --force");
+            throw new CommandException("nothing was changed. To confirm in a script, use --force");
         try
         {
             var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(name)}", ("volumes", "1"));
@@ -92,9 +92,10 @@ internal static class StackRemoveCommand
     /// <summary>The leader deletes the data, as it does at the expiry, so the removal does not depend on this command's wait.</summary>
     private static async Task RemovePreviewAsync(Invocation call, string name, bool isForced, CancellationToken stop)
     {
-        var question = $"WARNING! This removes preview {ControlCharacters.Escape(name)}, and deletes its volumes and variables for good.";
+        var question =
+            $"WARNING! This removes preview {ControlCharacters.Escape(name)}, and permanently deletes its volumes and variables.";
         if (!isForced && !await Confirmation.ConfirmAsync(call, question, stop))
-            throw new CommandException("nothing was changed. A script gives its consent with --force");
+            throw new CommandException("nothing was changed. To confirm in a script, use --force");
         try
         {
             var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(name)}", ("preview", "1"));
@@ -116,7 +117,7 @@ internal static class StackRemoveCommand
         else if (removal.AwaitsNodes)
             await call.WarnAsync([$"WARNING: {removal.Error}"]);
         else
-            throw new CommandException($"preview {name} is not completely removed: {removal.Error}. The cluster keeps trying");
+            throw new CommandException($"preview {name} is not completely removed: {removal.Error}. The cluster keeps retrying");
     }
 
     /// <summary>It suggests no similar name: that of an expired preview is similar to those of other people's previews.</summary>

@@ -15,7 +15,7 @@ internal static class StackStopCommands
     internal static Command Stop(Shell shell)
     {
         var (detach, name) = (Flags.Switch("--detach", "Stop all services at once, and do not wait for them", "-d"), Flags.One("STACK"));
-        return new Command("stop", "Stop a stack's tasks and schedules; its settings and data stay")
+        return new Command("stop", "Stop a stack's tasks and schedules, keeping its settings and data")
             .WithAction(shell, [detach, name], async (call, stop) =>
         {
             var stack = StackDeploy.Name(call.Get(name));
@@ -64,7 +64,7 @@ internal static class StackStopCommands
         }
         catch (EngineException e) when (e.IsUnknownRoute)
         {
-            throw new CommandException("a stopped stack needs orch 0.13.0 on every manager: upgrade the managers first");
+            throw new CommandException("stopping a stack needs orch 0.13.0 on every manager: upgrade the managers first");
         }
     }
 

@@ -54,7 +54,7 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
         }
 
         if (lookup.IsSilent)
-            await call.WarnAsync([$"WARNING: {wanted.Name} is built, because its registry does not respond: {lookup.Error}"]);
+            await call.WarnAsync([$"WARNING: {wanted.Name} is built, because its registry is not responding: {lookup.Error}"]);
         return false;
     }
 
@@ -104,8 +104,8 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
             from wanted in withoutPin
             let kept = StackTagPlan.ListKeptData(wanted, mounts)
             where kept.Count > 0
-            select $"WARNING: {wanted.Service} gets the present image of {wanted.Name}, which may convert the data in "
-                + $"{string.Join(", ", kept)}: the pin was removed with the service that wrote it");
+            select $"WARNING: {wanted.Service} gets the current image of {wanted.Name}, which may convert the data in "
+                + $"{string.Join(", ", kept)}: the image pin was removed together with the service that wrote the data");
     }
 
     private async Task<WantedImage> DescribeAsync(ComposeService service, CancellationToken stop)
@@ -158,9 +158,9 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
 
     private async Task<bool> MayMoveAsync(MovedTag tag, CancellationToken stop)
     {
-        const string advice = "With \"x-orch: {images: pinned}\" or \"pull_policy: missing\", a tag moves only with --pull";
+        const string advice = "With \"x-orch: {images: pinned}\" or \"pull_policy: missing\", only --pull updates the image";
         var services = string.Join(", ", tag.WithData);
-        var moved = $"WARNING: the tag {tag.Image} has moved to another image, which may convert the data of {services}";
+        var moved = $"WARNING: the tag {tag.Image} now points to a different image, which may convert the data of {services}";
         if (!options.Asks)
         {
             await call.WarnAsync([$"{moved}. {advice}"]);

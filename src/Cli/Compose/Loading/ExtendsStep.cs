@@ -95,7 +95,12 @@ internal sealed class ExtendsStep(StackLoader files, ProblemList problems)
         // Report a cycle once, not once for each of its services.
         var cycle = trail.Keys.Skip(first).ToList();
         if (inCycle.Add(cycle[0]))
-            problems.Add(parent.Extends.At, $"services extend each other in a circle: {string.Join(" → ", cycle.Append(cycle[0]).Select(s => s.Service))}");
+        {
+            problems.Add(
+                parent.Extends.At,
+                $"services extend each other in a cycle: {string.Join(" → ", cycle.Append(cycle[0]).Select(s => s.Service))}");
+        }
+
         inCycle.UnionWith(cycle);
         return true;
     }

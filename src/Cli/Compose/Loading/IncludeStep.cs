@@ -48,7 +48,7 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
                     problems.Add(map.At, $"{Key} needs the key 'path'");
                 return read;
             default:
-                problems.Add(item.At, $"{Key} must hold paths, or mappings with 'path', not {item.Kind}");
+                problems.Add(item.At, $"{Key} must contain paths, or mappings with 'path', not {item.Kind}");
                 return null;
         }
     }
@@ -64,7 +64,7 @@ internal sealed class IncludeStep(StackLoader files, ComposeInputs inputs, Probl
             if (including.IndexOf(absolute) is >= 0 and var first)
             {
                 problems.Add(
-                    path.At, $"files include each other in a circle: {string.Join(" → ", including.Skip(first).Append(absolute))}");
+                    path.At, $"files include each other in a cycle: {string.Join(" → ", including.Skip(first).Append(absolute))}");
                 return null;
             }
 

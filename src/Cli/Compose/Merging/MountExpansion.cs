@@ -91,7 +91,7 @@ internal sealed class MountExpansion(MappingNode services, ProblemList problems,
     {
         var parts = (source as ScalarNode)?.Text.Split(':') ?? [];
         if (parts is ["container", not ("ro" or "rw"), ..])
-            return Fail("a container is on one host only: name a service, or mount the container's volumes by their names");
+            return Fail("a container exists on one host only: specify a service, or mount the container's volumes by name");
         if (parts is not ([_] or [_, "ro" or "rw"]))
             return Fail("write SERVICE or SERVICE:ro");
         var name = parts[0];
@@ -101,7 +101,7 @@ internal sealed class MountExpansion(MappingNode services, ProblemList problems,
             return Fail($"the volumes of '{name}' come from a cycle of services, or from a chain of more than {MaxDepth}");
         var mounts = (Expand(other).Find("volumes")?.Value as SequenceNode)?.Items.Where(item => !IsOfType(item, "tmpfs")).ToList() ?? [];
         if (mounts.Count == 0)
-            return Fail($"'{name}' has no 'volumes', and those that only its image declares cannot be shared: list their paths there");
+            return Fail($"'{name}' has no 'volumes', and volumes declared only by its image cannot be shared: list them in its 'volumes'");
         if (mounts.Find(IsAnonymous) is { } anonymous)
             return Fail($"each task of '{name}' has its own volume at {ComposeMerge.VolumeIdentity(anonymous)}: give it a name");
         return (name, parts is [_, "ro"] ? mounts.ConvertAll(AsReadOnly) : mounts, null);

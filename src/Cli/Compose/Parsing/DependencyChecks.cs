@@ -79,15 +79,16 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
                 .Select(l => (l.Index, Need: services[l.Index].DependsOn.First(d => d.Service == l.To))).ToList();
             if (links.Exists(l => !l.Need.IsNameAlone))
             {
-                problems.Add(links[0].Need.At, $"services wait for each other in a circle: {order}");
+                problems.Add(links[0].Need.At, $"services depend on each other in a cycle: {order}");
                 return;
             }
 
             if (opened == MaxCycles)
-                throw new StackLimitException(links[0].Need.At, $"services wait for each other in more than {MaxCycles} circles");
+                throw new StackLimitException(links[0].Need.At, $"services depend on each other in more than {MaxCycles} cycles");
             var open = links[^1];
             var service = services[open.Index];
-            problems.Warn($"{open.Need.At}: services wait for each other in a circle ({order}), so services.{service.Name} does not wait for '{open.Need.Service}'");
+            problems.Warn($"{open.Need.At}: services depend on each other in a cycle ({order}), "
+                + $"so services.{service.Name} does not wait for '{open.Need.Service}'");
             services[open.Index] = service with { DependsOn = [.. service.DependsOn.Where(d => d != open.Need)] };
             needs[service.Name] = Needs(services[open.Index]);
         }
@@ -101,7 +102,7 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
         {
             problems.Add(
                 need.At,
-                $"services.{service.Name} waits for '{need.Service}' to complete, but '{need.Service}' restarts whenever it ends: "
+                $"services.{service.Name} waits for '{need.Service}' to complete, but '{need.Service}' restarts whenever it exits: "
                 + $"set its deploy.restart_policy.condition to 'none' or 'on-failure'");
         }
         else if (need.Condition == DependencyCondition.Healthy && other.Container.Healthcheck is { Test: ["NONE", ..] })

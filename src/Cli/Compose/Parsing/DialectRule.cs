@@ -27,7 +27,7 @@ internal static class DialectRule
 
         // Only a new service stores the choice: a further label would repeat the jobs and migrations of an unchanged file.
         var hasNewService = services.Any(service => stack.Find(service.Key) is null);
-        return hasNewService ? choice with { Reason = sign ?? "no service is written for a cluster" } : choice;
+        return hasNewService ? choice with { Reason = sign ?? "no service has Swarm-specific settings" } : choice;
     }
 
     private static Dialect? FindStored(IEnumerable<IReadOnlyDictionary<string, string>> labels) =>
@@ -51,7 +51,7 @@ internal static class DialectRule
         if (FindKey("update_config", "rollback_config", "endpoint_mode") is { } ignoredByCompose)
             return $"{body.Subject} has deploy.{ignoredByCompose} without restart";
         if (version is ['3', ..] && FindKey("replicas", "restart_policy", "mode") is { } readByBoth)
-            return $"{body.Subject} has deploy.{readByBoth} without restart in a file of version 3";
+            return $"{body.Subject} has deploy.{readByBoth} without restart in a version 3 file";
         return null;
 
         string? FindKey(params string[] keys) => Array.Find(keys, key => deploy.Take(key) is not null);

@@ -34,7 +34,7 @@ internal static class ExtensionParser
         var isProtected = map.Flag("protected") == true;
         var volumes = VolumeExtensionParser.Read(map, "volumes");
         foreach (var setting in volumes.Where(pair => VolumeLabels.NamesCommand(pair.Key)).Select(pair => pair.Value))
-            map.Problems.Add(setting.At, $"{setting.Subject} suits one volume only: give it in that volume's own {ComposeNames.Extension}");
+            map.Problems.Add(setting.At, $"{setting.Subject} applies to a single volume: set it in that volume's {ComposeNames.Extension}");
         map.Close();
         return new(action == "rollback" ? DeployFailureAction.Rollback : null, isProtected, volumes)
         {

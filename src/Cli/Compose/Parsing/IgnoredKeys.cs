@@ -7,7 +7,7 @@ namespace Orchestrator.Cli.Compose.Parsing;
 /// </summary>
 internal static class IgnoredKeys
 {
-    internal const string AsInSwarm = "the service follows Swarm; \"x-orch: {dialect: compose}\" applies the key";
+    internal const string AsInSwarm = "the service follows Swarm's rules; to apply the key, set \"x-orch: {dialect: compose}\"";
 
     internal static readonly string[] Unsupported = ["annotations", "attach", "cgroup_parent", "cpu_count", "cpu_percent", "develop"];
 
@@ -32,8 +32,8 @@ internal static class IgnoredKeys
         new("models", "does not work: orch runs containers only"),
         new("provider", "does not work: orch runs containers only"),
         new("runtime", "does not work, unless it is runc: orch has one runtime, its own. For nvidia, write gpus: all"),
-        new("storage_opt", "does not work: a container's own files lie on its node's file system, on which orch sets no quotas"),
-        new("volume_driver", "does not work: name the driver with the volume, in 'volumes' at the top of the file"),
+        new("storage_opt", "does not work: a container's files are stored on its node's file system, where orch sets no quotas"),
+        new("volume_driver", "does not work: set 'driver' on the volume, in the top-level 'volumes'"),
     ];
 
     /// <summary>Whether the value of a refused key only states what orch does anyway.</summary>

@@ -64,7 +64,7 @@ internal sealed class JoinedNamespaces(IReadOnlyList<ComposeService> services, I
             return conflict;
         var addsDependency = service.DependsOn.All(need => need.Service != owner.Name);
         if (addsDependency && WaitsFor(owner.Name, service.Name))
-            return $"{owner.Name} would have to start first, and it waits for {service.Name}";
+            return $"{owner.Name} would have to start first, but it depends on {service.Name}";
         if (owner.Mode.IsGlobal)
             return null;
         var spread = Array.Find([service, owner], member => !FitsOneNode(member));

@@ -260,7 +260,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         {
             var key = entry.Key.ToLowerInvariant();
             if (entry.Key == ComposeNames.Extension)
-                problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored: indent it below one of the {subject}");
+                problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored: indent it under one of the {subject}");
             else if (key.StartsWith(ComposeNames.Extension + ".", StringComparison.Ordinal) || IsNearExtension(key))
                 problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored, did you mean '{ComposeNames.Extension}'?");
         }

@@ -39,9 +39,9 @@ internal sealed class PathCollector(ParserContext context)
         }
 
         if (known.Settings.Count > 0 && path.Settings.Count > 0 && !Texts(known).SetEquals(Texts(path)))
-            context.Problems.Add(path.At, $"the mount at {known.At} gives this path other settings: give both the same, or leave them out in one");
+            context.Problems.Add(path.At, $"the mount at {known.At} has different settings for this path: make them match, or keep one");
         if (known.MovedFrom is not null && known.MovedFrom != (path.MovedFrom ?? known.MovedFrom))
-            context.Problems.Add(path.At, $"the mount at {known.At} gives this path another moved_from");
+            context.Problems.Add(path.At, $"the mount at {known.At} has a different moved_from for this path");
         paths[key] = known with
         {
             MovedFrom = known.MovedFrom ?? path.MovedFrom,

@@ -79,9 +79,9 @@ internal sealed class PayloadParser(ParserContext context)
         var (file, variable) = (body.Text("file"), body.TextOrNumber("environment"));
         var content = noun == "config" ? body.TextOrNumber("content") : null;
         if (noun == "secret")
-            body.Refuse("content", "does not work: a stack file is not kept secret; use 'file' or 'environment'");
-        body.Refuse("driver", $"does not work: orch keeps the data of a {noun} itself; use 'file' or 'environment'");
-        body.Refuse("driver_opts", $"does not work: orch keeps the data of a {noun} itself; use 'file' or 'environment'");
+            body.Refuse("content", "does not work: a stack file is not a safe place for a secret; use 'file' or 'environment'");
+        body.Refuse("driver", $"does not work: orch stores the data of a {noun} itself; use 'file' or 'environment'");
+        body.Refuse("driver_opts", $"does not work: orch stores the data of a {noun} itself; use 'file' or 'environment'");
         payload = payload with { Labels = body.Labels("labels"), TemplateDriver = body.OneOf("template_driver", "golang") };
         body.Close();
         string[] given = [.. ((string[])(noun == "config" ? ["file", "environment", "content"] : ["file", "environment"]))
@@ -116,7 +116,7 @@ internal sealed class PayloadParser(ParserContext context)
             problems.Add(body.Take("file")!.At, $"{body.Subject}.file: there is no file {context.Absolute(file)}");
         else if (bytes.Length > FileText.MaxBytes)
             problems.Add(body.Take("file")!.At,
-                $"{body.Subject}.file: {context.Absolute(file)} is longer than {FileText.MaxBytes / 1024 / 1024} MiB");
+                $"{body.Subject}.file: {context.Absolute(file)} is larger than {FileText.MaxBytes / 1024 / 1024} MiB");
         else
             return bytes;
         return null;

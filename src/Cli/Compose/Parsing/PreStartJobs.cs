@@ -37,7 +37,7 @@ internal sealed class PreStartJobs(ParserContext context, IReadOnlyList<ComposeS
         }
 
         var shared = ReplicaSharing.FitsOneNode(service.ToPlacementSpec(volumes))
-            ? "It shares no tmpfs, no volume with \"data: local\", and none of the image or of a single replica"
+            ? "It does not share tmpfs mounts, \"data: local\" volumes, image-declared volumes or per-replica volumes"
             : "It runs on one node, so the tasks on other nodes do not get the files that it writes";
         var order = string.Join(", then ", jobs.Select(job => job.Name));
         context.Problems.Warn($"The pre_start of {service.Name} runs as the job {order}, at each deploy that changes the stack. {shared}.");

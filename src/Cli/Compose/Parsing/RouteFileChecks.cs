@@ -22,14 +22,17 @@ internal static class RouteFileChecks
                 foreach (var (option, secret) in RouteText.Secrets(route.Route).Where(use => !secrets.Contains(use.Value)))
                 {
                     if (route.LocationOf(option) is var at && !problems.Has(at))
-                        problems.Add(at, $"{subject}.{option} must name an entry of the top-level 'secrets'{problems.Suggest(secret, secrets)}");
+                    {
+                        problems.Add(
+                            at, $"{subject}.{option} must be an entry in the top-level 'secrets'{problems.Suggest(secret, secrets)}");
+                    }
                 }
 
                 if (route.Route.ErrorPage is { } page && !configs.Contains(page) && !problems.Has(route.LocationOf("error_page")))
                 {
                     problems.Add(
                         route.LocationOf("error_page"),
-                        $"{subject}.error_page must name an entry of the top-level 'configs'{problems.Suggest(page, configs)}");
+                        $"{subject}.error_page must be an entry in the top-level 'configs'{problems.Suggest(page, configs)}");
                 }
 
                 var claim = RouteClaim.From(route.Route);
@@ -38,7 +41,10 @@ internal static class RouteFileChecks
             }
 
             if (service.Labels.Keys.FirstOrDefault(RouteLabels.IsLabel) is { } label)
-                problems.Warn($"{service.At}: {label} has no effect as a label of the containers: move it to services.{service.Name}.deploy.labels");
+            {
+                problems.Warn(
+                    $"{service.At}: {label} has no effect as a container label: move it to services.{service.Name}.deploy.labels");
+            }
         }
     }
 }

@@ -61,7 +61,7 @@ internal static class VolumeChecks
         }
 
         foreach (var volume in file.Volumes.Where(v => v.ClusterSpec is not null).Except(mounted))
-            problems.Warn($"{volume.At}: no mount of type cluster names {volume.Key}, so its {ClusterSpecParser.Key} has no effect");
+            problems.Warn($"{volume.At}: no mount of type cluster uses {volume.Key}, so its {ClusterSpecParser.Key} has no effect");
     }
 
     private static void CheckBackup(ComposeFile file, ComposeVolume volume, ProblemList problems)
@@ -74,7 +74,7 @@ internal static class VolumeChecks
             if (VolumeLabels.NamesService(label) && !users.Contains(setting.Text)
                 && (!volume.External || file.Services.Any(service => service.Name == setting.Text)))
             {
-                problems.Add(setting.At, $"{setting.Subject} must name a service that mounts the volume, not '{setting.Text}'"
+                problems.Add(setting.At, $"{setting.Subject} must be a service that mounts the volume, not '{setting.Text}'"
                     + problems.Suggest(setting.Text, users));
             }
         }
@@ -82,8 +82,8 @@ internal static class VolumeChecks
         if (VolumeLabels.Parse(volume.Settings.ToDictionary(s => s.Key, s => s.Value.Text)).Backup is { Schedule: null } backup
             && backup.Keep.Keys.Any(period => period != VolumeBackupPolicy.Requested))
         {
-            problems.Warn($"{volume.At}: the periods in the 'keep' of volume {volume.Key} count only scheduled backups, and it has no "
-                + $"schedule. '{VolumeBackupPolicy.Requested}' limits the backups on request");
+            problems.Warn($"{volume.At}: the periods in the 'keep' of volume {volume.Key} apply only to scheduled backups, but it has no "
+                + $"schedule. '{VolumeBackupPolicy.Requested}' limits the number of on-demand backups");
         }
     }
 
@@ -97,7 +97,7 @@ internal static class VolumeChecks
             // The value is not repeated: it may be the password itself.
             if (VolumeLabels.NamesSecret(label) && !secrets.Contains(setting.Text))
                 problems.Add(setting.At,
-                    $"{setting.Subject} must name an entry of the top-level 'secrets'{problems.Suggest(setting.Text, secrets)}");
+                    $"{setting.Subject} must be an entry in the top-level 'secrets'{problems.Suggest(setting.Text, secrets)}");
         }
     }
 }

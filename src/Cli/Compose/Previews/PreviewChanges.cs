@@ -25,7 +25,7 @@ internal sealed class PreviewChanges
     internal List<string> Describe(string stack) =>
     [
         .. Line($"Preview {stack} has the host name ", hosts),
-        .. Line($"Preview {stack} has its own in place of ", replaced),
+        .. Line($"Preview {stack} uses its own resources instead of ", replaced),
         .. Line($"Preview {stack} has no ", dropped, ", no "),
         .. Line($"Preview {stack} still has production's host name in the value of ", variables),
     ];

@@ -45,7 +45,7 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
         var resources = service.Resources;
         if (resources?.Reservations is ({ NanoCpus: > 0 } or { MemoryBytes: > 0 }) and var reserved)
         {
-            changes.Drop("reservations of CPU and memory");
+            changes.Drop("CPU or memory reservations");
             resources = resources with { Reservations = reserved with { NanoCpus = 0, MemoryBytes = 0 } };
         }
 
@@ -63,7 +63,7 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
         var name = StackConversion.Name(network, names.Stack);
         if (network.Ipam is { Config.Count: > 0 } && network.Driver != MacvlanOptions.Driver)
         {
-            changes.Drop("stated subnets and addresses");
+            changes.Drop("fixed subnets or addresses");
             network = network with { Ipam = null };
         }
 

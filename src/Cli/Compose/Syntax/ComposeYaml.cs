@@ -201,7 +201,7 @@ internal sealed class ComposeYaml
                 Merge(value, merged);
             else if (!own.TryAdd(key.Value, new MappingEntry(key.Value, at, value)))
             {
-                problems.Add(at, $"key '{key.Value}' is given twice; the first is at line {own[key.Value].At.Line}");
+                problems.Add(at, $"key '{key.Value}' is defined twice; the first is at line {own[key.Value].At.Line}");
                 if (!problems.IsFull)
                     own[key.Value] = Joined(own[key.Value], value);
             }

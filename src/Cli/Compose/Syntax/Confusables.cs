@@ -79,6 +79,7 @@ internal sealed record Confusable(char Character, string Name, string Instead)
     internal bool IsLetter { get; init; }
 
     internal string At(SourceLocation location) =>
-        string.Create(CultureInfo.InvariantCulture, $"line {location.Line}, column {location.Column} holds {Name} (U+{(int)Character:X4}): ")
+        string.Create(CultureInfo.InvariantCulture,
+            $"line {location.Line}, column {location.Column} contains {Name} (U+{(int)Character:X4}): ")
         + (Instead switch { "" => "remove it", " " => "type a plain space", _ => $"type {Instead}" });
 }

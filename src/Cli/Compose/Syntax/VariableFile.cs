@@ -19,7 +19,7 @@ internal static class VariableFile
         var isPlain = !asPlain.Any && plain.All(line => IsPlain(line.Value));
         if (isPlain && asDotEnv.Any)
         {
-            problems.Warn($"WARNING: {file} does not have the syntax of .env, so each value is the rest of its line, with its quotes");
+            problems.Warn($"WARNING: {file} is not in .env format, so each value is the rest of its line, including any quotes");
             return plain;
         }
 
@@ -33,8 +33,8 @@ internal static class VariableFile
             problems.Warn($"{file}: the text between the single quotes is stored for {string.Join(", ", names)}");
         foreach (var names in changed.Except(quoted, StringComparer.Ordinal).Chunk(NamesPerWarning))
         {
-            problems.Warn($"WARNING: {file}: quotes, \"$\", a comment or blanks are read as in .env, and not stored as written, in "
-                + $"{string.Join(", ", names)}. Single quotes keep all that is between them");
+            problems.Warn($"WARNING: {file}: quotes, \"$\", comments or spaces are interpreted as in .env, not stored literally, in "
+                + $"{string.Join(", ", names)}. Use single quotes to store a value literally");
         }
 
         return parsed;

@@ -17,6 +17,6 @@ internal static class CpuAmounts
         var nano = cpus * 1_000_000_000m;
         return nano == decimal.Truncate(nano)
             ? (long)nano
-            : Parsed<long>.Not($"'{text}' has too many digits: the smallest part is a billionth of a CPU");
+            : Parsed<long>.Not($"'{text}' has too many digits: the smallest unit is a billionth of a CPU");
     }
 }

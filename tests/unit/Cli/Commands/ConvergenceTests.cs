@@ -101,7 +101,7 @@ public sealed class ConvergenceTests
         var seen = Judge(Service(1), default,
             Task("a", 1, TaskState.Failed, TaskState.Shutdown, "boom"), Task("bb", 1, TaskState.Failed, TaskState.Shutdown, "boom"),
             Task("ccc", 1, TaskState.Failed, TaskState.Shutdown, "boom"), Task("d", 1, TaskState.Ready));
-        Assert.Equal("web.1: boom (3 times; orch keeps trying)", seen.Reason);
+        Assert.Equal("web.1: boom (3 times; orch keeps retrying)", seen.Reason);
     }
 
     [Fact]

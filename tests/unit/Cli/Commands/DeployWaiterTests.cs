@@ -18,10 +18,10 @@ public sealed class DeployWaiterTests
         var failure = Step("migrating", ""","Failure":{"Message":"hello_web: task: non-zero exit (1)"}""");
         await using var engine = await StartAsync($"[{Migrating}]", $"[{Deploy(7, "failed", failure, """{"State":"updating"}""")}]");
         var ran = await DeployAsync(engine);
-        Assert.Contains("Migrating with hello_web\n", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("Running migration hello_web\n", ran.Out, StringComparison.Ordinal);
         Assert.Equal(
             (1, "hello_web: task: non-zero exit (1)\n"
-                + "The deploy of hello has failed while migrating. No service was changed: version 3 runs on.\n"),
+                + "The deploy of hello has failed while migrating. No service was changed: version 3 is still running.\n"),
             (ran.Code, ran.Error));
     }
 
@@ -50,7 +50,7 @@ public sealed class DeployWaiterTests
         engine.On(
             "PUT /orch/stacks/hello", Accepted.Replace("]}", """,{"Kind":"service","Name":"hello_db","Id":"db","Action":"created"}]}"""));
         Assert.Contains(
-            "The migration ran before hello_db had started. If it needs such a service, name that in the migration's depends_on.\n",
+            "The migration ran before hello_db had started. If it needs one of them, add that service to the migration's depends_on.\n",
             (await DeployAsync(engine)).Error, StringComparison.Ordinal);
     }
 
@@ -63,7 +63,7 @@ public sealed class DeployWaiterTests
         var ran = await DeployAsync(engine);
         Assert.Equal(
             (1, "hello_web: task: non-zero exit (1)\n" // when the rollback begins, and again among the last lines
-                + "hello_web: task: non-zero exit (1)\nThe deploy of hello has failed, and all services are back at version 3.\n"),
+                + "hello_web: task: non-zero exit (1)\nThe deploy of hello has failed, and all services were rolled back to version 3.\n"),
             (ran.Code, ran.Error));
     }
 
@@ -93,7 +93,7 @@ public sealed class DeployWaiterTests
         var followed = $"[{Deploy(9, "updating", Step("updating"))},{Deploy(7, "done", Step("updating"))}]";
         await using var engine = await StartAsync($"[{Migrating}]", null, followed);
         var ran = await DeployAsync(engine);
-        Assert.Equal((0, "The manager does not respond. The deploy continues; trying again.\n"), (ran.Code, ran.Error));
+        Assert.Equal((0, "The manager is not responding. The deploy continues; retrying.\n"), (ran.Code, ran.Error));
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class DeployWaiterTests
     {
         await using var engine = await StartAsync($"[{Migrating}]");
         engine.OnWatch($$"""{"Services":[{{ListedService.Json}}],"Deploys":[]}""");
-        Assert.Contains("stack hello was removed during the wait", (await DeployAsync(engine)).Error, StringComparison.Ordinal);
+        Assert.Contains("stack hello was removed while waiting for it", (await DeployAsync(engine)).Error, StringComparison.Ordinal);
     }
 
     private static string Step(string state, string more = "") => $$"""{"State":"{{state}}","Services":[{{Web}}],{{Begun}}{{more}}}""";

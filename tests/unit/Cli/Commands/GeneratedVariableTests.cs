@@ -17,12 +17,13 @@ public sealed class GeneratedVariableTests
         Assert.Collection(made, one => Assert.Matches("^NEW=[0-9a-f]{64}$", one), one => Assert.Matches("^EMPTY=[0-9a-f]{64}$", one));
         Assert.NotEqual(made[0][^64..], made[1][^64..]);
         Assert.Equal(
-            new CliResult(0, "NEW\nEMPTY\n", "OLD has a value, and keeps it.\nThe change takes effect with the next deploy of shop.\n"),
+            new CliResult(
+                0, "NEW\nEMPTY\n", "OLD is already set, and was not changed.\nThe change takes effect with the next deploy of shop.\n"),
             ran);
     }
 
     [Fact]
     public async Task A_value_is_refused_without_being_repeated() => Assert.Equal(
-        new CliResult(1, "", "--generate takes the names of variables, without values\n"),
+        new CliResult(1, "", "--generate expects variable names without values\n"),
         await Run.OrchAsync(["stack", "env", "set", "--generate", "shop", "KEY=secret"]));
 }

@@ -58,7 +58,7 @@ public sealed class OverrideFileTests : IDisposable
     {
         Write(".env", "COMPOSE_FILE=compose.yml:tls.yml");
         Assert.Equal(
-            "WARNING: only compose.yml is read, because there is no file tls.yml: name each file of COMPOSE_FILE with -c\n",
+            "WARNING: only compose.yml is read, because there is no file tls.yml: specify each file of COMPOSE_FILE with -c\n",
             (await Run.OrchAsync(["stack", "config"], folder)).Error);
     }
 

@@ -71,7 +71,7 @@ public sealed class ServiceMonitorTests
             Assert.Equal("0/1 running, failed: non-zero exit (3)", At(start + 3, Ended(id)).Text);
         }
 
-        Assert.Equal("web.1: task: non-zero exit (3) (3 times; orch keeps trying)", At(19, Ended("c")).Reason);
+        Assert.Equal("web.1: task: non-zero exit (3) (3 times; orch keeps retrying)", At(19, Ended("c")).Reason);
     }
 
     [Theory]
@@ -123,7 +123,7 @@ public sealed class ServiceMonitorTests
 
     [Theory]
     [InlineData(TaskState.Complete, "0/1 running, 1 finished", null)]
-    [InlineData(TaskState.Failed, null, "web.1: task: non-zero exit (3) (orch tries again after 3 hours)")]
+    [InlineData(TaskState.Failed, null, "web.1: task: non-zero exit (3) (orch retries after 3 hours)")]
     public void A_restart_after_hours_is_not_waited_for(TaskState end, string? text, string? reason)
     {
         var policy = new RestartPolicy { Delay = TimeSpan.FromHours(3) };

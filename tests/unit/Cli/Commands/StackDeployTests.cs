@@ -5,8 +5,8 @@ namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class StackDeployTests
 {
-    private const string DialectLine = "Stack hello has the dialect compose, because no service is written for a cluster. "
-        + "An exit with 0 ends web; \"x-orch: {dialect: swarm}\" changes that";
+    private const string DialectLine = "Stack hello uses the dialect compose, because no service has Swarm-specific settings. "
+        + "Not restarted after exit code 0: web; to change the dialect, set \"x-orch: {dialect: swarm}\"";
 
     private const string Nodes = """[{"ID":"node1","Spec":{},"Status":{"State":"ready","Addr":"10.0.0.1"}}]""";
 
@@ -25,8 +25,8 @@ public sealed class StackDeployTests
             Creating service hello_web
             hello_web  0/1 running, preparing
             hello_web  1/1 running
-            hello_web answers at 10.0.0.1:8080 (on every node)
-            hello_web answers at 127.0.0.1:8081 only on the nodes themselves. From another machine: orch forward 8081:hello_web:81
+            hello_web is available at 10.0.0.1:8080 (on every node)
+            hello_web is available at 127.0.0.1:8081 only on the nodes themselves. From another machine: orch forward 8081:hello_web:81
 
             """, ran.Out);
         Assert.Equal(0, ran.Code);
@@ -63,7 +63,8 @@ public sealed class StackDeployTests
         var ran = await DeployAsync(engine);
         Assert.Equal(
             (1, "hello_web.1: task: non-zero exit (1)\n"
-                + "hello_web is DOWN (0/1). It has no earlier version. Remove it: orch service rm hello_web\n"),
+                + "hello_web is DOWN (0/1). There is no earlier version to roll back to. "
+                + "To remove the service: orch service rm hello_web\n"),
             (ran.Code, ran.Error));
     }
 
@@ -76,10 +77,10 @@ public sealed class StackDeployTests
         Assert.Equal(
             """
             hello_web: update paused: task: non-zero exit (3)
-            Last lines of hello_web.1 (all of them: orch service logs task1task1task1task1task1t):
+            Last lines of hello_web.1 (full log: orch service logs task1task1task1task1task1t):
               | starting
               | FATAL: ·[2Jno URL
-            hello_web is DOWN (0/1). Go back: orch service rollback hello_web
+            hello_web is DOWN (0/1). To roll back: orch service rollback hello_web
 
             """,
             ran.Error);
@@ -109,7 +110,7 @@ public sealed class StackDeployTests
         var ran = await DeployAsync(engine);
         Assert.Contains("\nDid you mean web:11?\n", ran.Error, StringComparison.Ordinal);
         Assert.Contains("  | (the log cannot be read: ", ran.Error, StringComparison.Ordinal);
-        Assert.EndsWith("Go back: orch service rollback hello_web\n", ran.Error, StringComparison.Ordinal);
+        Assert.EndsWith("To roll back: orch service rollback hello_web\n", ran.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class StackImageTests
         engine.On("GET /images/shop:1/json", NotFound, 404).On("GET /distribution/shop:1/json", NotFound, 404);
         var ran = await DeployAsync(engine, "image: shop:1, build: {sbom: true}");
         Assert.Equal(1, ran.Code);
-        Assert.Contains("neither this host nor a registry has the image shop:1 of service web, and it cannot be built:\nstdin:1:",
+        Assert.Contains("the image shop:1 of service web was not found on this host or in a registry, and it cannot be built:\nstdin:1:",
             ran.Error, StringComparison.Ordinal);
     }
 
@@ -159,7 +159,7 @@ public sealed class StackImageTests
 
     [Theory]
     [InlineData("{isolation: hyperv}", "isolation does not work")]
-    [InlineData("{dockerfile: a, dockerfile_inline: b}", "dockerfile_inline stands beside 'dockerfile'")]
+    [InlineData("{dockerfile: a, dockerfile_inline: b}", "dockerfile_inline conflicts with 'dockerfile'")]
     [InlineData("{context: 'git@git.example:shop', secrets: [a]}", "secrets needs a folder as the context")]
     [InlineData("{context: 'git@git.example:shop', additional_contexts: [a=b]}", "additional_contexts.a is a folder, which needs")]
     [InlineData("{additional_contexts: [a]}", "additional_contexts.a is empty")]

@@ -88,7 +88,7 @@ public sealed class StackInputTests : IDisposable
     {
         WriteProject(keys);
         var error = (await RunAsync(Stored, flags)).Ran.Error;
-        Assert.True(isNamed == error.Contains("but takes HOST from this machine's .env", StringComparison.Ordinal), error);
+        Assert.True(isNamed == error.Contains("but reads HOST from this machine's .env", StringComparison.Ordinal), error);
         Assert.DoesNotContain(".env", (await RunAsync("{}", flags)).Ran.Error, StringComparison.Ordinal);
     }
 

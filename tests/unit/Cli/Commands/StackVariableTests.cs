@@ -25,10 +25,10 @@ public sealed class StackVariableTests : IDisposable
     }
 
     [Theory]
-    [InlineData("k7$$x #9", "k7$x", "WARNING.* as written, in KEY\\.")]
-    [InlineData("\"k7\"", "k7", "as written, in KEY\\.")]
+    [InlineData("k7$$x #9", "k7$x", "WARNING.* stored literally, in KEY\\.")]
+    [InlineData("\"k7\"", "k7", "stored literally, in KEY\\.")]
     [InlineData("'k7$$x #9'", "k7$$x #9", "^\\S+: the text between the single quotes is stored for KEY\nThe change")]
-    [InlineData("k7 ", "k7", "as written, in KEY\\.")]
+    [InlineData("k7 ", "k7", "stored literally, in KEY\\.")]
     [InlineData("k7#9=", "k7#9=", "^The change")]
     [InlineData("'k7", "'k7", "each value is the rest of its line")]
     [InlineData("k7${x", "k7${x", "each value is the rest of its line")]

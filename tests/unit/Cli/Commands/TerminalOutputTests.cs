@@ -146,7 +146,7 @@ public sealed class TerminalOutputTests
             "services: {web: {image: web, volumes: ['./not-there:/a', './lib:/b', '/elsewhere:/c']}}");
         Assert.Equal(0, ran.Code);
         Assert.StartsWith(
-            "WARNING: service web mounts /usr/not-there, which does not exist on this host. Sending it needs orch 0.13.0",
+            "WARNING: service web mounts /usr/not-there, which does not exist on this host. Uploading it needs orch 0.13.0",
             Assert.Single(ran.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries)), StringComparison.Ordinal);
     }
 

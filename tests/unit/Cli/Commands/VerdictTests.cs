@@ -16,7 +16,7 @@ public sealed class VerdictTests
     {
         var service = Web(Http, Http with { Protocol = "udp" });
         var task = Running(1, new() { PortMismatch = new() { Closed = ["80/udp"], Open = ["80/tcp"] } });
-        Assert.Equal(["web answers at 10.0.0.2:8090 (on every node)"], ServiceAddressPlan.Describe(service, [task], [Free]));
+        Assert.Equal(["web is available at 10.0.0.2:8090 (on every node)"], ServiceAddressPlan.Describe(service, [task], [Free]));
         Assert.Equal(["WARNING: web listens on 80/tcp, not on 80/udp"], PortWarningPlan.Find(service, [task], [Free]));
         Assert.Equal(
             ["WARNING: web.1 listens on 80/tcp, not on 80/udp (1 of 2 tasks)"], PortWarningPlan.Find(service, [task, Running(2)], [Free]));
@@ -26,7 +26,7 @@ public sealed class VerdictTests
     public void A_port_that_another_program_holds_is_named_and_the_address_is_another_nodes()
     {
         Assert.Equal(
-            ["web answers at 10.0.0.2:8090 (not on every node)"], ServiceAddressPlan.Describe(Web(Http), [Running(1)], [Held, Free]));
+            ["web is available at 10.0.0.2:8090 (not on every node)"], ServiceAddressPlan.Describe(Web(Http), [Running(1)], [Held, Free]));
         Assert.Equal(
             ["WARNING: web does not answer on host1: nginx (pid 7) has it"], PortWarningPlan.Find(Web(Http), [Running(1)], [Held, Free]));
     }
@@ -36,9 +36,9 @@ public sealed class VerdictTests
     {
         var own = Http with { PublishMode = "host", PublishedPort = 0 };
         var task = Running(2, new() { PortStatus = new() { Ports = [own with { PublishedPort = 40001 }] } });
-        Assert.Equal(["web answers at 10.0.0.2:40001"], ServiceAddressPlan.Describe(Web(own), [task], [Held, Free]));
+        Assert.Equal(["web is available at 10.0.0.2:40001"], ServiceAddressPlan.Describe(Web(own), [task], [Held, Free]));
         Assert.Equal(
-            ["web answers at web:5432 (in its networks)"],
+            ["web is available at web:5432 (inside its networks)"],
             ServiceAddressPlan.Describe(Web(), [Running(1, new() { Listens = ["5432/tcp"] })], []));
     }
 
@@ -47,11 +47,11 @@ public sealed class VerdictTests
     {
         var local = Http with { HostIp = "127.0.0.1" };
         Assert.Equal(
-            ["web answers at 127.0.0.1:8090 only on the nodes themselves. From another machine: orch forward 8090:web:80"],
+            ["web is available at 127.0.0.1:8090 only on the nodes themselves. From another machine: orch forward 8090:web:80"],
             ServiceAddressPlan.Describe(Web(local), [Running(1)], [Free]));
         var own = local with { PublishMode = "host", Protocol = "udp", HostIp = "::1" };
         Assert.Equal(
-            ["web answers at [::1]:8090/udp only on the nodes that run it"],
+            ["web is available at [::1]:8090/udp only on the nodes that run it"],
             ServiceAddressPlan.Describe(Web(own), [Running(2, new() { PortStatus = new() { Ports = [own] } })], [Free]));
     }
 
@@ -60,18 +60,19 @@ public sealed class VerdictTests
     {
         var deaf = Running(2, new() { PortMismatch = new() { IsTotal = true } });
         Assert.Equal("web is DOWN (0/2).", OutagePlan.Describe(Web(), [deaf, Running(1) with { DesiredState = TaskState.Shutdown }]));
-        Assert.Equal("web serves with only 1 of 2 replicas.", OutagePlan.Describe(Web(), [Running(1), Running(1), deaf]));
-        Assert.Equal("web still serves (2/2).", OutagePlan.Describe(Web(), [Running(1), Running(2)]));
+        Assert.Equal("web is serving with only 1 of 2 replicas.", OutagePlan.Describe(Web(), [Running(1), Running(1), deaf]));
+        Assert.Equal("web is still serving (2/2).", OutagePlan.Describe(Web(), [Running(1), Running(2)]));
     }
 
     [Fact]
     public void The_way_back_never_leads_to_the_version_that_failed()
     {
         var updated = Web() with { PreviousSpec = new() };
-        Assert.Equal("It has no earlier version. Remove it: orch service rm web", OutagePlan.Remedy(Web(), null));
-        Assert.Equal("Go back: orch service rollback web", OutagePlan.Remedy(updated, null));
+        Assert.Equal(
+            "There is no earlier version to roll back to. To remove the service: orch service rm web", OutagePlan.Remedy(Web(), null));
+        Assert.Equal("To roll back: orch service rollback web", OutagePlan.Remedy(updated, null));
         Assert.EndsWith(
-            "Go back with all services: orch stack rollback shop", OutagePlan.Remedy(updated, "shop"), StringComparison.Ordinal);
+            "To roll back all services: orch stack rollback shop", OutagePlan.Remedy(updated, "shop"), StringComparison.Ordinal);
         Assert.Equal(
             "See: orch service ps web",
             OutagePlan.Remedy(updated with { UpdateStatus = new() { State = UpdateState.RollbackCompleted } }, "shop"));

@@ -79,17 +79,18 @@ public sealed class SavedFilesTests
     }
 
     [Theory]
-    [InlineData("services:\n  web:\n\u00A0   image: x\n", "line 3, column 1 holds a non-breaking space (U+00A0): type a plain space")]
+    [InlineData("services:\n  web:\n\u00A0   image: x\n", "line 3, column 1 contains a non-breaking space (U+00A0): type a plain space")]
     [InlineData("version:\u00A0'3'\n\n# the shop\nservices:\n  web:\n    image: x\n",
-        "line 1, column 9 holds a non-breaking space (U+00A0): type a plain space")]
-    [InlineData("services:\n  web:\n    image:\u00A0x\n", "line 3, column 11 holds a non-breaking space (U+00A0): type a plain space")]
+        "line 1, column 9 contains a non-breaking space (U+00A0): type a plain space")]
+    [InlineData("services:\n  web:\n    image:\u00A0x\n", "line 3, column 11 contains a non-breaking space (U+00A0): type a plain space")]
     [InlineData(
-        "services:\n  web:\n    image: x\n    ports: [“80:80”]\n", "line 4, column 13 holds the typographic quote “ (U+201C): type \"")]
+        "services:\n  web:\n    image: x\n    ports: [“80:80”]\n",
+        "line 4, column 13 contains the typographic quote “ (U+201C): type \"")]
     [InlineData("services:\n  web:\n    image: x\n    stop_grace_period: 10\u200Bs\n",
-        "line 4, column 26 holds an invisible zero-width space (U+200B): remove it")]
-    [InlineData("services:\n  web:\n    imаge: x\n", "line 3, column 7 holds the Cyrillic letter а (U+0430): type a")]
+        "line 4, column 26 contains an invisible zero-width space (U+200B): remove it")]
+    [InlineData("services:\n  web:\n    imаge: x\n", "line 3, column 7 contains the Cyrillic letter а (U+0430): type a")]
     [InlineData("services:\n  web:\n    image: x\n    command: –v\n    ports: [80–81]\n",
-        "line 5, column 15 holds the typographic dash – (U+2013): type -")]
+        "line 5, column 15 contains the typographic dash – (U+2013): type -")]
     public void A_character_that_nobody_sees_is_named_with_its_place(string text, string cause) =>
         Assert.Contains(Read(Encoding.UTF8.GetBytes(text)).Problems, p => p.Message.EndsWith(cause, StringComparison.Ordinal));
 
@@ -120,7 +121,7 @@ public sealed class SavedFilesTests
         Assert.Equal((value, value), (result.File!.Services[0].Environment["A"], result.File.Services[0].Labels["A"]));
         string[] locations = slip is null ? [] : [$"stack.yml: line 1, column {58 + value.IndexOfAny(['\u00A0', '“'])}",
             $"my.env: line 2, column {3 + value.IndexOfAny(['\u00A0', '“'])}"];
-        Assert.Equal(locations.Select(p => $"{p} holds {slip}, or put the value in quotes if you mean it"), result.Warnings);
+        Assert.Equal(locations.Select(p => $"{p} contains {slip}, or put the value in quotes if you mean it"), result.Warnings);
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public sealed class StackLimitTests
 
     [Fact]
     public void Endless_cycles_are_refused() => Assert.EndsWith(
-        "services wait for each other in more than 1000 circles",
+        "services depend on each other in more than 1000 cycles",
         Problem($"x-all: &all [{Lines(50, i => $" s{i},")} ]\nservices:\n" + Lines(50, i => $"  s{i}: {{image: x, depends_on: *all}}")),
         StringComparison.Ordinal);
 

@@ -26,7 +26,7 @@ public sealed class DeployStateTests
         Assert.Equal((3, RevisionCause.AutomaticRollback, 1), (stamp.Number, stamp.Cause, stamp.RestoredNumber));
         Assert.Equal(
             "it was rolled back: app_worker: task: non-zero exit (1)", Assert.Single(lab.Finder.Report().Problems).Rendered().Message);
-        Assert.Equal(["The deploy of app has failed, and all services are back at version 1."], LastLines());
+        Assert.Equal(["The deploy of app has failed, and all services were rolled back to version 1."], LastLines());
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class DeployStateTests
         Assert.Equal(
             [
                 "The deploy of app from version 1 to 2 has failed:", "  app_web     runs version 1 (1 task)",
-                "  app_worker  runs version 2 (1 task)", "Go back with all services: orch stack rollback app",
+                "  app_worker  runs version 2 (1 task)", "To roll back all services: orch stack rollback app",
             ],
             LastLines());
         Assert.Equal("orch stack rollback app", lab.Finder.Report().Problems.Single(p => p.Code == "UpdateFailed").Rendered().Command);
@@ -56,7 +56,7 @@ public sealed class DeployStateTests
         Deploy(null, WebServer("web", 1), WebServer("worker", 1));
         Deploy(null, WebServer("web", 2, "crash"), WebServer("worker", 2));
         Deploy(null, WebServer("web", 3, "crash"), WebServer("worker", 2));
-        Assert.Equal("Go back with all services: orch stack rollback app --to 1", LastLines()[^1]);
+        Assert.Equal("To roll back all services: orch stack rollback app --to 1", LastLines()[^1]);
         Assert.Equal(DeployState.RolledBack, Deploy(DeployFailureAction.Rollback, WebServer("web", 4, "crash"), WebServer("worker", 2)));
         Assert.Equal(("1", "1"), (lab.Serving("web"), lab.Serving("worker")));
     }

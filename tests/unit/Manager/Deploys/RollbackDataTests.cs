@@ -21,7 +21,8 @@ public sealed class RollbackDataTests
         Assert.Equal(DeployState.RolledBack, Deploy(Database(9), WebServer("web", 2, "crash", Needs("db"))));
         Assert.Equal(("9", "1"), (lab.Serving("db"), lab.Serving("web")));
         Assert.Equal(
-            "The deploy of app has failed, and its services are back at version 1, except app_db.", DeployOutcomePlan.Describe(Stack, lab.Status)[0]);
+            "The deploy of app has failed, and its services were rolled back to version 1, except app_db.",
+            DeployOutcomePlan.Describe(Stack, lab.Status)[0]);
 
         Assert.Null(lab.RollBack().Refusal);
         Assert.Equal((DeployState.RolledBack, "9"), (lab.Finish(), lab.Serving("db")));

@@ -263,7 +263,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         if (isTooLarge)
         {
             throw new IOException($"it has more than {FileManifest.MaxEntries} files or {Humanized.BinarySize(FileManifest.MaxBytes)}: "
-                + "mount a named volume there, and fill that with \"orch volume cp\"");
+                + "mount a named volume instead, and copy the files into it with \"orch volume cp\"");
         }
 
         var isWhiteout = Path.GetFileName(entry.Name).StartsWith(Whiteouts.Prefix, StringComparison.Ordinal);

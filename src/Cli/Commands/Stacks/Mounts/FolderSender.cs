@@ -32,7 +32,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {
-                Problems.Add($"{FindStated(folder)?.At}: {folder.Place} cannot be sent: {unreadable.Message}");
+                Problems.Add($"{FindStated(folder)?.At}: {folder.Place} cannot be uploaded: {unreadable.Message}");
             }
         }
 
@@ -165,9 +165,9 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     {
         var (at, place) = (FindStated(prepared.Folder)?.At, prepared.Folder.Place);
         if (prepared.Scan.Git.HasFailed)
-            Problems.Add($"{at}: Git does not say which files of {place} it ignores: mend what \"git status\" reports there");
+            Problems.Add($"{at}: Git cannot list the ignored files in {place}: fix the error that \"git status\" reports there");
         if (prepared.Scan.Git.IsMissing)
-            Warnings.Add($"Git is not installed, so the changes of {place} may include files that it ignores");
+            Warnings.Add($"Git is not installed, so the upload of {place} may include files that Git ignores");
     }
 
     private async Task<List<string>> ListUnaffectedAsync(PreparedFolder prepared, CancellationToken stop)
@@ -206,7 +206,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
 
     private void ReportMissing(PlannedFolder folder)
     {
-        var missing = $"{FindStated(folder)?.At}: {folder.Place} exists neither here nor on a node";
+        var missing = $"{FindStated(folder)?.At}: {folder.Place} does not exist on this machine or on any node";
         if (FindStated(folder) is { MayCreate: true })
             Warnings.Add($"{missing}, so an empty folder is mounted in its place");
         else

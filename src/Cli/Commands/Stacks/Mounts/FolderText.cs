@@ -16,9 +16,9 @@ internal sealed class FolderText(PlannedFolder folder)
         var files = changes.Where(change => !change.IsOfDirectory).ToList();
         var deleted = files.Count(change => change.After is null);
         var size = Humanized.Size(files.Sum(change => change.After?.Size ?? 0));
-        var sent = $"{Humanized.Count(files.Count - deleted, "file")} sent ({size}){(deleted > 0 ? $", {deleted} deleted" : "")}";
-        var kind = Volume is null ? "a part of the version" : $"the volume {Volume}";
-        yield return $"{folder.Subject} is {kind}: {(files.Count == 0 && folder.Record.Files is null ? "it begins empty" : sent)}";
+        var sent = $"{Humanized.Count(files.Count - deleted, "file")} uploaded ({size}){(deleted > 0 ? $", {deleted} deleted" : "")}";
+        var kind = Volume is null ? "deployed read-only" : $"stored in the volume {Volume}";
+        yield return $"{folder.Subject} is {kind}: {(files.Count == 0 && folder.Record.Files is null ? "it starts empty" : sent)}";
         if (isDryRun)
         {
             foreach (var change in changes.Where(change => change.Before is { Kind: not FileEntryKind.Directory }))
@@ -28,23 +28,23 @@ internal sealed class FolderText(PlannedFolder folder)
         {
             var named = files.Where(change => change.After is not { Tracking: FileTracking.Tracked });
             foreach (var same in named.GroupBy(change => change.After is null))
-                yield return $"  {(same.Key ? "deleted" : "sent")}: {List(same.Select(change => change.Name))}";
+                yield return $"  {(same.Key ? "deleted" : "uploaded")}: {List(same.Select(change => change.Name))}";
         }
     }
 
     internal string Held(IReadOnlyList<string> names)
     {
         var synced = folder.Record.FileName is null && names[0].Length > 0 ? names[0] : ".";
-        return $"the changes of {List(names.Select(PlaceOf))} are not sent, because they may be data. If they are code, give the mount of "
-            + $"{folder.Place} \"x-orch: {{sync: [{synced}]}}\"; \"sync: []\" ends this warning";
+        return $"changes to {List(names.Select(PlaceOf))} are not uploaded, because they may be data. If they are code, add "
+            + $"\"x-orch: {{sync: [{synced}]}}\" to the mount of {folder.Place}; \"sync: []\" silences this warning";
     }
 
     internal string Kept(IEnumerable<string> names) =>
-        $"this checkout lacks {List(names.Select(PlaceOf))}, which the volume {Volume} keeps because it may be data. "
-        + $"\"x-orch: {{sync: []}}\" on the mount of {folder.Place} ends this warning; a path that sync names would be deleted";
+        $"this checkout is missing {List(names.Select(PlaceOf))}, which the volume {Volume} keeps because it may be data. "
+        + $"\"x-orch: {{sync: []}}\" on the mount of {folder.Place} silences this warning; a path listed in sync would be deleted";
 
     internal string Dropped(IEnumerable<string> names) =>
-        $"the services no longer get {List(names.Select(PlaceOf))}, which this checkout lacks";
+        $"the services no longer get {List(names.Select(PlaceOf))}, which this checkout does not have";
 
     /// <param name="top">The path on this machine.</param>
     /// <param name="node">Null unless several nodes have the volume.</param>
@@ -54,7 +54,7 @@ internal sealed class FolderText(PlannedFolder folder)
         var local = ShellQuoting.Quote(folder.Record.FileName is null ? Path.Join(top, names[0]) : top);
         var remote = ShellQuoting.Quote($"{Volume}:/{names[0]}");
         var finding = folder.Record.Files is null
-            ? $"the volume {Volume} has another {List(names)} than the project, which no deploy has sent"
+            ? $"the volume {Volume} has a copy of {List(names)} that differs from the project's and was not uploaded by a deploy"
             : $"the application has changed {List(names)} in the volume {Volume}, and so has the project";
         return $"{finding}. Choose for each file, and "
             + $"deploy again.\n  To keep the application's file: {copy} {remote} {local}"
@@ -70,7 +70,7 @@ internal sealed class FolderText(PlannedFolder folder)
     }
 
     internal string Chowned(IEnumerable<string> names) =>
-        $"the new owner of {List(names.Select(PlaceOf))} is not sent: in the volume {Volume}, change it with \"orch exec -u root\" and chown";
+        $"the new owner of {List(names.Select(PlaceOf))} is not applied: run chown in the volume {Volume} with \"orch exec -u root\"";
 
     private static string List(IEnumerable<string> names)
     {

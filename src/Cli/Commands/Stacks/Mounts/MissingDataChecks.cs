@@ -72,15 +72,15 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
         var subject = $"{volume.At}: the external volume {name}";
         var hasBackup = volume.Settings.Keys.Any(label => label.StartsWith(VolumeLabels.Backup, StringComparison.Ordinal));
         if (nodes.Count == 0)
-            Warnings.Add($"{subject} begins empty unless a node has it, which only an admin can check");
+            Warnings.Add($"{subject} starts empty unless it exists on a node, which only an admin can check");
         else if (nodes.FirstOrDefault(node => node.Usage is null) is { } silent)
-            Warnings.Add($"{subject} is on no node that responds, and may begin empty. Node {silent.Hostname}: {silent.Problem}");
+            Warnings.Add($"{subject} was not found on any reachable node, and may start empty. Node {silent.Hostname}: {silent.Problem}");
         else if (hasBackup) // a restore needs the deployed settings
-            Warnings.Add($"{subject} is on no node, and is empty until \"orch volume restore\" fills it");
+            Warnings.Add($"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it");
         else if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
-            Warnings.Add($"{subject} is on no node's disk, and begins empty unless a plugin of its task's node has it");
+            Warnings.Add($"{subject} is not on any node's disk, and starts empty unless a volume plugin on its task's node has it");
         else
-            Problems.Add($"{subject} is on no node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"");
+            Problems.Add($"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"");
     }
 
     private async Task<bool> HasVolumePluginAsync(CancellationToken stop) =>
@@ -101,7 +101,7 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
                 .Concat(node.Paths.Where(path => path.HasContent).Select(path => path.Path));
             Warnings.AddRange(found.Select(source =>
                 $"{source} on {node.Hostname} is not mounted, because {ProjectName.Variable} is the stack's name. "
-                + $"If it has this stack's data, set the variable to nothing: orch stack env set {stack} {ProjectName.Variable}="));
+                + $"If it has this stack's data, set the variable to an empty value: orch stack env set {stack} {ProjectName.Variable}="));
         }
     }
 }

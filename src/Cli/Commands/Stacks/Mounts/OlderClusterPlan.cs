@@ -27,7 +27,8 @@ internal static class OlderClusterPlan
         where file.Paths.GetValueOrDefault(mount.Source!) is { Place: not null, IsLocal: false }
         where exists?.Invoke(mount.Source!) != true
         select $"service {service.Name} mounts {mount.Source}, which "
-            + (exists is null ? "is not sent to the cluster" : "does not exist on this host") + $". Sending it {NeedsUpgrade(deployed)}";
+            + (exists is null ? "is not uploaded to the cluster" : "does not exist on this host")
+                + $". Uploading it {NeedsUpgrade(deployed)}";
 
     private static string NeedsUpgrade(StackMounts deployed) => $"needs orch 0.13.0 on every node: upgrade {deployed.OutdatedNodes} first";
 }

@@ -23,7 +23,7 @@ internal sealed class ProjectFolder(Shell shell, string top)
     {
         var path = Resolve(place.StartsWith("~/", StringComparison.Ordinal) ? Path.Join(shell.Home, place[2..]) : Path.GetFullPath(place, top));
         return IsConfined && ProjectPath.Below(Resolve(shell.Folder), path) is null
-            ? throw new IOException($"{place} is outside of the branch's files")
+            ? throw new IOException($"{place} is outside the branch's files")
             : path;
     }
 

@@ -83,7 +83,7 @@ internal sealed class BuildParser(ParserContext context)
         if (map.Text("isolation") is not (null or "default"))
             yield return Blocker("isolation", "does not work: it is for Windows containers");
         if (build is { Dockerfile: not null, DockerfileText: not null })
-            yield return Blocker("dockerfile_inline", "stands beside 'dockerfile': keep only one of them");
+            yield return Blocker("dockerfile_inline", "conflicts with 'dockerfile': keep only one of them");
         var isRemote = ComposeBuild.IsUrl(build.Context);
         if (isRemote && build.DockerfileText is not null)
             yield return Blocker("dockerfile_inline", "needs a folder as the context");

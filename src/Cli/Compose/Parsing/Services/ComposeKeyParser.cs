@@ -51,7 +51,8 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
             ExplainIgnored(body, service);
         if (skipped.Count > 0)
         {
-            body.Problems.Warn($"WARNING: service {entry.Key} was deployed without {string.Join(" and ", skipped)}, and stays so. To "
+            body.Problems.Warn($"WARNING: service {entry.Key} was deployed without {string.Join(" and ", skipped)}, "
+                + "and this deploy keeps it that way. To "
                 + $"change that, which replaces its tasks, add deploy: {{labels: {{{ComposeRules.Label}: {ComposeRules.Keys}}}}}");
         }
 
@@ -69,7 +70,7 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
             source = source.Without("shm_size");
         if (!rules.DropsPorts || source.Find("ports") is not { } ports || AttachmentParser.ModeWithoutPorts(body) is not { } mode)
             return source;
-        body.Problems.Warn($"{ports.At}: ports has no effect beside network_mode: {mode}");
+        body.Problems.Warn($"{ports.At}: ports has no effect with network_mode: {mode}");
         return source.Without("ports");
     }
 
@@ -99,7 +100,7 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
     private static string? WhyNoNetwork(string mode) => mode switch
     {
         "" or "bridge" or "default" => null,
-        "host" or "none" => $"it cannot be {mode} beside networks, ports or a sysctl of net.*",
-        _ => $"it cannot name a network; join '{mode}' under 'networks'",
+        "host" or "none" => $"it cannot be {mode} together with networks, ports or a net.* sysctl",
+        _ => $"it cannot be a network name; join '{mode}' under 'networks'",
     };
 }

@@ -56,7 +56,7 @@ internal static class DeployParser
         var replicas = map?.Count("replicas") ?? scale;
         if (mode is "global" or "global-job" && replicas is not null)
             map!.Problems.Add(
-                map.LocationOf("replicas") ?? map.At, $"{map.Subject}.replicas cannot be set in mode {mode}: every node runs one");
+                map.LocationOf("replicas") ?? map.At, $"{map.Subject}.replicas cannot be set in mode {mode}: every node runs one task");
         return mode switch
         {
             "global" => new ServiceMode { Global = new GlobalMode() },

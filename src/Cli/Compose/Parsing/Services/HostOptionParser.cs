@@ -110,7 +110,7 @@ internal static class HostOptionParser
                 reader.Close();
                 if (source is not null || reader.IsRefused("source"))
                     return source is null ? null : device;
-                body.Problems.Add(map.At, $"{where} needs a 'source', a device of the host");
+                body.Problems.Add(map.At, $"{where} needs a 'source', a device on the host");
                 return null;
             default:
                 body.Wrong(node, "devices", "a list of HOST[:CONTAINER][:rwm]");

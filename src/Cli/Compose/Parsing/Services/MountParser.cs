@@ -43,7 +43,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         {
             return node.Text.StartsWith('/')
                 ? new Mount { Type = "volume", Target = node.Text }
-                : Fail(node.At, $"{subject}: '{node.Text}' is neither SOURCE:TARGET nor an absolute path of the container");
+                : Fail(node.At, $"{subject}: '{node.Text}' is neither SOURCE:TARGET nor an absolute path in the container");
         }
         if (parts.Length > 3)
             return Fail(node.At, $"{subject}: '{node.Text}' has too many ':': write SOURCE:TARGET or SOURCE:TARGET:ro");
@@ -51,7 +51,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         if (source.Length == 0)
             return Fail(node.At, $"{subject}: '{node.Text}' has no source before the ':'{(node.Form == ScalarForm.Filled ? ": its variables are empty or not set" : "")}");
         if (!target.StartsWith('/'))
-            return Fail(node.At, $"{subject}: '{target}' is not an absolute path of the container");
+            return Fail(node.At, $"{subject}: '{target}' is not an absolute path in the container");
         var isPath = source is ['.' or '/' or '~', ..];
         var mount = isPath
             ? new Mount { Type = "bind", Source = ShortSource(node, source), Target = target }
@@ -106,7 +106,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         if (type is not ("bind" or "tmpfs" or "volume" or ClusterMounts.Type))
             return Fail(map.At, $"{subject}: mounts of type {type} do not work");
         if (target is null || !target.StartsWith('/'))
-            return Fail(map.At, $"{subject} needs a 'target', an absolute path of the container");
+            return Fail(map.At, $"{subject} needs a 'target', an absolute path in the container");
         foreach (var (key, given) in new[] { ("bind", bind is not null), ("tmpfs", tmpfs is not null), ("volume", volume is not null) })
         {
             if (given && key != type)
@@ -127,7 +127,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
             (ClusterMounts.Type, _) => Named(map.At, source, mount with { Source = source }),
             ("tmpfs", null) => mount with { TmpfsOptions = tmpfs },
             ("tmpfs", _) => Fail(map.At, $"{subject}: a tmpfs has no 'source'"),
-            (_, null) => Fail(map.At, $"{subject} needs a 'source', a path of the host"),
+            (_, null) => Fail(map.At, $"{subject} needs a 'source', a path on the host"),
             _ => mount with { Source = context.Paths.AddBind(source, isRelative, path), BindOptions = bind },
         };
     }
@@ -160,11 +160,11 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         var problem = (type, source, path) switch
         {
             ("bind", _, _) => null,
-            (_, _, { Sync: not null }) => "only a bind mount has x-orch.sync",
+            (_, _, { Sync: not null }) => "x-orch.sync applies only to bind mounts",
             ("volume", null, { MovedFrom: not null }) => "x-orch.moved_from needs a source: give the volume a name",
             ("volume", null, _) => null,
-            (_, _, { Settings.Count: > 0 }) => "only a bind mount or an anonymous volume has an x-orch here; a named one has it in 'volumes'",
-            (not "volume", _, { IsShared: true } or { MovedFrom: not null }) => $"a mount of type {type} has no x-orch",
+            (_, _, { Settings.Count: > 0 }) => "x-orch here is for bind mounts and anonymous volumes; set a named volume's in 'volumes'",
+            (not "volume", _, { IsShared: true } or { MovedFrom: not null }) => $"a mount of type {type} does not support x-orch",
             _ => null,
         };
         if (problem is not null)
@@ -197,7 +197,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
     private static VolumeOptions? Volume(MapReader map)
     {
         var options = new VolumeOptions { NoCopy = map.Flag("nocopy") ?? false, Subpath = map.Text("subpath") };
-        map.Refuse("labels", "does not work here: put the labels at the volume's own entry in the top-level 'volumes'");
+        map.Refuse("labels", "does not work here: put the labels on the volume's entry in the top-level 'volumes'");
         map.Close();
         return options is { NoCopy: false, Subpath: null } ? null : options;
     }
@@ -206,7 +206,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         ? mount
         : Fail(at, $"{subject}: the file does not declare the volume '{name}'"
             + (body.Problems.Suggest(name, declared)
-                ?? $"; add it to the top-level 'volumes', or write './{name}' for a folder of the host"));
+                ?? $"; add it to the top-level 'volumes', or write './{name}' for a folder on the host"));
 
     private Mount? Fail(SourceLocation at, string message)
     {

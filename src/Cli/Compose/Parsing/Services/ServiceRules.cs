@@ -71,7 +71,7 @@ internal sealed class ServiceRules
         {
             body.Problems.Add(
                 body.Map("deploy")!.LocationWithin("labels", ComposeRules.Label),
-                $"{body.Subject}.deploy.labels: {ComposeRules.Label} has the words {string.Join(", ", ComposeRules.All)}, not '{word}'");
+                $"{body.Subject}.deploy.labels: {ComposeRules.Label} accepts {string.Join(", ", ComposeRules.All)}, not '{word}'");
         }
 
         if (stack.ReadsOverride)

@@ -16,7 +16,7 @@ internal static class TmpfsParser
             var target = colon < 0 ? node.Text : node.Text[..colon];
             if (!target.StartsWith('/'))
             {
-                body.Problems.Add(node.At, $"{body.Subject}.tmpfs: '{target}' is not an absolute path of the container");
+                body.Problems.Add(node.At, $"{body.Subject}.tmpfs: '{target}' is not an absolute path in the container");
                 continue;
             }
 

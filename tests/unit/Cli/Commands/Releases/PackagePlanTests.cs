@@ -39,7 +39,7 @@ public sealed class PackagePlanTests
         Assert.Equal("its CPU is riscv64, but the release has packages only for aarch64 and x86_64", Decide(All, "", "riscv64").Problem);
         Assert.Equal("the release has no RPM for x86_64", Decide([Deb], "installer=rpm").Problem);
         Assert.Equal("orch is installed there from its tarball, but the release has none for x86_64", Decide([Deb], Installed).Problem);
-        Assert.Contains("a bare program cannot replace", Decide([Program], Installed + "package=deb").Problem, StringComparison.Ordinal);
+        Assert.Contains("a plain binary cannot replace", Decide([Program], Installed + "package=deb").Problem, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -35,7 +35,7 @@ public sealed class ReleaseIndexTests
         problem, Assert.Throws<CommandException>(() => ReleaseIndex.Parse(text.Replace("SUM", Sum), "list")).Message);
 
     [Theory]
-    [InlineData("has no package of orch", "orch-client-linux-amd64")]
+    [InlineData("lists no orch server package", "orch-client-linux-amd64")]
     [InlineData("several versions", "orch_0.11.0_amd64.deb", "orch-0.12.0-1.aarch64.rpm")]
     [InlineData("several versions", "orch_0.12.0~1_amd64.deb", "orch_0.12.0~2_amd64.deb")]
     public void A_release_has_packages_of_one_version(string problem, params string[] names) =>

@@ -77,7 +77,7 @@ public sealed class ReleaseSourceTests : IAsyncLifetime
         environment["http_proxy"] = Url;
         using var release = await OpenAsync("--release", "http://releases.invalid/v1");
         Assert.Equal("releases.invalid /v1/SHA256SUMS ", requests[0]);
-        Assert.Contains("from releases.invalid by plain HTTP", warnings.ToString());
+        Assert.Contains("from releases.invalid over plain HTTP", warnings.ToString());
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class ReleaseSourceTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(".", null, "lacks the file " + Package)]
+    [InlineData(".", null, "is missing the file " + Package)]
     [InlineData(".", "other", "is damaged or was changed")]
     [InlineData("URL", null, "the server responded with 404 Not Found")]
     [InlineData("URL", "other", "is damaged or was changed")]

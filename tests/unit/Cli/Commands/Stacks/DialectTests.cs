@@ -26,7 +26,7 @@ public sealed class DialectTests : MountScene
     [InlineData("restart: always, deploy: {labels: [traefik.enable=true]}", "swarm")]
     public async Task One_service_decides_for_the_stack_and_only_the_first_deploy_says_so(string keys, string dialect)
     {
-        Assert.Contains($"Stack app has the dialect {dialect}, because", await DeployAsync(WithWeb(keys)), StringComparison.Ordinal);
+        Assert.Contains($"Stack app uses the dialect {dialect}, because", await DeployAsync(WithWeb(keys)), StringComparison.Ordinal);
         AssertDialect(dialect);
         Assert.Equal("", await DeployAsync(WithWeb(keys)));
     }

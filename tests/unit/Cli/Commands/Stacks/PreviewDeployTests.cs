@@ -68,7 +68,7 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     {
         stored = new() { ExpireAfter = TimeSpan.FromHours(3) };
         deployed = new() { Services = [new() { Name = "pr-17_db" }] };
-        await AssertRefusedAsync("has stopped expiring", "pr-17");
+        await AssertRefusedAsync("no longer expires", "pr-17");
         Assert.Equal((0, TimeSpan.FromDays(1)), ((await DeployAsync("--expire", "1d", "pr-17")).Code, sent?.ExpireAfter));
     }
 
@@ -85,7 +85,7 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     public async Task A_stack_that_was_made_without_the_flag_cannot_get_it()
     {
         deployed = new() { Services = [new() { Name = "pr-17_web" }] };
-        await AssertRefusedAsync("was made without --expire", "--expire", "7d", "pr-17");
+        await AssertRefusedAsync("was created without --expire", "--expire", "7d", "pr-17");
     }
 
     [Fact]

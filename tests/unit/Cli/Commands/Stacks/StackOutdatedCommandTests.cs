@@ -13,7 +13,7 @@ public sealed class StackOutdatedCommandTests
         await using var engine = (await FakeEngine.StartAsync()).On("GET /services", "[]").On("GET /orch/outdated", $"[{Moved}]");
         var result = await engine.RunAsync("stack", "outdated", "app");
         Assert.Matches("app_db +postgres:17 +111111111111 +222222222222 +outdated", result.Out);
-        Assert.Equal((0, "To update, run in the folder of its files: orch stack deploy --pull app\n"), (result.Code, result.Error));
+        Assert.Equal((0, "To update, run this in the stack's project folder: orch stack deploy --pull app\n"), (result.Code, result.Error));
         Assert.Equal("GET /orch/outdated?stack=app", engine.Calls[^1].Call);
     }
 

@@ -175,7 +175,7 @@ public sealed class StackTagTests : IAsyncLifetime
         Respond("GET /orch/stacks/app/mounts", () => new StackMounts { ResolvesMounts = true, Records = [record] });
         var ran = await Run.OrchAsync(DeployRenamed(Pinned, flag: flag));
         Assert.Equal((0, "new"), (ran.Code, Sent()));
-        Assert.Equal(warns, ran.Error.Contains("may convert the data in app_d: the pin was removed", StringComparison.Ordinal));
+        Assert.Equal(warns, ran.Error.Contains("may convert the data in app_d: the image pin was removed", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class StackTagTests : IAsyncLifetime
         Respond("GET /orch/stacks/app/mounts", () => new StackMounts { ResolvesMounts = true, Records = [record] });
         engine.On("POST /orch/stacks/app/mounts", "{}");
         var ran = await Run.OrchAsync(DeployFile($"{Pinned}\nservices:\n  db:\n    image: db:1\n    volumes: [./data:/d]\n", ""));
-        Assert.Contains("may convert the data in ./data: the pin was removed", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("may convert the data in ./data: the image pin was removed", ran.Error, StringComparison.Ordinal);
     }
 
     [Theory]

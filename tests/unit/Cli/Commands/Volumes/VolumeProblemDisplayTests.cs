@@ -48,7 +48,7 @@ public sealed class VolumeProblemDisplayTests
     {
         var failing = Moving(error: "no space on one").Shown();
         Assert.Equal(VerdictState.Progressing, At(59, TaskState.Ready, failing).State);
-        Assert.Equal("db.1: no space on one (orch keeps trying)", At(60, TaskState.Ready, failing).Reason);
+        Assert.Equal("db.1: no space on one (orch keeps retrying)", At(60, TaskState.Ready, failing).Reason);
     }
 
     [Fact]

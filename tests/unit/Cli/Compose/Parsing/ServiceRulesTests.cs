@@ -62,7 +62,8 @@ public sealed class ServiceRulesTests
     public void A_service_of_an_earlier_release_gets_one_line_that_names_the_switch()
     {
         Assert.Equal(
-            ["WARNING: service web was deployed without container_name, and stays so. To change that, which replaces its tasks, add "
+            ["WARNING: service web was deployed without container_name, and this deploy keeps it that way. "
+                + "To change that, which replaces its tasks, add "
                 + "deploy: {labels: {orch.compose: keys}}"],
             Read("container_name: shop", Released).Warnings);
         var switched = Read("container_name: shop, deploy: {labels: {orch.compose: keys}}", Released);
@@ -141,7 +142,7 @@ public sealed class ServiceRulesTests
 
     [Fact]
     public void An_unknown_rule_is_refused() => Assert.StartsWith(
-        "services.web.deploy.labels: orch.compose has the words",
+        "services.web.deploy.labels: orch.compose accepts",
         Assert.Single(Read("deploy: {labels: {orch.compose: key}}").Problems).Message, StringComparison.Ordinal);
 
     private static ComposeResult Read(string keys, ServiceSpec? deployed = null, string top = "") =>

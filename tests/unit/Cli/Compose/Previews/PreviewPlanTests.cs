@@ -76,10 +76,11 @@ public sealed class PreviewPlanTests
     public void The_deploy_says_what_it_has_changed() => Assert.Equal(
         [
             "Preview pr-17 has the host name pr-17.shop.example for shop.example, pr-17.www.shop.example for www.shop.example",
-            "Preview pr-17 has its own in place of the given certificates, image ghcr.io/acme/shop, image shop:stable, network shop-back, "
+            "Preview pr-17 uses its own resources instead of the given certificates, image ghcr.io/acme/shop, image shop:stable, "
+            + "network shop-back, "
             + "network proxy, volume shop-db, secret shop-token",
             "Preview pr-17 has no backups, no standby copies and failover, no protection, no route for *, no published ports, "
-            + "no reservations of CPU and memory, no write access to /etc/localtime, no stated subnets and addresses",
+            + "no CPU or memory reservations, no write access to /etc/localtime, no fixed subnets or addresses",
             "Preview pr-17 still has production's host name in the value of APP_URL",
         ],
         Read(Production).PreviewChanges);

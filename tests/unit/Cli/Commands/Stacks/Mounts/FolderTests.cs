@@ -23,9 +23,9 @@ public sealed class FolderTests : MountScene
         Assert.Equal(["web.conf=conf"], await FilesOfAsync(MountsOf("web")[0]));
         Assert.Equal(
             """
-            Folder ./data/db is the volume app_data-db: 1 file sent (1B)
-            Folder ./logs is the volume app_logs: it begins empty
-            File ./web.conf is a part of the version: 1 file sent (4B)
+            Folder ./data/db is stored in the volume app_data-db: 1 file uploaded (1B)
+            Folder ./logs is stored in the volume app_logs: it starts empty
+            File ./web.conf is deployed read-only: 1 file uploaded (4B)
 
             """, output);
     }
@@ -57,7 +57,9 @@ public sealed class FolderTests : MountScene
 
         Write("site/b", "22");
         File.Delete(At("site/c"));
-        Assert.Equal("Folder ./site is the volume app_site: 1 file sent (2B), 1 deleted\n  sent: b\n  deleted: c\n", await DeployAsync(Site));
+        Assert.Equal(
+            "Folder ./site is stored in the volume app_site: 1 file uploaded (2B), 1 deleted\n  uploaded: b\n  deleted: c\n",
+            await DeployAsync(Site));
         Assert.Equal(["a=1", "b=22"], await FilesOfAsync(MountsOf("web")[0]));
     }
 
@@ -72,7 +74,7 @@ public sealed class FolderTests : MountScene
         Edit('1', modified.AddDays(1));
         Assert.Equal("", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))));
         Edit('3', modified.AddDays(2));
-        Assert.Contains("sent: large", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))), StringComparison.Ordinal);
+        Assert.Contains("uploaded: large", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))), StringComparison.Ordinal);
 
         void Edit(char content, DateTime time)
         {
@@ -117,7 +119,7 @@ public sealed class FolderTests : MountScene
 
         Nodes[0] = Nodes[0] with { Volumes = [new("app_site") { HasContent = true, Writes = new() { Beside = ["db"] } }] };
         Write("site/db", "test data");
-        Assert.Contains("the changes of ./site/db are not sent", await DeployAsync(Site), StringComparison.Ordinal);
+        Assert.Contains("changes to ./site/db are not uploaded", await DeployAsync(Site), StringComparison.Ordinal);
         Assert.Equal(["a=1"], await FilesOfAsync(MountsOf("web")[0]));
     }
 
@@ -137,7 +139,7 @@ public sealed class FolderTests : MountScene
         Assert.Equal("", await DeployAsync(compose));
 
         Write("site/lib/vendor/a", "2");
-        Assert.Equal(warns, (await DeployAsync(compose)).Contains("WARNING: the changes of ./site/lib are", StringComparison.Ordinal));
+        Assert.Equal(warns, (await DeployAsync(compose)).Contains("WARNING: changes to ./site/lib are", StringComparison.Ordinal));
         Assert.Equal([$"lib/vendor/a={content}", "page=1"], await FilesOfAsync(MountsOf("web")[0]));
     }
 
@@ -189,7 +191,7 @@ public sealed class FolderTests : MountScene
         await DeployAsync(Site);
         Write(".git", "gitdir: nowhere");
         Write("site/db", "test data");
-        Assert.Contains("Git does not say which files of ./site it ignores", (await TryAsync(Site)).Error, StringComparison.Ordinal);
+        Assert.Contains("Git cannot list the ignored files in ./site", (await TryAsync(Site)).Error, StringComparison.Ordinal);
         Assert.Equal(1, Uploads);
     }
 
@@ -214,9 +216,9 @@ public sealed class FolderTests : MountScene
 
     [Theory]
     [InlineData("type: bind, source: ./a, x-orch: {sync: [../b]}", "expected a path inside the source")]
-    [InlineData("type: volume, x-orch: {sync: []}", "only a bind mount has x-orch.sync")]
+    [InlineData("type: volume, x-orch: {sync: []}", "x-orch.sync applies only to bind mounts")]
     [InlineData("type: volume, x-orch: {moved_from: ./a}", "give the volume a name")]
-    [InlineData("type: tmpfs, x-orch: {shared: true}", "a mount of type tmpfs has no x-orch")]
+    [InlineData("type: tmpfs, x-orch: {shared: true}", "a mount of type tmpfs does not support x-orch")]
     public async Task A_key_that_cannot_work_on_its_mount_is_refused(string mount, string words) => Assert.Matches(
         $"compose.yml:1:.*{words}", (await TryAsync($"services: {{web: {{image: web, volumes: [{{target: /a, {mount}}}]}}}}")).Error);
 
@@ -270,8 +272,8 @@ public sealed class FolderTests : MountScene
                   - {type: bind, source: ./missing, target: /missing, read_only: true}
             """);
         Assert.Equal((1, 0, 0), (ran.Code, Uploads, Spec.Services.Count));
-        Assert.Contains("compose.yml:6:9: ./bad cannot be sent", ran.Error, StringComparison.Ordinal);
-        Assert.Contains("compose.yml:7:9: ./missing exists neither here nor on a node", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("compose.yml:6:9: ./bad cannot be uploaded", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("compose.yml:7:9: ./missing does not exist on this machine or on any node", ran.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -282,7 +284,7 @@ public sealed class FolderTests : MountScene
         Directory.CreateSymbolicLink(At("link"), "/etc");
         var ran = await TryAsync($"services: {{web: {{image: web, volumes: ['{source}:/x:ro']}}}}", (ProjectPath.ConfineVariable, "1"));
         Assert.Equal((1, 0), (ran.Code, Uploads));
-        Assert.Contains("is outside of the branch's files", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("is outside the branch's files", ran.Error, StringComparison.Ordinal);
     }
 
     [Fact]
