@@ -7,8 +7,8 @@ internal static partial class DifferencePage
 {
     internal static string Build() => Markdown.Title("Differences from Docker Compose") + """
         orch's tests run the same projects under `docker compose up` and under `orch stack deploy` on three nodes, and compare what the
-        programs see. This table has every difference that they find in the [dialect](compose.md#dialects) `compose`.
-        [The list of keys](stack-file.md) names those that orch refuses or ignores.
+        programs see. This table lists every difference that they find in the [dialect](compose.md#dialects) `compose`.
+        [The list of keys](stack-file.md) shows which keys orch refuses or ignores.
 
 
         """ + Markdown.Table(["subject", "under orch"], ListRows().DistinctBy(row => row[1], StringComparer.Ordinal));

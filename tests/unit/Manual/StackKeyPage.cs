@@ -34,9 +34,9 @@ internal static class StackKeyPage
         if (problems.Count > 0)
             throw new InvalidDataException($"{MeaningsFile}:\n{string.Join('\n', problems)}");
         return Markdown.Title("Keys of a stack file") + """
-            Every key that `orch stack deploy` knows. Any other key is an error, unless it begins with `x-`. In the headings, `NAME` is a
-            name that you choose, and `[]` is an item of a list. [Stack files](compose.md) explains variables, templates and several
-            files. Durations are written as `1m30s`, and amounts of memory as `512M`.
+            All keys that `orch stack deploy` recognizes. Any other key is an error, unless it begins with `x-`. In the headings,
+            `NAME` is a name that you choose, and `[]` is an item of a list. [Stack files](compose.md) explains variables,
+            templates and multiple files. Durations are written as `1m30s`, and amounts of memory as `512M`.
 
 
             """ + text;
