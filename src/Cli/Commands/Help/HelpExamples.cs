@@ -34,9 +34,9 @@ internal static class HelpExamples
 
     private static HelpExample[] Stacks =>
     [
-        new("orch stack deploy shop", "deploy compose.yml and compose.orch.yml"),
         new("orch stack deploy -c stack.yml shop", "deploy or update, and wait until it runs"),
         new("orch stack deploy -c stack.yml --dry-run shop", "show what would change"),
+        new("orch stack deploy shop", "read compose.yml and compose.orch.yml"),
         new("orch stack deploy -c stack.yml -c prod.yml shop", "merge two files"),
         new("orch stack ps shop", "its tasks, and why one fails or waits"),
         new("orch stack logs --follow --tail 20 shop", "the logs of all its services"),

@@ -120,7 +120,7 @@ internal sealed class StackData(Invocation call, string stack)
     {
         var nodes = await NodeVolumeList.AskAsync(call.Client, "", stop);
         if (nodes.Count == 0)
-            throw new CommandException($"stack {stack} is not a preview, so --volumes needs the admin role and a connection to a manager");
+            throw new CommandException($"stack {stack} is not a preview, so --volumes needs an admin and a connection to a manager");
         return nodes.FirstOrDefault(node => node.Usage is null) is { } silent
             ? throw new CommandException($"node {silent.Hostname} may have data of the stack, but cannot list it: {silent.Problem}. "
                 + $"Bring it back online, or run \"orch node rm --force {ShellQuoting.Quote(silent.Hostname)}\" if it is permanently gone")
