@@ -10,7 +10,7 @@ public sealed class MissingDataTests
     [InlineData("/orch/storage", """[{"NodeID":"b","Usage":{"Volumes":[{"Name":"db"}]}}]""", 0, "^$")]
     [InlineData("/orch/storage", """[{"NodeID":"b","Problem":"it is down"}]""", 0, "may start empty.*it is down")]
     [InlineData("/orch/storage", "[]", 0, "only an admin can check")]
-    [InlineData("/nodes", """[{"ID":"b","Spec":{},"Description":{"Engine":{"Plugins":[{"Type":"Volume","Name":"s"}]}}}]""", 0, "a plugin")]
+    [InlineData("/nodes", """[{"ID":"b","Spec":{},"Description":{"Engine":{"Plugins":[{"Type":"Volume","Name":"s"}]}}}]""", 0, "plugin on")]
     public async Task An_external_volume_is_refused_only_if_no_node_can_have_it(string path, string response, int code, string error)
     {
         var ran = await DeployAsync(External, $"GET {path}", response);
