@@ -37,6 +37,7 @@ internal static class HelpExamples
     [
         new("orch stack deploy -c stack.yml shop", "deploy or update, and wait until it is running"),
         new("orch stack deploy -c stack.yml --dry-run shop", "show what would change"),
+        new("orch stack deploy shop", "read compose.yml and compose.orch.yml"),
         new("orch stack deploy -c stack.yml -c prod.yml shop", "merge two files"),
         new("orch stack ps shop", "list tasks, and why one is failing or pending"),
         new("orch stack logs --follow --tail 20 shop", "follow the logs of all services"),
