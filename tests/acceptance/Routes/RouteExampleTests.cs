@@ -11,7 +11,7 @@ public sealed class RouteExampleTests
         var environment = new Dictionary<string, string> { ["USERS"] = "admin:{SHA}qUqP5cyxm6YcTAhz05Hph5gvu9M=" }; // the password: test
         string[] deploy = ["-H", $"unix://{site.Host.Socket}", "stack", "deploy", "-c", CliHost.Example("routes.yml"), "shop"];
         var output = (await Shell.RunAsync(OrchBinary.Path, deploy, environment: environment)).Succeeded().Output;
-        Assert.Contains("shop_web is available at https://shop.localhost, https://www.shop.localhost\n", output, StringComparison.Ordinal);
+        Assert.Contains("shop_web answers at https://shop.localhost, https://www.shop.localhost\n", output, StringComparison.Ordinal);
         await CliHost.WriteAsync(site.Host, "ca.pem", await site.OrchAsync("route", "ca"));
 
         await ExpectAsync("Hello from", "https://shop.localhost/");

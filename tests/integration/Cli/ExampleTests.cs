@@ -15,7 +15,7 @@ public sealed partial class ExampleTests : IAsyncLifetime
     {
         var hello = (await host.OrchAsync("stack", "deploy", "-c", CliHost.Example("hello.yml"), "hello")).Succeeded();
         Assert.Contains("Successfully tagged hello:latest", hello.Output, StringComparison.Ordinal);
-        Assert.Contains("hello_web  3/3 running\nhello_web is available at ", hello.Output, StringComparison.Ordinal);
+        Assert.Contains("hello_web  3/3 running\nhello_web answers at ", hello.Output, StringComparison.Ordinal);
         (await host.OrchAsync("stack", "deploy", "-c", CliHost.Example("agent.yml"), "agent")).Succeeded();
         var names = (await host.OrchAsync("stack", "deploy", "-c", CliHost.Example("names.yml"), "names")).Succeeded();
         Assert.Contains("Successfully tagged hello:latest", names.Output, StringComparison.Ordinal);

@@ -19,7 +19,7 @@ public sealed class DeployVerdictTests
                 deploy: {replicas: 2}
             """);
         var deploy = (await host.OrchAsync("stack", "deploy", "--resolve-image", "never", "-c", file, "one")).Succeeded();
-        var addresses = deploy.Output.TrimEnd().Split("\none_web is available at ")[1].Split(", ");
+        var addresses = deploy.Output.TrimEnd().Split("\none_web answers at ")[1].Split(", ");
         Assert.Equal(2, addresses.Distinct(StringComparer.Ordinal).Count());
         (await host.FetchInsideAsync($"http://{addresses[1]}/hostname")).Succeeded();
         await Shell.EventuallyAsync("a line of each task", () => host.OrchAsync("stack", "logs", "--no-task-ids", "one"),

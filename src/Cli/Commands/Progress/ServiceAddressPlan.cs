@@ -30,20 +30,20 @@ internal static class ServiceAddressPlan
             var scope = mesh.Exists(p => !string.IsNullOrEmpty(p.HostIp)) ? ""
                 : ready.Exists(n => mesh.Exists(p => n.HasConflictAt(p))) ? " (not on every node)"
                 : " (on every node)";
-            yield return $"{name} is available at {shared}{scope}";
+            yield return $"{name} answers at {shared}{scope}";
         }
 
         var byId = nodes.ToDictionary(n => n.Id);
         if (List(running.OrderBy(t => t.Slot).SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p))
             .Where(p => !IsOnLoopback(p)).Select(p => Address(byId.GetValueOrDefault(t.NodeId), p)))) is { } own)
-            yield return $"{name} is available at {own}";
+            yield return $"{name} answers at {own}";
         var local = open.Where(p => ready.Exists(n => !n.HasConflictAt(p)))
             .Concat(running.SelectMany(t => (t.Status.PortStatus?.Ports ?? []).Where(p => IsOpen(t, p)))).Where(IsOnLoopback).ToList();
         if (local.Count > 0)
             yield return DescribeLoopback(name, local);
         var listens = running.SelectMany(t => t.Status.Listens).Distinct(StringComparer.Ordinal);
         if (service.Endpoint.Ports.Count == 0 && List(listens.Select(port => $"{name}:{WithoutTcp(port)}")) is { } inside)
-            yield return $"{name} is available at {inside} (inside its networks)";
+            yield return $"{name} answers at {inside} (in its networks)";
     }
 
     /// <summary>One line for the routes that are served, and one for those that still lack a certificate.</summary>
@@ -54,9 +54,9 @@ internal static class ServiceAddressPlan
             .Where(route => !route.IsBlocked)
             .ToLookup(route => route.Certificate is { NotAfter: null, Source: not CertificateSource.Private }, route => route.Url);
         if (List(served[false].Distinct()) is { } ready)
-            yield return $"{routes[0].ServiceName} is available at {ready}";
+            yield return $"{routes[0].ServiceName} answers at {ready}";
         if (List(served[true].Distinct()) is { } waiting)
-            yield return $"{routes[0].ServiceName} will be available at {waiting} once it has a certificate. See: orch route ls";
+            yield return $"{routes[0].ServiceName} will answer at {waiting} once it has a certificate. See: orch route ls";
     }
 
     /// <summary>The machine that prints the line is rarely a node, and has a loopback of its own.</summary>
@@ -65,7 +65,7 @@ internal static class ServiceAddressPlan
         var where = ports.TrueForAll(p => p.PublishMode == "ingress") ? "the nodes themselves" : "the nodes that run it";
         var targets = ports.Where(p => p.Protocol == "tcp").DistinctBy(p => p.PublishedPort).Take(MaxAddresses)
             .Select(p => FormattableString.Invariant($"{p.PublishedPort}:{name}:{p.TargetPort}")).ToList();
-        return $"{name} is available at {List(ports.Select(p => Address(null, p)).Distinct())} only on {where}"
+        return $"{name} answers at {List(ports.Select(p => Address(null, p)).Distinct())} only on {where}"
             + (targets.Count == 0 ? "" : $". From another machine: orch forward {string.Join(' ', targets)}");
     }
 

@@ -25,8 +25,8 @@ public sealed class StackDeployTests
             Creating service hello_web
             hello_web  0/1 running, preparing
             hello_web  1/1 running
-            hello_web is available at 10.0.0.1:8080 (on every node)
-            hello_web is available at 127.0.0.1:8081 only on the nodes themselves. From another machine: orch forward 8081:hello_web:81
+            hello_web answers at 10.0.0.1:8080 (on every node)
+            hello_web answers at 127.0.0.1:8081 only on the nodes themselves. From another machine: orch forward 8081:hello_web:81
 
             """, ran.Out);
         Assert.Equal(0, ran.Code);

@@ -16,7 +16,7 @@ public sealed class VerdictTests
     {
         var service = Web(Http, Http with { Protocol = "udp" });
         var task = Running(1, new() { PortMismatch = new() { Closed = ["80/udp"], Open = ["80/tcp"] } });
-        Assert.Equal(["web is available at 10.0.0.2:8090 (on every node)"], ServiceAddressPlan.Describe(service, [task], [Free]));
+        Assert.Equal(["web answers at 10.0.0.2:8090 (on every node)"], ServiceAddressPlan.Describe(service, [task], [Free]));
         Assert.Equal(["WARNING: web listens on 80/tcp, not on 80/udp"], PortWarningPlan.Find(service, [task], [Free]));
         Assert.Equal(
             ["WARNING: web.1 listens on 80/tcp, not on 80/udp (1 of 2 tasks)"], PortWarningPlan.Find(service, [task, Running(2)], [Free]));
@@ -26,7 +26,7 @@ public sealed class VerdictTests
     public void A_port_that_another_program_holds_is_named_and_the_address_is_another_nodes()
     {
         Assert.Equal(
-            ["web is available at 10.0.0.2:8090 (not on every node)"], ServiceAddressPlan.Describe(Web(Http), [Running(1)], [Held, Free]));
+            ["web answers at 10.0.0.2:8090 (not on every node)"], ServiceAddressPlan.Describe(Web(Http), [Running(1)], [Held, Free]));
         Assert.Equal(
             ["WARNING: web does not answer on host1: nginx (pid 7) has it"], PortWarningPlan.Find(Web(Http), [Running(1)], [Held, Free]));
     }
@@ -36,9 +36,9 @@ public sealed class VerdictTests
     {
         var own = Http with { PublishMode = "host", PublishedPort = 0 };
         var task = Running(2, new() { PortStatus = new() { Ports = [own with { PublishedPort = 40001 }] } });
-        Assert.Equal(["web is available at 10.0.0.2:40001"], ServiceAddressPlan.Describe(Web(own), [task], [Held, Free]));
+        Assert.Equal(["web answers at 10.0.0.2:40001"], ServiceAddressPlan.Describe(Web(own), [task], [Held, Free]));
         Assert.Equal(
-            ["web is available at web:5432 (inside its networks)"],
+            ["web answers at web:5432 (in its networks)"],
             ServiceAddressPlan.Describe(Web(), [Running(1, new() { Listens = ["5432/tcp"] })], []));
     }
 
@@ -47,11 +47,11 @@ public sealed class VerdictTests
     {
         var local = Http with { HostIp = "127.0.0.1" };
         Assert.Equal(
-            ["web is available at 127.0.0.1:8090 only on the nodes themselves. From another machine: orch forward 8090:web:80"],
+            ["web answers at 127.0.0.1:8090 only on the nodes themselves. From another machine: orch forward 8090:web:80"],
             ServiceAddressPlan.Describe(Web(local), [Running(1)], [Free]));
         var own = local with { PublishMode = "host", Protocol = "udp", HostIp = "::1" };
         Assert.Equal(
-            ["web is available at [::1]:8090/udp only on the nodes that run it"],
+            ["web answers at [::1]:8090/udp only on the nodes that run it"],
             ServiceAddressPlan.Describe(Web(own), [Running(2, new() { PortStatus = new() { Ports = [own] } })], [Free]));
     }
 

@@ -25,8 +25,8 @@ public sealed class RouteDeployTests
         var ran = await DeployAsync(engine);
         Assert.EndsWith(
             """
-            hello_web is available at https://shop.localhost
-            hello_web will be available at https://shop.example once it has a certificate. See: orch route ls
+            hello_web answers at https://shop.localhost
+            hello_web will answer at https://shop.example once it has a certificate. See: orch route ls
 
             """,
             ran.Out, StringComparison.Ordinal);
