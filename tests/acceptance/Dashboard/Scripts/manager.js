@@ -134,6 +134,8 @@ exports.play = (socket, options = {}) => {
             reply(cluster.nodes.map((node, i) => ({ NodeID: node.ID, Hostname: node.Description.Hostname, ...(i < 3 ? { Usage: stored(i) }
                 : { Problem: i === 3 ? 'its release is older than 0.10.0 and does not report this'
                 : `node ${node.Description.Hostname} at ${node.ClusterAddr}, which is down, does not answer within 3 seconds` }) })));
+        } else if (url.pathname === '/orch/stacks') {
+            reply([{ Name: 'shop' }, { Name: 'mail', ExpireAfter: 3600e9, ExpiresAt: ago(-3600) }]);
         } else if (url.pathname === '/orch/outdated') {
             const digest = `sha256:${'ab'.repeat(32)}`;
             reply([{ Stack: 'shop', Name: 'shop_api', Image: 'registry.example/shop/api:1.1', RunningDigest: digest },
