@@ -2,6 +2,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Server.Import.Sources;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Server.Import.Plans;
 
@@ -22,7 +23,8 @@ internal sealed class ServiceImportPlan(
         var placement = template.Placement ?? new();
         placement = placement with { Constraints = [.. placement.Constraints.Select(constraint => Rename(service, constraint))] };
         placement = placement with { Constraints = [.. placement.Constraints, .. Restrict(service, placement)] };
-        var mounts = container.Mounts.Select(mount => mount.Type == "bind" ? AdaptBind(service, mount) : AdaptVolume(service, mount));
+        var mounts = container.Mounts.Select(mount => KeepSeparate(service, mount))
+            .Select(mount => mount.Type == "bind" ? AdaptBind(service, mount) : AdaptVolume(service, mount));
         return service with
         {
             Spec = service.Spec with
@@ -107,6 +109,18 @@ internal sealed class ServiceImportPlan(
             Differs(service, $"mounts {mount.Source} of host {ImportText.Join(elsewhere.Select(host => host.Name))}, which is NOT copied: "
                 + "provide it on the nodes");
         return mount;
+    }
+
+    /// <summary>Replicas that write one volume would all run on one node, and leave the data of the other nodes unused.</summary>
+    private Mount KeepSeparate(SourceService service, Mount mount)
+    {
+        var isShareable = ReplicaSharing.HasSeveralSlots(service.Spec.Mode) && ReplicaSharing.Shareable(service.Spec).Contains(mount);
+        var isOnSeveralNodes = volumes.Count(volume => volume.Name == mount.Source) > 1;
+        if (!isShareable || !isOnSeveralNodes)
+            return mount;
+        Differs(service, $"keeps a separate volume {mount.Source} on each node: give the volume \"x-orch: {{data: local}}\" in your file");
+        var labels = new Dictionary<string, string>(VolumeMounts.Labels(mount), StringComparer.Ordinal) { [VolumeLabels.Data] = "local" };
+        return mount with { VolumeOptions = (mount.VolumeOptions ?? new()) with { Labels = labels } };
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Orchestrator.Server.Import.Plans;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Server.Import;
 
@@ -41,6 +42,18 @@ public sealed class VolumeTransferPlanTests
 
         Assert.Equal([("swarm-a", "orch-a", "data", false), ("swarm-b", "orch-b", "data", false)], Copies(steps));
         Assert.Equal(["node.hostname!=c"], steps.Services[0].Spec.TaskTemplate.Placement!.Constraints);
+    }
+
+    [Theory]
+    [InlineData("b", VolumeDataMode.Local)]
+    [InlineData("a", null)]
+    public void Replicas_with_data_on_several_hosts_keep_a_volume_on_each_node(string second, VolumeDataMode? expected)
+    {
+        var steps = scene.Service("shop_db", Mount("data"), spec: TwoReplicas).Task("shop_db", 1, "a", "data")
+            .Task("shop_db", 2, second, "data").Plan();
+
+        Assert.Equal(expected, VolumeMounts.Policy(steps.Services[0].Mounts[0]).Data);
+        Assert.Equal(expected is not null, steps.Differences.Any(text => text.Contains("{data: local}", StringComparison.Ordinal)));
     }
 
     [Fact]
