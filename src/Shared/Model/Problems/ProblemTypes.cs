@@ -283,7 +283,10 @@ public static partial class ProblemTypes
         rows!.GetValueOrDefault(code) ?? new(Warning, "{name} reports {code}", "{error}") { Code = code };
 
     private static ProblemType Loss(string effect, string message, string advice = DeployAgain, [CallerMemberName] string code = "") => Add(
-        new(Warning, $"a change[by? by {{by}}] {effect}", message) { Advice = advice, Remedies = "acknowledge", IsLoss = true }, code);
+        new(Warning, $"a change[by? by {{by}}] {effect}", message)
+        {
+            Advice = $"{advice}. Then acknowledge this problem", Remedies = "acknowledge", IsLoss = true,
+        }, code);
 
     private static ProblemType Condition(
         string type, string effect, string remedy = "", Resources breaks = default, Resources needs = default) => Add(
