@@ -26,7 +26,7 @@ public sealed class StagingTests
         var id = await orch.RunAsync("volume snapshots --quiet prod_data");
         await stranger.RefusedAsync($"volume cat prod_data {id} n", "needs a grant");
         var deployer = await DeployerAsync(lab, "ci", "--stack staging --stack prod");
-        await deployer.ShowsAsync("volume restore staging_data --of prod_data", "together with staging_log");
+        await deployer.ShowsAsync("volume restore staging_data --of prod_data", "along with staging_log");
 
         var saved = (await deployer.LinesAsync("volume cat prod_data latest n"))[^1];
         var counts = (await orch.EventuallyAsync("exec staging_db.1 tail -qn1 /data/n /log/n")).Split('\n').Select(int.Parse).ToList();

@@ -79,6 +79,7 @@ public sealed class ViewerTests
             "TlsInfo.CertIssuerPublicKey", "NodeDescription.TunnelKey", "ContainerNetworkSettings.SandboxKey", "ImageInspect.Author",
             "Node.DataPathAddr", "SwarmCaOptions.SigningCAKey", "Alert.Key", "ClusterProblem.Key", "WireGuardKey.PublicKey",
             "AcmeConfig.EabKeyId", "StackEnv.Authors", "ChangedSetting.Key", "StatedSource.Key", "VariableField.Key", "StackSpec.DataFrom",
+            "HistoryMark.Key",
         ];
         var allowed = RouteList.All().Where(route => ApiUser.Has(Orchestrator.Shared.Model.Users.UserRole.Viewer, route.Permission))
             .Select(route => RouteList.Describe(route).Replace("{name*}", "{name}", StringComparison.Ordinal));

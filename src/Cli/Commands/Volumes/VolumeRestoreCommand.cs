@@ -57,7 +57,7 @@ internal static class VolumeRestoreCommand
         var node = begun.Volume.Reset is { } reset ? reset.Node : begun.Volume.Primary; // null until the leader has chosen one
         return $"Restoring snapshot {SnapshotChoice.Describe(snapshot)}{(request.SourceVolume is { } source ? $" of volume {source}" : "")}"
             + $"{(node is { } chosen ? $" on {begun.NameOf(chosen)}" : "")}"
-            + $"{(request.With is { } others ? $", together with {string.Join(", ", others.Select(part => part.Name))}" : "")}.";
+            + $"{(request.With is { } others ? $", along with {string.Join(", ", others.Select(part => part.Name))}" : "")}.";
     }
 
     /// <summary>Only the node that has read a folder is known to have it. Null leaves the choice to the leader.</summary>

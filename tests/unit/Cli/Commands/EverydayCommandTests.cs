@@ -30,7 +30,7 @@ public sealed class EverydayCommandTests : IDisposable
         Assert.Contains(
             expected, engine.Calls.Single(call => call.Call.StartsWith("PUT ", StringComparison.Ordinal)).Body, StringComparison.Ordinal);
         Assert.Single(engine.Calls, call => call.Call.EndsWith("/env", StringComparison.Ordinal));
-        Assert.Equal(keepsVariables, result.Error.Contains("The shell's value of A replaces", StringComparison.Ordinal));
+        Assert.Equal(keepsVariables, result.Error.Contains("The shell's value of A overrides", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -39,8 +39,8 @@ public sealed class RouteApiTests : AppliedApiScene
     [Theory]
     [InlineData("3000/tcp 53/udp", 3000, null)]
     [InlineData("8080/tcp 9090/tcp", 8080, null)]
-    [InlineData("3000/tcp 9090/tcp", null, "the program listens on the ports 3000, 9090: name one in the route")]
-    [InlineData("53/udp", null, "the program listens on no TCP port below 32768 at 0.0.0.0: name its port in the route")]
+    [InlineData("3000/tcp 9090/tcp", null, "the program listens on the ports 3000, 9090: specify one in the route")]
+    [InlineData("53/udp", null, "the program listens on no TCP port below 32768 at 0.0.0.0: specify its port in the route")]
     public async Task A_route_without_a_port_takes_the_only_one_or_a_usual_one(string listens, int? port, string? problem)
     {
         await RunAsync(Site);
