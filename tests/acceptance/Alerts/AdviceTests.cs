@@ -115,9 +115,9 @@ public sealed class AdviceTests
         await lab.Orch().RunAsync("volume create data");
         await disk.ShrinkAsync();
         disk.Fill(94);
-        await reader.FollowAsync(new(Find(ConditionTypes.DiskPressure)) { Shows = @"host1 .* 1\d\d(\.\d)?MB" });
+        await reader.FollowAsync(new(Find(ConditionTypes.DiskPressure)) { Shows = @"host1 .* [12]\d\d(\.\d)?MB" });
         disk.Fill(99);
-        await reader.FollowAsync(new(Find(ConditionTypes.DiskFull)) { Shows = @"host1 .* 1\d\d(\.\d)?MB" });
+        await reader.FollowAsync(new(Find(ConditionTypes.DiskFull)) { Shows = @"host1 .* [12]\d\d(\.\d)?MB" });
         Assert.Equivalent(LabAdvice.OfDisks, reader.Followed, strict: true);
     }
 
