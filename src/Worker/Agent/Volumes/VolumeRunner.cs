@@ -45,7 +45,7 @@ internal sealed class VolumeRunner : IVolumeGuard
     {
         null => null,
         var role when IsSealed(role) => VolumeStepPlan.Moving(role.Record),
-        var role when WentBack(role) => $"the data of {role.Record.Title} has gone back in time, and a standby has a newer copy",
+        var role when WentBack(role) => $"the data of {role.Record.Title} was reverted to an older state, and a standby has a newer copy",
         var role => VolumeStepPlan.Refusal(role, volume.State.Current, Local),
     };
 

@@ -209,7 +209,7 @@ internal static class VolumeStepPlan
         $"its data has vanished from this node. If a disk is not mounted, mount it and restart the daemon. {Remedy(facts)}";
 
     private static string Reverted(VolumeFacts facts) =>
-        "the node has gone back in time, and has only data from before the volume's last move, restore or failover. "
+        "the node was reverted to an older state, and has only data from before the volume's last move, restore or failover. "
         + $"Of its copies, the one with the highest number is the newest. {Remedy(facts)}";
 
     /// <summary>It names no copy, because a copy may go while the error lasts. The list reads the nodes' disks.</summary>
