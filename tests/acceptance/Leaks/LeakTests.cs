@@ -25,8 +25,7 @@ public sealed class LeakTests(ITestOutputHelper output)
         {
             await DeployAndRemoveAsync(lab.Orch());
             await Wait.UntilAsync(async () => Assert.Equal(before, await KernelStateAsync(lab)));
-            await Wait.SecondsAsync(30); // an idle daemon returns its free memory
-            var memory = await Task.WhenAll(lab.Hosts.Select(host => KilobytesAsync(lab.Inside(host))));
+            var memory = await Task.WhenAll(lab.Hosts.Select(host => LowestKilobytesAsync(lab.Inside(host))));
             output.WriteLine($"KiB of orch on each host: {string.Join(", ", memory)}");
             return memory;
         }
@@ -53,6 +52,18 @@ public sealed class LeakTests(ITestOutputHelper output)
             sh -ec 'ip -br link; ip -br address; ip route show table all; ip -6 route show table all; ip rule; ip -6 rule
             ip neighbour show nud permanent; bridge fdb show | sed -n "/ dst /p"; nft --stateless --terse list ruleset'
             """)).Order())));
+
+    /// <summary>An idle daemon gathers 4 MiB of garbage in about a minute and then returns it, which is more than the margin.</summary>
+    private static async Task<int> LowestKilobytesAsync(CommandRunner host)
+    {
+        var lowest = int.MaxValue;
+        for (var sample = 0; sample < 25; sample++)
+        {
+            await Wait.SecondsAsync(3);
+            lowest = Math.Min(lowest, await KilobytesAsync(host));
+        }
+        return lowest;
+    }
 
     /// <summary>The anonymous memory of orch's processes.</summary>
     private static async Task<int> KilobytesAsync(CommandRunner host) => int.Parse(await host.WithInput(
