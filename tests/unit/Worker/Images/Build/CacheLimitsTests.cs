@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Images.Build.Caches;
@@ -53,5 +54,35 @@ public sealed class CacheLimitsTests
         Assert.Equal((2, 1), (attempts, work.Failures));
     }
 
+    [Theory]
+    [InlineData(5, 1)]
+    [InlineData(500, 10)]
+    [InlineData(30_000, 60)]
+    public async Task A_trim_follows_a_change_within_a_second_unless_trimming_is_slow(int trimMilliseconds, int delaySeconds)
+    {
+        var time = new SkippingClock();
+        var (loop, delays, changed) = (new CacheTrimLoop(time), new List<TimeSpan>(), time.GetTimestamp());
+        using var stop = new CancellationTokenSource();
+        await loop.RunAsync(new("build cache", time, NullLogger.Instance), () =>
+        {
+            delays.Add(time.GetElapsedTime(changed));
+            time.Advance(TimeSpan.FromMilliseconds(trimMilliseconds));
+            changed = time.GetTimestamp();
+            loop.Wake();
+            return delays.Count == 2 ? stop.CancelAsync() : Task.CompletedTask;
+        }, stop.Token);
+        Assert.Equal([TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(delaySeconds)], delays);
+    }
+
     private static DateTimeOffset At(int hour) => DateTimeOffset.UnixEpoch.AddHours(hour);
+
+    /// <summary>Skips to the end of each delay.</summary>
+    private sealed class SkippingClock : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Advance(dueTime);
+            return System.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
+    }
 }
