@@ -4,6 +4,7 @@ use_directory_urls: false
 strict: true
 theme:
   name: material
+  custom_dir: theme # scripts/theme
   font: false # no request to another site
   features: [navigation.tabs, navigation.sections, navigation.top, search.highlight]
 markdown_extensions:
