@@ -76,7 +76,9 @@ public sealed class SupervisionTests
             try
             {
                 await Shell.EventuallyAsync("a listener", () => site.Host.InsideAsync("ss", "-Hltn", "sport", "443"), r => r.Output != "");
-                await site.DeployAsync();
+                var deploy = await site.TryDeployAsync();
+                Assert.Equal(1, deploy.ExitCode);
+                Assert.Contains("port 443/tcp is already in use by busybox", deploy.Error, StringComparison.Ordinal);
                 await Shell.EventuallyAsync(
                     "the program's name", () => site.OrchAsync("route", "ls", "--format", "{{.Problem}}"),
                     problem => problem.Contains("busybox", StringComparison.Ordinal));

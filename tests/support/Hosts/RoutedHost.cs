@@ -19,7 +19,9 @@ internal sealed class RoutedHost(OrchHost host) : IAsyncDisposable
     internal async Task<string> OrchAsync(params string[] arguments) => (await host.OrchAsync(arguments)).Succeeded().Output;
 
     /// <summary>Deploys the stack <c>shop</c> with the route <c>shop.test</c>, and returns the command's output.</summary>
-    internal async Task<string> DeployAsync()
+    internal async Task<string> DeployAsync() => (await TryDeployAsync()).Succeeded().Output;
+
+    internal async Task<ShellResult> TryDeployAsync()
     {
         var file = await CliHost.WriteAsync(host, "stack.yml", $$"""
             services:
@@ -29,9 +31,9 @@ internal sealed class RoutedHost(OrchHost host) : IAsyncDisposable
                 command: [sh, -c, "{{Program}}"]
                 x-orch: {routes: [shop.test]}
             """);
-        var output = await OrchAsync("stack", "deploy", "-c", file, "shop");
+        var result = await host.OrchAsync("stack", "deploy", "-c", file, "shop");
         await File.WriteAllTextAsync(CaFile, await OrchAsync("route", "ca"));
-        return output;
+        return result;
     }
 
     /// <summary>Runs curl, for which every name leads to the host.</summary>
