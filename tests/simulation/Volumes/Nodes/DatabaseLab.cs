@@ -126,6 +126,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         CheckDisks();
         Replace(node.Disk, $"{root}/snapshots/{node.Number}");
         acknowledged.IntersectWith(Stored);
+        primaryWrites.RemoveAll(write => !acknowledged.Contains($"data {write.Number}"));
     }
 
     /// <summary>Boots the snapshot of the node's disk beside the node. Every write checks that it runs no task and calls no node.</summary>
