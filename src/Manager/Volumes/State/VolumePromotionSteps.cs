@@ -39,7 +39,7 @@ internal static class VolumePromotionSteps
             VolumeSteps.Put(draft, new() { Name = name, Id = command.Id, Epoch = 1, Primary = chosen.Node, Origin = chosen.Origin });
         foreach (var member in group?.Volumes ?? [])
         {
-            if ((member.Name == name ? chosen : FindCounterpart(volume!, chosen, member)) is not { } source)
+            if ((member.Name == name ? chosen : FindCounterpart(draft, volume!, chosen, member)) is not { } source)
                 continue;
             var edited = VolumeEdits.EndMove(draft.State, source.Copy is null ? member : VolumeEdits.KeepSources(member));
             VolumeSteps.Put(draft, edited with { Reset = new() { Origin = source.Origin, Node = source.Node } });
@@ -88,18 +88,22 @@ internal static class VolumePromotionSteps
     }
 
     /// <summary>Copies without the mark of their instant lie equally many epochs back, unless a volume has begun one alone.</summary>
-    private static Source? FindCounterpart(OwnedVolume named, Source chosen, OwnedVolume other)
+    private static Source? FindCounterpart(Draft draft, OwnedVolume named, Source chosen, OwnedVolume other)
     {
         if (chosen.Copy is null)
             return other.Standbys.Contains(chosen.Node) || (other.Primary == chosen.Node && !other.IsActive) ? chosen : null;
         if (named.FormerCopies.LastOrDefault(copy => copy.Node == chosen.Node && copy.KeptAs == chosen.Copy) is not { } source)
             return null;
-        var kept = other.FormerCopies.Where(copy => copy.Node == chosen.Node && copy.KeptAs is not null)
-            .Where(copy => copy.LastTaskStart == source.LastTaskStart).ToList();
-        var found = source.LastTaskStart is not null && kept is [var only]
-            ? only
-            : kept.FindLast(copy => other.Epoch - copy.Epoch == named.Epoch - source.Epoch);
+        var kept = other.FormerCopies.Where(copy => copy.Node == chosen.Node && copy.KeptAs is not null).ToList();
+        var alike = kept.FindAll(copy => copy.LastTaskStart == source.LastTaskStart);
+        var found = source.LastTaskStart is not null && alike is [var only] ? only : alike.FindLast(IsEquallyOld);
+
+        // The leader marks a standby's copy only if it knows that to be newer. It may know this of one volume of the group alone.
+        if (found is null && draft.Has(ClusterCapabilities.UnmarkedCounterparts))
+            found = kept.FindLast(copy => (copy.LastTaskStart is null || source.LastTaskStart is null) && IsEquallyOld(copy));
         return found is null ? null : new(found.Node, found.KeptAs);
+
+        bool IsEquallyOld(FormerCopy copy) => other.Epoch - copy.Epoch == named.Epoch - source.Epoch;
     }
 
     /// <param name="Copy">Null: the node's standby copy.</param>

@@ -100,6 +100,9 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Origin.From", "Origin.LostNothing", "Status.Fingerprint", "HasEqualCopy", "DestructiveRemedies"],
     });
 
+    /// <summary>Without it, a promotion pairs a copy that the leader has marked only with other marked ones.</summary>
+    public static ClusterCapability UnmarkedCounterparts { get; } = Add(new("promoting all copies of a standby", Release14, Managers));
+
     /// <summary>An older leader would take the receiver for a webhook.</summary>
     public static ClusterCapability MailAlerts { get; } = Add(new("a receiver of alerts by mail", Release14, Managers));
 

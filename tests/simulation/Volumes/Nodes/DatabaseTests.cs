@@ -22,6 +22,10 @@ public sealed class DatabaseTests
     [MemberData(nameof(Runs))]
     public void Through_any_faults_there_is_one_writer_on_one_instant_and_no_last_copy_is_deleted(ulong seed) => Simulate(seed, Disturb);
 
+    /// <summary>Here the leader orders a standby to keep its copy of one volume, and the standby keeps the other itself.</summary>
+    [Fact]
+    public void A_promotion_takes_all_copies_that_a_standby_has_kept() => Simulate(19, Disturb);
+
     [Fact]
     public void The_same_seed_gives_the_same_history() => Assert.Equal(Simulate(7, Disturb), Simulate(7, Disturb));
 
