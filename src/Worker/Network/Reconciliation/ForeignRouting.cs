@@ -38,7 +38,7 @@ internal static class ForeignRouting
             let distinct = ranges.Distinct().ToList()
             select ($"routing to {ranges.Key}",
                 $"another program's routing rule sends the packets for {string.Join(", ", distinct)} to {ranges.Key}, so they do not reach "
-                + $"containers; to mend it: {string.Join("; ", distinct.Select(Command))}");
+                + $"containers; to fix it: {string.Join("; ", distinct.Select(Command))}");
     }
 
     private static string Command(IPNetwork range) =>
