@@ -45,9 +45,11 @@ public sealed class StandbyTests
         await Shell.EventuallyAsync("writes for longer than a lease", () => TicksOnDiskAsync(), now => now > ticks + 250);
 
         await lab.Hosts.CutAsync(task.Host);
-        await Shell.EventuallyAsync(
-            "the freeze", () => lab.Hosts.OrchAsync(task.Host, "exec", task.Container, "true"),
-            result => (result.Output + result.Error).Contains("has no lease", StringComparison.Ordinal));
+
+        // An exec that starts just before the freeze is frozen with its container, and would never end.
+        await lab.Hosts.Inside(task.Host).EventuallyAsync("cat /run/orch/shim.log", "are frozen");
+        var refused = await lab.Hosts.OrchAsync(task.Host, "exec", task.Container, "true");
+        Assert.Contains("has no lease", refused.Output + refused.Error, StringComparison.Ordinal);
         var status = await lab.Hosts.OrchAsync(task.Host, "inspect", "--format", "{{.State.Status}}", task.Container);
         Assert.Equal("running", status.Output.Trim());
         ticks = await TicksOnDiskAsync();
