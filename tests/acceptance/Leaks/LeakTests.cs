@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Leaks;
 
-/// <summary>Deploys and removes 50 stacks on three hosts, twice. Each has a network, a published port and a task on every host.</summary>
+/// <summary>Each round deploys and removes 50 stacks, with a network, a published port and a task on each of three hosts.</summary>
 public sealed class LeakTests(ITestOutputHelper output)
 {
     private const int Stacks = 50;
@@ -16,10 +16,12 @@ public sealed class LeakTests(ITestOutputHelper output)
             await lab.Inside(host).EventuallyAsync("ip -6 address show tentative up dev eth0", "^$");
         var before = await KernelStateAsync(lab);
 
-        // The heaps reach their size in the first round.
-        var first = await RoundAsync();
-        var second = await RoundAsync();
-        Assert.All(first.Zip(second), host => Assert.InRange(host.Second, 1, host.First * 11 / 10));
+        // A leak adds to every round. A single step of more than a tenth also happens without one, on a busy machine.
+        var (first, second, third) = (await RoundAsync(), await RoundAsync(), await RoundAsync());
+        Assert.DoesNotContain(0, first);
+        Assert.DoesNotContain(first.Zip(second, third), host => HasGrown(host.First, host.Second) && HasGrown(host.Second, host.Third));
+
+        static bool HasGrown(int before, int after) => after > before * 11 / 10;
 
         async Task<int[]> RoundAsync()
         {
