@@ -14,7 +14,7 @@ public sealed class PromotionTests
         await lab.Hosts.PowerOffAsync(first.Host);
         await orch.EventuallyAsync("volume ls", "the failover of volume data is manual");
 
-        await orch.ShowsAsync("volume promote data", "Volume data is promoted");
+        await orch.ShowsAsync("volume promote data", "is failing over to its standby copy.*Volume data is promoted");
         var second = await lab.RunningAsync(epoch: 2);
         await lab.ExecAsync(second, "test ! -e /data/row && echo other >/data/row");
         await lab.Hosts.PowerOnAsync(first.Host);

@@ -66,7 +66,7 @@ internal static class VolumePromoteCommand
         var volume = overview.Volume;
         var node = overview.NameOf(volume.Reset?.Node ?? volume.Primary);
         return (volume.Reset?.Origin ?? volume.Origin) is { IsRequested: true } origin
-            ? $"Volume {volume.Name} failed over to {origin.Copy ?? "its standby copy"} on {node}."
+            ? $"Volume {volume.Name} is failing over to {origin.Copy ?? "its standby copy"} on {node}."
             : $"Volume {volume.Name}, which the same tasks use, has no copy from that point in time, and keeps its data from {node}.";
     }
 

@@ -37,7 +37,7 @@ internal static class VolumeReasons
         if (UnwrittenVolumeRules.BeginsAgain(state, volume) || volume is { IsPlacement: true, Reset: not null })
         {
             return new(
-                $"{volume.Title} starts empty when its tasks have left node {Hostname(state, volume.Primary)}, and a node can run them",
+                $"{volume.Title} starts over when its tasks have left node {Hostname(state, volume.Primary)}, and a node can run them",
                 TaskVolumeUnavailable);
         }
 
