@@ -153,6 +153,7 @@ internal static class KeyPlan
         || RunPhase(before) != RunPhase(after) || before.Migration != after.Migration || before.IsStopped != after.IsStopped
         || !ReferenceEquals(before.FormerWriters, after.FormerWriters) || RestartRules(before) != RestartRules(after)
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
+        || SlotProgress.WatchesFirstStart(before) != SlotProgress.WatchesFirstStart(after)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 
     /// <summary>Labels and routes decide these, and leave the template as it is.</summary>

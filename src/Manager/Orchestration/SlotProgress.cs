@@ -121,6 +121,10 @@ internal readonly record struct SlotProgress
         return (progress, Decision.Earlier(Decision.Earlier(stageEnds, monitorEnds), nextLoss));
     }
 
+    /// <summary>The update is the one that watches a new service which scales to zero.</summary>
+    internal static bool WatchesFirstStart(Service service) =>
+        service is { PreviousSpec: null, AutoscaleStatus: not null, UpdateStatus.State: UpdateState.Updating };
+
     internal static bool IsBlockedTask(ServiceTask task) =>
         task is { IsLive: true, Status: { State: TaskState.Pending, Err: not null }, Replaces: null };
 
@@ -161,13 +165,10 @@ internal readonly record struct SlotProgress
     private static bool MayBeNodesFault(ServiceTask task) =>
         task.Status.State == TaskState.Rejected || RestartRule.LackedNodeMemory(task);
 
-    /// <summary>
-    /// The update is the one that watches a new service which scales to zero. Failures are counted in the slot's history, so a short
-    /// history allows fewer retries.
-    /// </summary>
+    /// <summary>Failures are counted in the slot's history, so a short history allows fewer retries.</summary>
     /// <param name="earlier">The number of the slot's failures before this one.</param>
     private static bool IsRetriedFirstStart(Slot slot, ServiceTask task, int earlier) =>
-        slot.Service is { PreviousSpec: null, AutoscaleStatus: not null } && !slot.Context.IsRollingBack
+        WatchesFirstStart(slot.Service)
         && earlier < FirstStartRetries && task.Status.State is TaskState.Failed or TaskState.Complete && !slot.IsGivenUp(task)
         && RestartRule.Delay(task) <= MaxRetryDelay
         && slot.Context.State.Swarm?.Spec.Orchestration.TaskHistoryRetentionLimit is null or < 0 or > FirstStartRetries + 1;
