@@ -188,8 +188,10 @@ internal static class KeyPlan
     private static void AddNetwork(List<WorkKey> keys, ClusterState state, NetworkId network)
     {
         keys.AddRange(WorkKey.Networks, Addresses, Capacity);
-        keys.AddRange(state.Services.Values.Where(s => s.Endpoint.VirtualIps.Any(v => v.NetworkId == network))
-            .Select(s => new ServiceKey(s.Id)));
+        keys.AddRange(state.Services.Values.Where(HoldsAddress).Select(s => new ServiceKey(s.Id)));
+
+        bool HoldsAddress(Service service) => service.Endpoint.VirtualIps.Any(v => v.NetworkId == network)
+            || (service.SlotAddresses ?? []).Any(a => a.NetworkId == network);
     }
 
     /// <summary>

@@ -12,6 +12,7 @@ public sealed class PlanningTests
     [InlineData(new ulong[] { 12009052 })] // a node leaves during a handover
     [InlineData(new ulong[] { 97524133331092 })] // another slot decides whether an old task stays beside a blocked update
     [InlineData(new ulong[] { 78992673800231 })] // a change of the spec ends the retries of a first start, and keeps the template
+    [InlineData(new ulong[] { 5000000036 })] // a network is removed on which a service has only a stable address
     public void The_keys_miss_no_work_of_the_full_pass_and_the_indexes_equal_those_made_from_nothing(ulong[] seeds) =>
         Run(seeds, seed => new(seed));
 
