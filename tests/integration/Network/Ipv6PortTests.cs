@@ -58,7 +58,7 @@ public sealed class Ipv6PortTests
 
         world.Sh("ip -4 addr flush dev up0");
         await world.CrashAsync();
-        await world.NewShimAsync();
+        await world.NewShimAsync(8080, 8081, 8082, 8083);
         await world.Networks.RecoverAsync(new HashSet<string>(["a", "b"], StringComparer.Ordinal), Stop);
         Assert.Equal("a 10.77.0.1", await FetchAsync(world.OutsideNs, Host, 8080));
     }

@@ -112,10 +112,7 @@ public sealed class NamesTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web", new PortRequest(PortProtocol.Tcp, null, 8080, 80));
-        await world.NewShimAsync();
-        // A child that another test is just starting has copies of this process's sockets until its exec.
-        await Shell.EventuallyAsync("the old shim's port is free", () => Task.FromResult(NetworkWorld.In(world.HostNs, "ss", "-ltnH")),
-            listening => !listening.Contains(":8080", StringComparison.Ordinal));
+        await world.NewShimAsync(8080);
         await world.Networks.ResyncAsync(default);
         Assert.Equal(["10.77.0.2"], await AskAsync(a.NetnsPath, "a"));
         using var sockets = new HostSockets(world.HostNs);

@@ -122,11 +122,15 @@ internal sealed class NetworkWorld : IAsyncDisposable
         await OpenAsync();
     }
 
-    internal async Task NewShimAsync()
+    internal async Task NewShimAsync(params int[] heldPorts)
     {
         foreach (var service in services)
             await service.DisposeAsync();
         services.Clear();
+
+        // A child that another test is just starting has copies of this process's sockets until its exec.
+        await Shell.EventuallyAsync("the old shim's ports are free", () => Task.FromResult(In(HostNs, "ss", "-ltunH")),
+            listening => !heldPorts.Any(port => listening.Contains($":{port} ", StringComparison.Ordinal)));
         NewShim();
     }
 
