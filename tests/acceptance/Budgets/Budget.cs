@@ -17,7 +17,7 @@ internal sealed record Budget(string Name, long Limit)
         return new(name, long.Parse(words[1], NumberStyles.AllowThousands, CultureInfo.InvariantCulture));
     }
 
-    internal void Check(long measured)
+    private void Check(long measured)
     {
         var result = string.Create(CultureInfo.InvariantCulture, $"{Name}: measured {measured:N0}, budget {Limit:N0}");
         TestContext.Current.TestOutputHelper!.WriteLine(result);

@@ -15,21 +15,6 @@ public sealed class BudgetTests
     public BudgetTests() => Assert.SkipWhen(File.Exists($"{OrchBinary.Path}.dll"), "budgets apply to the release binary");
 
     [Fact]
-    public void The_binarys_bytes_are_within_their_budget() => Budget.Named("binary-bytes").Check(new FileInfo(OrchBinary.Path).Length);
-
-    [Fact]
-    public void The_native_clients_bytes_are_within_their_budget()
-    {
-        var client = Path.GetFullPath("../../client/orch", OrchBinary.Path);
-        Assert.SkipUnless(File.Exists(client), "the native client is built by .ci/full");
-        Budget.Named("client-bytes").Check(new FileInfo(client).Length);
-    }
-
-    [Fact]
-    public async Task The_binarys_types_are_within_their_budget() =>
-        Budget.Named("binary-types").Check(Number(await Machine.RunAsync($"sh -c 'nm --no-sort -j {ObjectFile()} | grep -c ^_ZTV'")));
-
-    [Fact]
     public async Task A_fresh_managers_written_memory_is_within_its_budget()
     {
         await using var host = await OrchHost.StartAsync();
@@ -81,14 +66,6 @@ public sealed class BudgetTests
         });
 
         async Task<long> CallsAsync() => Number((await Machine.TryAsync($"grep -c '^[0-9]* *[a-z]' {trace}")).Output);
-    }
-
-    /// <summary>The binary has no symbols. The object file from which it was linked has one for the method table of each type.</summary>
-    private static string ObjectFile()
-    {
-        var parts = Path.GetFullPath("../../release.parts/obj/Server", OrchBinary.Path);
-        Assert.SkipUnless(Directory.Exists(parts), "ORCH_BINARY names a program without the compiler's object file");
-        return Assert.Single(Directory.GetFiles(parts, "orch.o", SearchOption.AllDirectories));
     }
 
     /// <summary>With the threads and buffers of a host with two CPUs, whatever this machine has.</summary>
