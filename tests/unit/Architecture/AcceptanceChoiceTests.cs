@@ -8,39 +8,46 @@ namespace Orchestrator.Tests.Unit.Architecture;
 /// <summary>The choice of <c>scripts/test/choose</c>, and its tables.</summary>
 public sealed partial class AcceptanceChoiceTests
 {
-    private const string Turn = "19";
+    private const string Proxy = "src/Proxy/ProxyHost.cs", Tracing = "src/Daemon/Tracing/NetworkChecker.cs";
 
     private static readonly string[] Tests =
     [
-        "Manual.PageTests.Core", "New.NewTests.Unnamed", "Routes.SupervisionTests.Cheap", "Routes.RenewalTests.Dear",
+        "Apps.FolderTests.Core", "New.NewTests.Unnamed", "Routes.SupervisionTests.Short", "Routes.RenewalTests.Long",
         "Trace.TraceTests.Other", "Volumes.RebootTests.Other",
     ];
 
     [Fact]
-    public async Task The_budget_cuts_only_the_dearest_tests_of_the_changed_subjects()
+    public async Task The_core_takes_nothing_from_the_budget_of_the_changed_subjects()
     {
-        var free = await ChooseAsync("gate", Turn, "0", "src/Proxy/ProxyHost.cs");
-        var enough = free.Values.Where(test => test.Group == "core").Sum(test => test.Seconds) + free[Tests[2]].Seconds;
-
-        var tight = await ChooseAsync("gate", Turn, $"{enough}", "src/Proxy/ProxyHost.cs");
-        var ample = await ChooseAsync("gate", Turn, "9999", "src/Proxy/ProxyHost.cs", "tests/acceptance/Trace/TraceTests.cs");
-
-        Assert.Equal("core core left left left left", Groups(free));
-        Assert.Equal("core core changed left left left", Groups(tight));
-        Assert.Equal("core core changed changed changed left", Groups(ample));
+        Assert.Equal("core core left left left left", Groups(await ChooseAsync("gate", "0", Proxy)));
+        Assert.Equal("core core changed left left left", Groups(await ChooseAsync("gate", await BudgetForAsync(2), Proxy)));
     }
 
     [Fact]
-    public async Task The_rotation_reaches_every_test_once_in_28_turns_without_any_budget()
+    public async Task Only_the_tests_of_changed_subjects_join_the_core()
     {
-        var reached = new List<string>();
-        for (var turn = 1; turn <= 28; turn++)
-        {
-            var chosen = await ChooseAsync("gate", $"{turn}", "0");
-            reached.AddRange(Tests.Where(test => chosen[test].Group == "rotation"));
-        }
+        Assert.Equal("core core left left left left", Groups(await ChooseAsync("gate", "9999")));
+        Assert.Equal("core core changed changed left left", Groups(await ChooseAsync("gate", "9999", Proxy)));
+    }
 
-        Assert.Equal(Tests[2..].Order(StringComparer.Ordinal), reached.Order(StringComparer.Ordinal));
+    [Theory]
+    [InlineData("tests/acceptance/Routes/RenewalTests.cs", "core core left changed left left")]
+    [InlineData("tests/acceptance/Routes/Scripts/RenewalTests.cs", "core core changed changed left left")]
+    [InlineData("tests/acceptance/Acceptance.csproj", "core core left left left left")]
+    public async Task A_changed_test_chooses_its_class_and_any_other_file_its_folder(string path, string groups) =>
+        Assert.Equal(groups, Groups(await ChooseAsync("gate", "9999", path)));
+
+    [Fact]
+    public async Task Every_changed_subject_gets_a_test_before_any_gets_its_second() =>
+        Assert.Equal("core core changed left changed left", Groups(await ChooseAsync("gate", await BudgetForAsync(2, 3), Proxy, Tracing)));
+
+    [Fact]
+    public async Task The_newest_change_comes_first()
+    {
+        var budget = await BudgetForAsync(4);
+
+        Assert.Equal("core core left left changed left", Groups(await ChooseAsync("gate", budget, Tracing, Proxy)));
+        Assert.Equal("core core changed left left left", Groups(await ChooseAsync("gate", budget, Proxy, Tracing)));
     }
 
     [Fact]
@@ -66,9 +73,26 @@ public sealed partial class AcceptanceChoiceTests
         Assert.DoesNotContain(patterns, pattern => !names.Exists(name => FileSystemName.MatchesSimpleExpression(pattern, name)));
     }
 
+    /// <summary>The last line that matches a path counts, so a folder's line must stand above those of its subfolders.</summary>
+    [Fact]
+    public void No_subject_is_hidden_by_a_later_one()
+    {
+        var prefixes = QuickTableTests.Read("subjects.txt").Select(row => row[0]).ToArray();
+
+        Assert.DoesNotContain(
+            prefixes.Index(), row => prefixes[(row.Index + 1)..].Any(later => row.Item.StartsWith(later, StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Every_subject_exists() =>
         Assert.DoesNotContain(QuickTableTests.Read("subjects.txt"), row => !Path.Exists(Checkout.At(row[0])));
+
+    /// <summary>The sum of the seconds of the tests at these places of <see cref="Tests"/>.</summary>
+    private static async Task<string> BudgetForAsync(params int[] places)
+    {
+        var described = await ChooseAsync("shards", "1");
+        return $"{places.Sum(place => described[Tests[place]].Seconds)}";
+    }
 
     private static string Groups(Dictionary<string, (string Group, int Seconds)> chosen) =>
         string.Join(' ', Tests.Select(test => chosen[test].Group));
