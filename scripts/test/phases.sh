@@ -1,10 +1,7 @@
 # shellcheck shell=bash
-# The phases of ./test, .ci/run and .ci/full. Each runs only if it is in $wanted, and takes what earlier runs have built otherwise.
+# The phases of .ci/run and .ci/full. Each runs only if it is in $wanted, and takes what earlier runs have built otherwise.
 : "${root:?}"
 wanted=()
-# The share of the simulation's seeds in ./test and .ci/run.
-# shellcheck disable=SC2034
-default_seed_share=0.1
 
 wants() { [[ " ${wanted[*]} " = *" $1 "* ]]; }
 
@@ -19,8 +16,8 @@ want_phases() {
     plan_steps "${wanted[@]}"
 }
 
-# test_sources KIND… has the phases that need no release binary. It leaves out the integration classes of these kinds of release.txt.
-test_sources() {
+# Builds all with the analyzers. Meanwhile it installs the tests' packages and runs the linters.
+build_sources() {
     local job=''
     # shellcheck disable=SC2034 # the suites run from there
     parts=${solution_parts:?}
@@ -31,29 +28,23 @@ test_sources() {
     prepare "${wanted[@]}"
     ! wants lint || run_lint
     [ -z "$job" ] || wait $job || abort "the build failed"
-    job=''
+}
+
+# The suites that need no release binary.
+test_sources() {
+    local job='' classes
     if wants simulation; then
         # The simulation runs in virtual time, so it can take whatever CPU time the other tests leave.
         niceness=19 in_background run_suite simulation
         job=$!
     fi
     ! wants unit || run_suite unit
-    ! wants integration || run_integration "$@"
+    mapfile -t classes < <(release_classes)
+    ! wants integration || run_suite integration "${classes[@]/#/-class-=}"
     [ -z "$job" ] || wait $job
 }
 
-run_integration() { # KIND…
-    local classes
-    if is_root; then
-        mapfile -t classes < <(release_classes "$@")
-        run_suite integration "${classes[@]/#/-class-=}"
-    else
-        leave_privileged
-        run_suite integration -trait=Unprivileged=true
-    fi
-}
-
-# The native compiler takes longest, and uses one core most of the time, so it runs beside the phases that need no release binary.
+# The native compiler uses one core for most of its time, so it runs beside the phases that need no release binary.
 begin_release_binary() {
     if [ -n "${ORCH_BINARY-}" ]; then
         rm -f "${steps:?}/release-binary"
@@ -78,7 +69,7 @@ test_shipped() {
     unset ORCH_CLIENT
     # One suite after the other: the kernel gives each lab's cgroup as much CPU time as all daemons of the integration tests together.
     if wants integration-release; then
-        mapfile -t classes < <(release_classes only also)
+        mapfile -t classes < <(release_classes)
         retries=yes label=integration-release run_suite integration "${classes[@]/#/-class=}"
     fi
     ! wants acceptance || run_suite acceptance "${methods[@]}"

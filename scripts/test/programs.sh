@@ -3,13 +3,14 @@
 solution_parts="${root:?}/build/solution.parts"
 released_commit=e16761fdbefc0aef67675945dacc31f9c59980dc # 0.13.0
 
-prepare() { # SUITE…
+# prepare SUITE… provides the packages of these suites. "sample" stands for the integration tests of a plain ./test.
+prepare() {
     local packages=(libsqlite3-0)
     [[ $* != *unit* ]] || packages+=(binutils-{x86-64,aarch64}-linux-gnu)
     [[ $* != *acceptance* ]] || is_root || abort "acceptance tests create namespaces, mounts and links: run them as root"
-    if is_root && [[ $* =~ integration|acceptance ]]; then
-        packages+=(zstd xz-utils bzip2 lzip ncompress busybox-static curl e2fsprogs iproute2 iptables jq nftables openssl procps restic)
-        packages+=(wireguard-go)
+    if is_root; then
+        [[ ! $* =~ sample|integration|acceptance ]] || packages+=(busybox-static curl iproute2 iptables nftables openssl procps)
+        [[ ! $* =~ integration|acceptance ]] || packages+=(zstd xz-utils bzip2 lzip ncompress e2fsprogs jq restic wireguard-go)
         [[ $* != *integration* ]] || packages+=(postgresql skopeo umoci docker-registry dbus-daemon rpm)
     fi
     [[ ! $* =~ unit|integration|acceptance ]] || provide "${packages[@]}"
@@ -24,16 +25,29 @@ provide() {
     leave packages "the tests that need $missing, which only root can install from a distribution that has them"
 }
 
-# prepare_acceptance OPTION… provides what the folders of the chosen tests need.
+# prepare_acceptance OPTION… provides what the chosen tests and their folders need.
 prepare_acceptance() {
-    local folders packages
-    mapfile -t folders < <(list_methods acceptance "$@" | cut -d . -f 4 | sort -u | sed 's|^|tests/acceptance/|')
-    [ ${#folders[@]} -gt 0 ] || abort "no acceptance test matches $*"
+    local classes folders packages job
+    mapfile -t classes < <(list_methods acceptance "$@" | sed -E 's/\.[^.]*$//' | cut -d . -f 4- | tr . / | sort -u)
+    [ ${#classes[@]} -gt 0 ] || abort "no acceptance test matches $*"
+    mapfile -t folders < <(printf 'tests/acceptance/%s\n' "${classes[@]%%/*}" | sort -u)
     mapfile -t packages < <(find "${folders[@]}" -name packages.txt -exec grep -h '^[a-z0-9]' {} + | sort -u)
-    provide "${packages[@]}"
+    in_background provide "${packages[@]}"
+    job=$!
     [[ ${folders[*]} != */Clients* || $parts = "$solution_parts" ]] || build_suites acceptance/Clients/DockerDotNet
-    ! grep -rq --include='*.cs' ReleasedBinary "${folders[@]}" || use_released_version
+    ! needs_released_version "${classes[@]}" || use_released_version
+    wait $job || exit
     use_release_binary
+}
+
+# The tests in Upgrade all need it, and others name it.
+needs_released_version() { # FOLDER/CLASS…
+    local class
+    for class in "$@"; do
+        [[ $class != Upgrade/* ]] || return 0
+        ! grep -qs ReleasedBinary "tests/acceptance/$class".*cs || return 0
+    done
+    return 1
 }
 
 # With the analyzers.

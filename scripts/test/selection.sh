@@ -52,21 +52,12 @@ select_acceptance() {
     done
 }
 
-# release_classes KIND… prints the classes of the integration tests that have one of these kinds in release.txt.
-release_classes() {
-    local class kind globs glob
-    for class in $(cd tests/integration && find . -name '*Tests.cs' -printf '%P\n' | sed 's|/|.|g; s/\.cs$//'); do
-        while read -r kind globs; do
-            [[ $kind = [a-z]* ]] || continue
-            read -r -a globs <<<"$globs"
-            for glob in "${globs[@]}"; do
-                # shellcheck disable=SC2053 # it is a glob
-                [[ $class = $glob ]] || continue
-                [[ $* != *$kind* ]] || echo "Orchestrator.Tests.Integration.$class"
-                continue 3
-            done
-        done <"$root/scripts/test/release.txt"
-    done
+# The classes of the integration tests that run with the release binary, as patterns of xunit.
+release_classes() { grep '^[A-Z]' "$root/scripts/test/release.txt" | tr ' ' '\n' | sed 's/^/Orchestrator.Tests.Integration./'; }
+
+# The classes of the integration tests in a plain ./test: containers and their network, a cluster of two nodes, and a stack with HTTPS.
+sample_classes() {
+    printf 'Orchestrator.Tests.Integration.%sTests\n' Runtime.Container Network.Bridge Cli.Tutorial Cluster.Join Routes.FirstRoute
 }
 
 # projects_of SUITE [OPTION…] prints the projects that have the tests which xunit's options choose.

@@ -19,14 +19,14 @@ public sealed class QuickTableTests
         where !Directory.Exists(Checkout.At(prefix)) || Rows[..row.Index].Any(r => prefix.StartsWith(r[0], StringComparison.Ordinal))
         select prefix);
 
-    [Theory]
-    [InlineData("quick.txt")]
-    [InlineData("release.txt")]
-    public void Every_pattern_matches_a_class(string table) =>
-        AssertFilters([.. Read(table).SelectMany(row => row[1..]).Where(pattern => pattern != "simulation")]);
+    [Fact]
+    public void Every_pattern_matches_a_class() =>
+        AssertFilters([.. Rows.SelectMany(row => row[1..]).Where(pattern => pattern != "simulation")]);
 
     [Theory]
     [InlineData("client_classes")]
+    [InlineData("release_classes")]
+    [InlineData("sample_classes")]
     public async Task Every_pattern_of_a_function_matches_a_class(string function)
     {
         using var bash = Process.Start(new ProcessStartInfo("bash", ["-c", $"root=.; . scripts/test/selection.sh; {function}"])
