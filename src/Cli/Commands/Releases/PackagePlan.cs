@@ -14,7 +14,8 @@ internal sealed record PackagePlan(ReleaseFile? File, string? Problem, bool IsRu
         if (forMachine.Count == 0)
             return Refuse(files is [{ Format: null } program]
                 ? $"its CPU is {host.Machine}, but this orch is for {program.Machine}: "
-                    + $"specify a release with --release, or a binary for {host.Machine} with --program"
+                    + $"specify a release with --release, or a binary for {host.Machine} with --program. "
+                    + "A clone of orch builds the programs for x86-64 and arm64 with 'dotnet publish src/Client -o build/bin'"
                 : $"its CPU is {host.Machine}, but the release has packages only for "
                     + string.Join(" and ", files.Select(f => f.Machine).Distinct()));
 
