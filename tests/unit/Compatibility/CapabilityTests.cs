@@ -44,8 +44,19 @@ public sealed class CapabilityTests
     [InlineData("0.11.0", 8)]
     [InlineData("0.12.0", 9)]
     [InlineData("0.13.0", 10)]
+    [InlineData("0.14.0", 11)]
     public void A_release_keeps_its_rules_number(string release, int rules) =>
         Assert.Equal(rules, ApplyRules.GetNumber(Version.Parse(release)));
+
+    /// <summary>Its nodes would be taken to have the new capability, so that has to name the version of this tree.</summary>
+    [Theory]
+    [InlineData("0.10.0", 24)]
+    [InlineData("0.11.0", 55)]
+    [InlineData("0.12.0", 31)]
+    [InlineData("0.13.0", 17)]
+    [InlineData("0.14.0", 29)]
+    public void A_release_gains_no_capability(string release, int count) =>
+        Assert.Equal(count, ClusterCapabilities.All.Count(capability => capability.Release == Version.Parse(release)));
 
     /// <summary>It fails for a capability of the managers whose release has no number in <see cref="ApplyRules"/>.</summary>
     [Fact]
