@@ -33,6 +33,9 @@ public sealed class ReleasedClusterTests
             await ReleasedBooks.AssertWorkerAsync(cluster);
         }
 
+        if (cluster.Fixture.HasFailoverAndPreview)
+            await Task.WhenAll(ReleasedFailover.AssertAsync(cluster), ReleasedPreview.AssertAsync(cluster));
+
         await cluster.OrchAsync("stack", "rollback", "--to", "1", "shop");
         await cluster.ServesAsync("host2", "shop.example", "edition", "first");
         foreach (var volume in (string[])["shop_data", "shop_log"])
@@ -100,6 +103,11 @@ public sealed class ReleasedClusterTests
 
         if (cluster.Fixture.HasMounts)
             await ReleasedMounts.AssertFilesAsync(cluster);
+        if (cluster.Fixture.HasFailoverAndPreview)
+        {
+            await ReleasedFailover.AssertLayerAsync(cluster, "host1");
+            await ReleasedPreview.AssertSuspendedAsync(cluster);
+        }
     }
 
     private static async Task AssertVolumeAsync(ReleasedCluster cluster, string primary, string rows)

@@ -13,7 +13,9 @@ internal static class ReleasedMounts
     internal static async Task AssertAsync(ReleasedCluster cluster)
     {
         await cluster.Fixture.UnpackAsync("cluster/paths.tar.gz", $"/proc/{cluster.Lab.DaemonPid("host2")}/root/run/paths");
-        await Task.WhenAll(AssertSiteAsync(cluster), AssertStoppedAsync(cluster));
+        if (cluster.Fixture.HasMountRecords)
+            await AssertRecordsAsync(cluster);
+        await Task.WhenAll(AssertSiteAsync(cluster), AssertStoppedAsync(cluster), AssertRenamedAsync(cluster));
     }
 
     /// <summary>The files of the second version, which the cluster's backup has too.</summary>
@@ -29,20 +31,42 @@ internal static class ReleasedMounts
         await AssertFolderAsync(cluster);
     }
 
+    /// <summary>The stacks list their sources as they did with the released version, also the stack that was removed.</summary>
+    private static async Task AssertRecordsAsync(ReleasedCluster cluster)
+    {
+        const string Columns = "{{.Source}} {{.Kind}} {{.Volume}} {{.Node}} {{.Written}} {{.UsedBy}}";
+        var released = (await File.ReadAllLinesAsync(cluster.Fixture.At("cluster/sources.txt"))).ToLookup(line => line.Split(' ')[0]);
+        foreach (var stack in (string[])["site", "stopped", "renamed"])
+        {
+            Assert.NotEmpty(released[stack]);
+            Assert.Equal(released[stack], await cluster.LinesAsync("stack", "mounts", "--format", $"{stack} {Columns}", stack));
+        }
+    }
+
+    /// <summary>The file has no <c>moved_from</c> and the stack has no service, so only the record leads to the folder's volume.</summary>
+    private static async Task AssertRenamedAsync(ReleasedCluster cluster)
+    {
+        if (!cluster.Fixture.HasMountRecords)
+            return;
+        await DeployCheckoutAsync(cluster, "renamed.yml", "renamed");
+        await SeesAsync(cluster, "renamed_db", "data/rows:written data/schema:first");
+    }
+
     private static async Task AssertSiteAsync(ReleasedCluster cluster)
     {
         await Task.WhenAll(AssertFilesAsync(cluster), AssertFolderAsync(cluster), AssertDataAsync(cluster));
         await SeesAsync(cluster, "site_sidecar", "site.conf:second");
         var tasks = await ListTasksAsync(cluster);
-        await DeployCheckoutAsync(cluster);
+        await DeployCheckoutAsync(cluster, "mounts.yml", "site");
         Assert.Equal(tasks, await ListTasksAsync(cluster));
         await AssertFolderAsync(cluster);
 
         await cluster.OrchAsync("stack", "rollback", "--detach", "--to", "1", "site");
         await SeesAsync(cluster, "site_web", "conf/dropped:first conf/site.conf:first motd:first");
 
-        // That release has not recorded whether Git tracks the added file. Beside the application's writes it may be an upload.
-        await SeesAsync(cluster, "site_app", $"html/added:second html/dropped:first html/index:first {HtmlData}");
+        // 0.13.0 has not recorded whether Git tracks the added file. Beside the application's writes it may be an upload.
+        var added = cluster.Fixture.HasMountRecords ? "" : "html/added:second ";
+        await SeesAsync(cluster, "site_app", $"{added}html/dropped:first html/index:first {HtmlData}");
         await AssertDataAsync(cluster);
     }
 
@@ -78,13 +102,13 @@ internal static class ReleasedMounts
     }
 
     /// <summary>The checkout gets another path below <c>/run</c>, which no host of a lab sees.</summary>
-    private static async Task DeployCheckoutAsync(ReleasedCluster cluster)
+    private static async Task DeployCheckoutAsync(ReleasedCluster cluster, string file, string stack)
     {
         var checkout = $"/run/orch-test-{Guid.NewGuid():N}";
         try
         {
             await cluster.Fixture.UnpackAsync("cluster/checkout.tar.gz", checkout);
-            await cluster.OrchAsync("stack", "deploy", "--resolve-image", "never", "--compose-file", $"{checkout}/mounts.yml", "site");
+            await cluster.OrchAsync("stack", "deploy", "--resolve-image", "never", "--compose-file", $"{checkout}/{file}", stack);
         }
         finally
         {

@@ -12,7 +12,8 @@ internal static class ReleasedRecords
 
         // This lab has no name server, so only the stored records say that the names lead to host2, and are the cluster's.
         var prediction = (await cluster.Lab.OrchAsync("host1", "what-if", "--lose", "host2")).Output;
-        foreach (var name in (string[])["books.test", "db.test", "shop.example"])
+        var third = cluster.Fixture.HasFailoverAndPreview ? "pr-17.db.test, …" : "shop.example"; // it shows three names
+        foreach (var name in (string[])["books.test", "db.test", third])
             Assert.Matches($"would leave the DNS records of .*{name}|{name}.* because the changes of DNS records fail", prediction);
 
         var released = JsonElement.Parse(await File.ReadAllTextAsync(cluster.Fixture.At("cluster/usage.json")));

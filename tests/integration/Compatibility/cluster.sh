@@ -6,7 +6,7 @@ hosts=$work/labs/fixture/hosts
 on() { HOME=$work ORCH_MONITOR=1s timeout 300 "$binary" --host "unix://$hosts/$1/orch.sock" "${@:2}"; }
 append_row() { echo "$1" | tee -a "$hosts"/host2/data/volumes/shop_{data,log}/_data/rows >/dev/null; }
 standby_has() { [ "$(grep -lx "$1" "$hosts"/host1/data/volumes/.owned/shop_{data,log}/replica/data/rows | wc -l)" = 2 ]; }
-copies_are_recorded() { [ "$(on host1 volume ls | grep -c ' 1/1 (')" = 2 ]; }
+copies_are_recorded() { [ "$(on host1 volume ls | grep -c ' shop_.* 1/1 (')" = 2 ]; }
 
 start_cluster() {
     lab up 2 --apart >/dev/null
@@ -37,6 +37,7 @@ fill_volumes() {
     ln "$data/base/table" "$data/hard"
     ln -s base/table "$data/soft"
     on host2 swarm join --token "$(on host1 swarm join-token --quiet worker)" 192.168.200.11:2377
+    if is_at_least 0.14.0; then write_failover; fi
     wait_until copies_are_recorded
     on host1 volume move shop_data host2
     append_row "backed up"
@@ -58,7 +59,9 @@ write_cluster() {
         write_address_records
         wait_until note_usage
     fi
+    if is_at_least 0.14.0; then write_preview; fi
     if is_at_least 0.12.0; then write_deploys; fi
+    if is_at_least 0.14.0; then note_sources; fi
     printf %s "$passphrase" | on host1 secret create swarm_password -
     on host1 swarm update --backup-to /run/backups/swarm --backup-password swarm_password
     on host1 swarm backup
