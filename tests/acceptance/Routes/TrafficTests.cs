@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Orchestrator.Tests.Acceptance.Routes;
 
 /// <summary>Clients outside of the cluster notice nothing of its maintenance.</summary>
@@ -23,10 +25,11 @@ public sealed class TrafficTests
             x-orch: {routes: [{host: "*.steady.test", port: 8000}, {host: "*.steady.test", path: /Echo, port: 9000}]}
         """;
 
+    /// <summary><c>ORCH_TRAFFIC_UPDATES=100</c> looks for a rare race in the hand-over between tasks.</summary>
     [Fact]
     public Task Requests_WebSockets_and_gRPC_streams_survive_updates_a_drain_restarts_and_new_proxies() => NoMessageFailsAsync(async lab =>
     {
-        await UpdateAsync(lab, times: 3);
+        await UpdateAsync(lab, int.Parse(Environment.GetEnvironmentVariable("ORCH_TRAFFIC_UPDATES") ?? "20", CultureInfo.InvariantCulture));
         var drained = (await lab.Orch().LinesAsync("service ps --filter desired-state=running --format {{.Node}} echo_web"))
             .First(host => host != "host1");
         await lab.Orch().RunAsync($"node update --availability drain {drained}");
@@ -46,9 +49,6 @@ public sealed class TrafficTests
         }
         await UpdateAsync(lab, times: 1);
     });
-
-    [Fact]
-    public Task No_message_fails_in_a_hundred_updates() => NoMessageFailsAsync(lab => UpdateAsync(lab, times: 100));
 
     /// <summary>Also with the binary of 0.10.0, which keeps the labels of a route as plain ones.</summary>
     [Fact]

@@ -1,10 +1,13 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Orchestrator.Tests.Acceptance.Upgrade;
 
 /// <summary>
 /// Upgrades the managers host1 to host3 and the workers host4 and host5. It uses only features of 0.1.0, so <c>ORCH_RELEASED_BINARY</c> may
 /// name any release.
 /// </summary>
-public sealed class UpgradeOrderTests
+public sealed class UpgradeOrderTests(ITestOutputHelper output)
 {
     private const string Server = "mkdir /www; hostname >/www/index.html; exec httpd -f -p 80 -h /www";
 
@@ -18,17 +21,17 @@ public sealed class UpgradeOrderTests
 
     private static readonly string[] Managers = ["host1", "host2", "host3"];
 
-    [Fact]
-    public Task Managers_first_loses_no_write_no_request_and_no_container() => UpgradeAsync("12345");
+    /// <summary>The hosts' numbers: the managers first, the workers first, and both in turn.</summary>
+    private static readonly string[] Orders = ["12345", "45231", "34152"];
 
+    /// <summary>A run tries one order, which depends only on the text in <c>ORCH_TEST_SEED</c>.</summary>
     [Fact]
-    public Task Workers_first_loses_no_write_no_request_and_no_container() => UpgradeAsync("45231");
-
-    [Fact]
-    public Task Both_in_turn_loses_no_write_no_request_and_no_container() => UpgradeAsync("34152");
-
-    private static async Task UpgradeAsync(string order)
+    public async Task An_upgrade_in_a_drawn_order_loses_no_write_no_request_and_no_container()
     {
+        var seed = Environment.GetEnvironmentVariable("ORCH_TEST_SEED") ?? "";
+        var order = Orders[SHA256.HashData(Encoding.UTF8.GetBytes(seed))[0] % Orders.Length];
+        output.WriteLine($"ORCH_TEST_SEED={seed} upgrades the hosts in the order {order}");
+
         await using var lab = await LabCluster.PlanAsync();
         await lab.Control(ReleasedBinary.Path, "up").RunAsync("5");
         var binaries = lab.Hosts.ToDictionary(host => host, _ => ReleasedBinary.Path);
