@@ -6,30 +6,40 @@ namespace Orchestrator.Tests.Acceptance.Leaks;
 /// <summary>
 /// Three small servers get a year's work without a command that frees anything. A round has five deploys with a build, fifty runs of jobs,
 /// a stack that comes and goes, and a backup. <c>ORCH_AGEING_ROUNDS=100</c> is a year. The times for which a node keeps things
-/// are shortened with it.
+/// are shortened with it. In each third of the rounds, fifty stacks with networks and ports come and go too.
 /// </summary>
 public sealed class AgeingTests(ITestOutputHelper output)
 {
     private const int DeploysInRound = 5, Jobs = 2, RunsInRound = 50;
 
     [Fact]
-    public async Task Disk_memory_and_descriptors_level_off_without_an_operator()
+    public async Task Disk_memory_and_descriptors_level_off_and_removed_stacks_leave_no_links_rules_or_routes()
     {
         var rounds = int.Parse(Environment.GetEnvironmentVariable("ORCH_AGEING_ROUNDS") ?? "9", CultureInfo.InvariantCulture);
         using var folder = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(
-            3, "--memory", "1g", "--disk", "300m", "--daemon-arg=--cleanup-min-age=15s", "--daemon-arg=--task-logs-max-age=1m");
+            3, "--memory", "1g", "--disk", "300m", "--ipv6", "dual",
+            "--daemon-arg=--cleanup-min-age=15s", "--daemon-arg=--task-logs-max-age=1m");
+        await Task.WhenAll(lab.Hosts.Select(host => SettleAsync(lab, host)));
+        var unused = await NetworkStacks.ReadKernelStateAsync(lab);
         var orch = lab.Orch().WithVariable("ORCH_MONITOR", "100ms");
         await DeployDatabaseAsync(orch, folder);
         var database = await orch.RunAsync("service ps --quiet shop_db");
 
         List<HostUsage[]> samples = [];
-        for (var round = 1; round <= rounds; round++)
+        var memory = new MemoryTrend(lab, output);
+        foreach (var third in Enumerable.Range(1, rounds).GroupBy(round => (round - 1) * 3 / rounds))
         {
-            await Task.WhenAll(ReleaseAsync(orch, folder, round), RunJobsAsync(orch), PreviewAsync(orch, folder, round));
-            await orch.RunAsync("volume backup shop_data");
-            samples.Add([.. lab.Hosts.Select(host => HostUsage.Read(lab, host))]);
-            output.WriteLine($"round {round}: {string.Join(" | ", samples[^1].AsEnumerable())}");
+            await NetworkStacks.DeployAndRemoveAsync(orch);
+            foreach (var round in third)
+            {
+                await Task.WhenAll(ReleaseAsync(orch, folder, round), RunJobsAsync(orch), PreviewAsync(orch, folder, round));
+                await orch.RunAsync("volume backup shop_data");
+                samples.Add([.. lab.Hosts.Select(host => HostUsage.Read(lab, host))]);
+                output.WriteLine($"round {round}: {string.Join(" | ", samples[^1].AsEnumerable())}");
+            }
+
+            await memory.MeasureAsync();
         }
 
         Assert.Equal(database, await orch.RunAsync("service ps --quiet shop_db"));
@@ -38,6 +48,19 @@ public sealed class AgeingTests(ITestOutputHelper output)
         AssertLevel(samples, "inodes", usage => usage.Inodes, maxGrowth: 1000);
         AssertLevel(samples, "MiB of memory", usage => usage.Memory, maxGrowth: 30);
         AssertLevel(samples, "descriptors", usage => usage.Descriptors, maxGrowth: 30);
+        Assert.Empty(memory.GrowingHosts);
+
+        await orch.RunAsync("stack rm shop site");
+        await Wait.UntilAsync(async () => Assert.Equal(unused, await NetworkStacks.ReadKernelStateAsync(lab)));
+    }
+
+    /// <summary>The kernel gives the default bridge a multicast route at its first container or build, and keeps it.</summary>
+    private static async Task SettleAsync(LabCluster lab, string host)
+    {
+        await lab.Inside(host).EventuallyAsync("ip -6 address show tentative up dev eth0", "^$");
+        await lab.Orch(host).RunAsync("run --rm busybox sleep 2");
+        await lab.Inside(host).EventuallyAsync("ip -6 route show table all", "multicast .* linkdown");
+        await lab.Inside(host).EventuallyAsync("ip -br link show type bridge", "NO-CARRIER");
     }
 
     /// <summary>Compares the peak of the last third with that of the rounds before, because a clean-up makes a sawtooth.</summary>
