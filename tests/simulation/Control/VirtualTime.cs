@@ -23,6 +23,19 @@ internal sealed class VirtualTime : TimeProvider
         return timer;
     }
 
+    /// <summary>
+    /// Lets a long time pass in which only the same things would repeat, at no cost. The clock goes on, and the timers that are more than a
+    /// minute away come nearer by that time. Heartbeats, leases and timeouts do not notice.
+    /// </summary>
+    internal void Skip(TimeSpan length)
+    {
+        Offset += length;
+        var timers = due.UnorderedItems.ToList();
+        due.Clear();
+        foreach (var (timer, (at, rank)) in timers)
+            due.Enqueue(timer, (at - now > TimeSpan.TicksPerMinute ? Math.Max(now, at - length.Ticks) : at, rank));
+    }
+
     /// <summary>Fires the next timer. False when there is none before the end, which becomes now.</summary>
     internal bool JumpToNext(DateTimeOffset end)
     {

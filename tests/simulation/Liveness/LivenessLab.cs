@@ -146,6 +146,9 @@ internal sealed class LivenessLab
 
     internal void RunFor(TimeSpan length) => world.RunUntil(() => false, length);
 
+    /// <inheritdoc cref="VirtualTime.Skip"/>
+    internal void Skip(TimeSpan length) => world.Time.Skip(length);
+
     /// <summary>Runs until the condition holds, and returns the elapsed time.</summary>
     internal TimeSpan Until(Func<ClusterState, bool> done, TimeSpan max, string what)
     {

@@ -21,7 +21,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
 
     /// <summary>In memory if possible, because the nodes sync every change.</summary>
     private readonly string root = Path.Combine(Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"orch-{Guid.NewGuid():N}");
-    private readonly HashSet<string> acknowledged = [];
+    private readonly LivingDisks living = new();
     private readonly List<(int Number, ulong Epoch)> primaryWrites = [];
     private readonly ServiceId service;
     private SimulatedNode? clone;
@@ -35,7 +35,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         var (managers, workers) = shape ?? (1, 3);
         (Random, Lab) = (new(~seed), new(seed, managers, nodes: managers, runsAgents: shape is null));
         foreach (var number in shape is null ? Enumerable.Range(2, workers) : Enumerable.Range(1, managers + workers))
-            Nodes.Add(new(Lab, number, $"{root}/disks/{number}", (to, _, stop) => ConnectAsync(LivenessLab.Id(number), to, stop), this));
+            AddNode(number);
         service = Lab.Create(new()
         {
             Name = "db", Mode = new() { Replicated = new() { Replicas = 1 } },
@@ -82,19 +82,45 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     internal bool IsAtRest => Lab.State.Volumes.Count > 0 && Primary.Writers == 1 && Lab.State.Volumes.Values.All(volume =>
         !volume.IsChanging && volume.StandbyTimes().Count(at => Lab.Now - at < 2 * volume.Policy.Every) == volume.Policy.Copies);
 
-    private IEnumerable<string> Stored => SimulatedNode.Volumes.SelectMany(volume => Rows.FindAll($"{root}/disks", volume));
+    internal void AddNode(int number) => Nodes.Add(
+        new(Lab, number, $"{root}/disks/{number}", living, (to, _, stop) => ConnectAsync(LivenessLab.Id(number), to, stop), this));
 
     internal void Note(string text) => History.Add($"{Lab.Now:mm:ss.fff} {text}");
+
+    /// <summary>Draws one of the operations, and runs it.</summary>
+    internal void RunOne(SimulatedNode node, (string Name, Action Run)[] operations)
+    {
+        var (name, run) = operations[Random.Below(operations.Length)];
+        Note($"{name}: {node.Id}; epoch {Volume.Epoch} on {Volume.Primary}, standbys {string.Join(' ', Volume.Standbys)}");
+        run();
+    }
+
+    /// <summary>Adds the seed and the history to a failure of the run.</summary>
+    internal void Explain(ulong seed, Action run)
+    {
+        try
+        {
+            run();
+        }
+        catch (Exception failure)
+        {
+            throw new InvalidOperationException($"SIM_SEED={seed}: {failure.Message}\n{Describe()}", failure);
+        }
+    }
+
+    /// <summary>The rest of the day is less than a minute, so the next faults meet the work that is due after a day.</summary>
+    internal void SkipNearlyADay()
+    {
+        Note("nearly a day passes");
+        Lab.Skip(TimeSpan.FromDays(1) - TimeSpan.FromSeconds(Random.Below(45)));
+    }
 
     internal void Rest() => Lab.Until(_ => IsAtRest, TimeSpan.FromMinutes(15), "the database runs and has its copies");
 
     /// <param name="after">Null: the default.</param>
-    internal void SetFailoverAfter(string? after)
-    {
-        var stored = Lab.State.Services[service];
-        var template = stored.Spec.TaskTemplate with { ContainerSpec = CreateContainer(Volume.Policy.Copies, after) };
-        Lab.Do(now => new UpdateService(service, stored.Version.Index, stored.Spec with { TaskTemplate = template }) { At = now });
-    }
+    internal void SetFailoverAfter(string? after) => Update(CreateContainer(Volume.Policy.Copies, after));
+
+    internal void SetCopies(int copies) => Update(CreateContainer(copies, failoverAfter: null));
 
     internal void RollBack()
     {
@@ -102,7 +128,8 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         Lab.Do(now => new UpdateService(service, stored.Version.Index, stored.Spec, Rollback: true) { At = now });
     }
 
-    internal void CheckDisks() => Assert.Empty(acknowledged.Except(Stored));
+    /// <inheritdoc cref="LivingDisks"/>
+    internal void CheckDisks() => living.Check();
 
     internal string Describe() => string.Join('\n', History.DistinctBy(line => line[9..]).TakeLast(80)
         .Concat(
@@ -123,10 +150,9 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     {
         hasRolledBack = true;
         node.PowerOff();
-        CheckDisks();
         Replace(node.Disk, $"{root}/snapshots/{node.Number}");
-        acknowledged.IntersectWith(Stored);
-        primaryWrites.RemoveAll(write => !acknowledged.Contains($"data {write.Number}"));
+        var stored = Nodes.SelectMany(other => Rows.FindAll(other.Disk)).ToHashSet();
+        primaryWrites.RemoveAll(write => !stored.Contains(("data", $"{write.Number}")));
     }
 
     /// <summary>Boots the snapshot of the node's disk beside the node. Every write checks that it runs no task and calls no node.</summary>
@@ -134,7 +160,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     {
         clone?.PowerOff();
         Replace($"{root}/clone", $"{root}/snapshots/{node.Number}");
-        return clone = new(Lab, node.Number, $"{root}/clone", Refuse, this, CloneAddress);
+        return clone = new(Lab, node.Number, $"{root}/clone", new(), Refuse, this, CloneAddress);
 
         Task<Stream> Refuse(NodeId to, string address, CancellationToken stop) =>
             throw (broken = new InvalidOperationException($"the clone calls {to}"));
@@ -176,6 +202,13 @@ internal sealed class DatabaseLab : ILogger, IDisposable
             File.Copy(file, Path.Combine(target, Path.GetFileName(file)));
     }
 
+    private void Update(ContainerSpec container)
+    {
+        var stored = Lab.State.Services[service];
+        var template = stored.Spec.TaskTemplate with { ContainerSpec = container };
+        Lab.Do(now => new UpdateService(service, stored.Version.Index, stored.Spec with { TaskTemplate = template }) { At = now });
+    }
+
     private void Write()
     {
         if (broken is not null)
@@ -195,7 +228,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
             foreach (var volume in SimulatedNode.Volumes)
             {
                 Rows.Write(node.DataOf(volume), $"{rows[0]}{writes} ");
-                acknowledged.Add($"{volume} {writes}");
+                living.NoteWrite(node.Disk, volume, writes);
             }
         }
     }

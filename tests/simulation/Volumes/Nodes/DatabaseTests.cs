@@ -20,14 +20,15 @@ public sealed class DatabaseTests
 
     [Theory]
     [MemberData(nameof(Runs))]
-    public void Through_any_faults_there_is_one_writer_on_one_instant_and_no_last_copy_is_deleted(ulong seed) => Simulate(seed, Disturb);
+    public void Through_any_faults_there_is_one_writer_on_one_instant_and_no_last_copy_is_deleted(ulong seed) =>
+        Simulate(seed, DisturbOrDestroy);
 
     /// <summary>Here the leader orders a standby to keep its copy of one volume, and the standby keeps the other itself.</summary>
     [Fact]
     public void A_promotion_takes_all_copies_that_a_standby_has_kept() => Simulate(19, Disturb);
 
     [Fact]
-    public void The_same_seed_gives_the_same_history() => Assert.Equal(Simulate(7, Disturb), Simulate(7, Disturb));
+    public void The_same_seed_gives_the_same_history() => Assert.Equal(Simulate(7, DisturbOrDestroy), Simulate(7, DisturbOrDestroy));
 
     [Fact]
     public void A_standby_that_was_replaced_in_its_absence_deletes_its_copy()
@@ -78,7 +79,7 @@ public sealed class DatabaseTests
     private List<string> Simulate(ulong seed, Action<DatabaseLab, SimulatedNode> step)
     {
         using var db = new DatabaseLab(seed, copies: 1 + (int)(seed % 2));
-        try
+        db.Explain(seed, () =>
         {
             db.Rest();
             db.SetFailoverAfter(seed % 4 < 2 ? null : "10s");
@@ -90,24 +91,31 @@ public sealed class DatabaseTests
                 db.CheckDisks();
             }
 
-            Heal(db);
-            Repair(db);
-            db.Rest();
-            db.CheckDisks();
-            return db.History;
-        }
-        catch (Exception failure)
-        {
-            throw new InvalidOperationException($"SIM_SEED={seed}: {failure.Message}\n{db.Describe()}", failure);
-        }
+            Recovery.Complete(db);
+        });
+        return db.History;
     }
 
     private void Maintain(DatabaseLab db, SimulatedNode node)
     {
-        RunOne(db, node, [.. Planned(db, node), ("restore the swarm", () => db.Lab.Restore(backup)), ("stall", () => Stall(db, node))]);
+        db.RunOne(node, [.. Planned(db, node), ("restore the swarm", () => db.Lab.Restore(backup)), ("stall", () => Stall(db, node))]);
         db.Lab.RunFor(TimeSpan.FromSeconds(1 + db.Random.Below(node.HasDaemon ? 10 : 70)));
-        Heal(db);
+        Recovery.Heal(db);
         db.Rest();
+    }
+
+    private void DisturbOrDestroy(DatabaseLab db, SimulatedNode node)
+    {
+        db.IsFaultless = false;
+        db.IsIdle = db.Random.Chance(30);
+        if (db.Random.Chance(10))
+            db.SkipNearlyADay();
+        if (!node.IsDead && db.Random.Chance(7))
+            db.RunOne(node, [("die", node.Die)]);
+        if (node.IsDead)
+            db.Lab.RunFor(TimeSpan.FromMilliseconds(db.Random.Below(30_000)));
+        else
+            Disturb(db, node);
     }
 
     private void Disturb(DatabaseLab db, SimulatedNode node)
@@ -117,7 +125,8 @@ public sealed class DatabaseTests
         [
             ("power off", node.PowerOff), ("kill the daemon", node.KillDaemon), ("roll the disk back", () => db.RollBackDisk(node)),
             ("snapshot the disk", () => db.SnapshotDisk(node)), ("cut from the manager", () => db.Lab.CutNode(node.Number)),
-            ("cut from the workers", () => db.Isolated.Add(node.Id)), ("heal", () => Heal(db)), ("promote", () => Promote(db, node.Id)),
+            ("cut from the workers", () => db.Isolated.Add(node.Id)), ("heal", () => Recovery.Heal(db)),
+            ("promote", () => Promote(db, node.Id)),
             ("hang the disk", node.Device.Hang), ("make the disk read-only", node.Device.TurnReadOnly), ("stall", () => Stall(db, node)),
             ("change failover.after", () => db.SetFailoverAfter(db.Random.Chance(50) ? null : $"{10 + db.Random.Below(12)}s")),
             ("restore the swarm", () =>
@@ -126,7 +135,7 @@ public sealed class DatabaseTests
                 db.Lab.Restore(backup);
             }),
         ];
-        RunOne(db, node, node.HasDaemon ? [.. Planned(db, node), .. faults] : [("start", node.Start)]);
+        db.RunOne(node, node.HasDaemon ? [.. Planned(db, node), .. faults] : [("start", node.Start)]);
         db.Lab.RunFor(TimeSpan.FromMilliseconds(db.Random.Below(db.Random.Chance(50) ? 3000 : 60_000)));
     }
 
@@ -139,17 +148,10 @@ public sealed class DatabaseTests
     /// <summary>The node has to send heartbeats, or its snapshot would replace it.</summary>
     private static void Clone(DatabaseLab db, SimulatedNode node)
     {
-        Heal(db);
+        Recovery.Heal(db);
         db.Lab.RunFor(TimeSpan.FromSeconds(15));
         var clone = db.BootClone(node);
         db.Lab.Until(_ => clone.IsRefused, TimeSpan.FromSeconds(20), "the clone is refused");
-    }
-
-    private static void RunOne(DatabaseLab db, SimulatedNode node, (string Name, Action Run)[] operations)
-    {
-        var (name, run) = operations[db.Random.Below(operations.Length)];
-        db.Note($"{name}: {node.Id}; epoch {db.Volume.Epoch} on {db.Volume.Primary}, standbys {string.Join(' ', db.Volume.Standbys)}");
-        run();
     }
 
     private static void Stall(DatabaseLab db, SimulatedNode node)
@@ -166,21 +168,5 @@ public sealed class DatabaseTests
             db.Primary.PowerOff();
         var kept = db.Volume.FormerCopies.LastOrDefault(copy => copy.Node == node)?.KeptAs;
         db.Lab.Do(now => new PromoteVolume("data", "new", kept is null ? null : node, kept) { At = now });
-    }
-
-    /// <summary>A disk that has gone back may leave the volumes without any copy that takes over by itself.</summary>
-    private static void Repair(DatabaseLab db)
-    {
-        db.Lab.RunFor(TimeSpan.FromSeconds(60));
-        foreach (var volume in db.Lab.State.Volumes.Values.Any(volume => volume.Status.Error is not null) ? SimulatedNode.Volumes : [])
-            db.Lab.Do(now => new AbandonVolume(volume) { At = now });
-    }
-
-    private static void Heal(DatabaseLab db)
-    {
-        db.Isolated.Clear();
-        db.Lab.Heal();
-        db.Nodes.ForEach(node => db.Lab.Act(node.Device.Repair));
-        db.Nodes.FindAll(node => !node.HasDaemon).ForEach(node => node.Start());
     }
 }

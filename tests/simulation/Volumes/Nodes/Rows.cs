@@ -1,3 +1,5 @@
+using Orchestrator.Worker.Volumes.Owned;
+
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 
 /// <summary>The only file of a simulated volume. It lists the numbers of its writes, each followed by a space.</summary>
@@ -9,10 +11,10 @@ internal static class Rows
 
     internal static void Write(string folder, string rows) => File.WriteAllText(Path.Combine(folder, Name), rows);
 
-    /// <summary>The writes in all copies of a volume below the folder.</summary>
-    internal static IEnumerable<string> FindAll(string root, string volume) =>
-        from file in Directory.EnumerateFiles(root, Name, SearchOption.AllDirectories)
-        where file[root.Length..].Contains($"/{volume}", StringComparison.Ordinal)
+    /// <summary>The writes in all copies on a node's disk: in volumes, in kept copies and in replicas.</summary>
+    internal static IEnumerable<(string Volume, string Write)> FindAll(string disk) =>
+        from file in Directory.Exists(disk) ? Directory.GetFiles(disk, Name, SearchOption.AllDirectories) : []
+        let folder = Path.GetRelativePath($"{disk}/volumes", file).Split('/').First(part => part != OwnedVolumeFolder.Parent)
         from row in File.ReadAllText(file).Split(' ', StringSplitOptions.RemoveEmptyEntries)
-        select $"{volume} {row}";
+        select (folder.Split('.')[0], row);
 }

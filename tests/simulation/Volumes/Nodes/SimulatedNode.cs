@@ -21,6 +21,7 @@ internal sealed class SimulatedNode : IContainerAccess
     private readonly LivenessLab lab;
     private readonly VolumePeerConnect connect;
     private readonly ILogger log;
+    private readonly LivingDisks living;
     private readonly FakeHost host;
     private CancellationTokenSource ends = new();
     private SimulatedShim shim;
@@ -28,9 +29,10 @@ internal sealed class SimulatedNode : IContainerAccess
     private DateTimeOffset bootedAt;
 
     /// <param name="address">Null: that of its number.</param>
-    internal SimulatedNode(LivenessLab lab, int number, string root, VolumePeerConnect connect, ILogger log, string? address = null)
+    internal SimulatedNode(
+        LivenessLab lab, int number, string root, LivingDisks living, VolumePeerConnect connect, ILogger log, string? address = null)
     {
-        (Address, bootedAt) = (address ?? $"10.0.0.{number}", lab.Now);
+        (Address, bootedAt, this.living) = (address ?? $"10.0.0.{number}", lab.Now, living);
         (this.lab, Number, Disk, this.connect, this.log) = (lab, number, root, connect, log);
         (host, shim) = (lab.Join(number), new(lab.Time));
         (host.Mounting, host.Disk) = (MountAsync, Device.UntilAwakeAsync);
@@ -56,6 +58,9 @@ internal sealed class SimulatedNode : IContainerAccess
 
     internal bool HasDaemon => !ends.IsCancellationRequested;
 
+    /// <summary>It never starts again.</summary>
+    internal bool IsDead { get; private set; }
+
     internal int Writers => host.Running.Count(task => !shim.IsFrozen(task.Value));
 
     internal bool IsFrozen => Writers < host.Running.Count;
@@ -74,6 +79,8 @@ internal sealed class SimulatedNode : IContainerAccess
 
     internal void Start() => lab.Act(() =>
     {
+        Assert.False(IsDead, "a dead node starts");
+        living.Add(Disk);
         var store = new VolumeStore(new()
         {
             Root = $"{Disk}/volumes", Time = lab.Time, Log = NullLogger<VolumeStore>.Instance,
@@ -105,7 +112,11 @@ internal sealed class SimulatedNode : IContainerAccess
     /// <summary>The containers and the shim stay.</summary>
     internal void KillDaemon()
     {
-        lab.Act(ends.Cancel);
+        lab.Act(() =>
+        {
+            living.Remove(Disk);
+            ends.Cancel();
+        });
         lab.Until(_ => daemon.Running.IsCompleted, TimeSpan.FromSeconds(1), "the agent has ended");
     }
 
@@ -122,6 +133,13 @@ internal sealed class SimulatedNode : IContainerAccess
         lab.Act(Device.Repair);
         File.Delete(SuspensionFile);
         (shim, bootedAt) = (new(lab.Time), lab.Now);
+    }
+
+    internal void Die()
+    {
+        PowerOff();
+        Directory.Delete(Disk, recursive: true);
+        IsDead = true;
     }
 
     internal void ShutDown()
