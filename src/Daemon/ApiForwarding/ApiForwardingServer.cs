@@ -81,7 +81,7 @@ internal sealed class ApiForwardingServer(ApiRouter engine, SharedImages images,
             await serve(http, Caller(http)!.NodeId);
     }
 
-    /// <summary>Lets a member call this node's volume agent, which checks that it is the volume's primary.</summary>
+    /// <summary>Lets a member call this node's volume agent, which checks that a sender of copies is the volume's primary.</summary>
     internal async Task VolumePeerAsync(HttpContext http, RpcServer rpc, VolumeAgent volumes)
     {
         if (!await IsRefusedAsync(http, rpc, RpcAccess.Node, _ => http.Features.Get<IHijackFeature>() is null ? "use HTTP/1.1" : null))

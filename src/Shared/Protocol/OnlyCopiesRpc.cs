@@ -16,7 +16,7 @@ public enum DataAct
     /// <summary>The deletion of volumes that no container uses.</summary>
     [JsonStringEnumMemberName("prune")] Prune,
 
-    /// <summary>The deletion of the sources of moves before their time.</summary>
+    /// <summary>The deletion of the sources of moves before their time. Only nodes before release 0.15.0 ask for it.</summary>
     [JsonStringEnumMemberName("cleanup")] Cleanup,
 }
 

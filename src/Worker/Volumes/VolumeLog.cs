@@ -23,7 +23,4 @@ internal static partial class VolumeLog
 
     [LoggerMessage(4, LogLevel.Information, "Volume {Name}, the source of a move, was deleted early because its disk is short of space")]
     public static partial void SourceFreed(this ILogger log, string name);
-
-    [LoggerMessage(5, LogLevel.Warning, "The sources of moves stay, because no manager confirms that they are superseded: {Reason}")]
-    public static partial void SourcesKept(this ILogger log, string reason);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Orchestrator.Runtime.Disks;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
@@ -14,6 +15,9 @@ public sealed partial class VolumeStore
 
     /// <summary>The daemon sets it before it serves a request, because the store is made before the node's membership is.</summary>
     public OnlyCopyCheck OnlyCopies { get; set; } = (_, _) => Task.FromResult<IReadOnlyList<string>?>(null);
+
+    /// <summary>Confirms only the source of a move. The volume agent sets it, because only that has the records.</summary>
+    internal KeptCopyCheck ConfirmSource { get; set; } = (_, _) => Task.FromResult<CopyConfirmation?>(null);
 
     /// <summary>The owned volumes of which this node is the primary, and that services use.</summary>
     public IReadOnlyList<string> UsedByServices =>
@@ -142,29 +146,37 @@ public sealed partial class VolumeStore
         return Task.FromResult(true);
     }, CancellationToken.None);
 
-    /// <summary>Deletes the source of a move or a volume without files, unless a container uses it. Returns whether it did.</summary>
-    internal Task<bool> DiscardAsync(string name) => DoAsync(name, async entry =>
+    /// <summary>Deletes a volume without files, unless a container has mounted it. Returns whether it did.</summary>
+    internal Task<bool> DiscardEmptyAsync(string name) => DoAsync(name, async entry =>
     {
-        if (entry is not { Volume: { IsDirectory: true } volume, Mounted.Count: 0 }
-            || !(volume.Kept is { Kind: FormerCopyKind.Source } ? entry.Users.Count == 0 : entry.Folder.IsEmpty))
+        if (entry is not { Volume: { IsDirectory: true } volume, Mounted.Count: 0 } || !entry.Folder.IsEmpty)
             return false;
-        await local.RemoveAsync(entry);
-        Set(entry, null);
-        Publish("destroy", volume);
+        await DeleteAsync(entry, volume);
         return true;
     }, CancellationToken.None);
 
-    /// <summary>Deletes a kept copy that no container uses. Its other operations wait, so nothing writes it after the check.</summary>
-    internal Task<bool> DiscardKeptAsync(string name, Func<Task<bool>> isRedundant, CancellationToken stop) => DoAsync(name, async entry =>
+    /// <summary>
+    /// Deletes a kept copy that no container uses, if the check confirms it. Returns whether it did. The copy's other operations wait, so
+    /// nothing writes it after the check.
+    /// </summary>
+    internal Task<bool> DiscardKeptAsync(string name, KeptCopyCheck check, CancellationToken stop) => DoAsync(name, async entry =>
     {
-        if (entry is not { Volume: { Kept: not null } volume, Mounted.Count: 0, Users.Count: 0 } || !await isRedundant())
+        if (entry is not { Volume: { Kept: not null } volume, Mounted.Count: 0, Users.Count: 0 })
             return false;
+        if (await check(volume, stop) is not { } confirmation)
+            return false;
+        Invariant.Assert(confirmation.Copy == name, "a confirmation is for one copy");
         stop.ThrowIfCancellationRequested();
+        await DeleteAsync(entry, volume);
+        return true;
+    }, stop);
+
+    private async Task DeleteAsync(VolumeEntry entry, StoredVolume volume)
+    {
         await local.RemoveAsync(entry);
         Set(entry, null);
         Publish("destroy", volume);
-        return true;
-    }, stop);
+    }
 
     /// <summary>
     /// Holds up the volume's other operations, among them the starts of containers, until <paramref name="released"/> completes. Returns

@@ -17,7 +17,7 @@ internal static class VolumeAssignments
            let volume = stored with { FormerCopies = [.. stored.FormerCopies.Where(copy => !stored.IsLeftInPlace(copy))] }
            where volume.Nodes.Contains(node)
            let assignment = volume.Primary == node ? ForPrimary(state, volume) : new VolumeAssignment { Volume = volume }
-           select assignment with { RestoreAccess = RestoreAccess(state, volume, node) },
+           select assignment with { Addresses = Addresses(state, volume, node), RestoreAccess = RestoreAccess(state, volume, node) },
     ];
 
     /// <returns>A node may be listed more than once.</returns>
@@ -28,7 +28,7 @@ internal static class VolumeAssignments
         var edited = after.Volumes.ChangesSince(before.Volumes).Where(change => !IsSameForNodes(change.Before, change.After))
             .SelectMany(change => (change.Before?.Nodes ?? []).Concat(change.After?.Nodes ?? []));
         var readdressed = after.Nodes.ChangesSince(before.Nodes).Where(change => Address(change.Before) != Address(change.After))
-            .SelectMany(change => after.VolumeIndex.OnNode(change.Key)).Select(name => after.Volumes[name].Primary);
+            .SelectMany(change => after.VolumeIndex.OnNode(change.Key)).SelectMany(name => after.Volumes[name].Nodes);
 
         // Secrets seldom change, so this pass over the volumes needs no index.
         var secrets = after.Secrets.ChangesSince(before.Secrets).Select(change => (change.After ?? change.Before)!.Spec.Name).ToHashSet();
@@ -46,13 +46,17 @@ internal static class VolumeAssignments
     private static VolumeAssignment ForPrimary(ClusterState state, OwnedVolume volume) => new()
     {
         Volume = volume,
-        Addresses = (from id in volume.Move is { } move ? volume.Standbys.Union([move.Target]) : volume.Standbys
-                     let address = Address(state.Nodes.GetValueOrDefault(id))
-                     where address is not null
-                     select KeyValuePair.Create(id.Value, address)).ToDictionary(StringComparer.Ordinal),
         BackupPassword = Payload(state, volume.Policy.Backup?.Password),
         BackupEnv = Payload(state, volume.Policy.Backup?.Env),
     };
+
+    /// <summary>The primary sends copies. Any node calls the holder of a copy's writes before it deletes that copy.</summary>
+    private static Dictionary<string, string> Addresses(ClusterState state, OwnedVolume volume, NodeId node) =>
+        (from id in volume.Nodes.Distinct()
+         where id != node
+         let address = Address(state.Nodes.GetValueOrDefault(id))
+         where address is not null
+         select KeyValuePair.Create(id.Value, address)).ToDictionary(StringComparer.Ordinal);
 
     private static BackupAccess? RestoreAccess(ClusterState state, OwnedVolume volume, NodeId node) =>
         volume.Restore is { Error: null, From: var from } restore && (restore.Node ?? volume.Primary) == node

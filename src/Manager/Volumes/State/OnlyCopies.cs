@@ -73,7 +73,7 @@ public static class OnlyCopies
                   && !ImageHolders.Ready(state, image).Any(holder => holder.Id != manager && holder.Spec.Role == NodeRole.Manager)
               select image.Name;
 
-    /// <summary>The sources of moves whose writes a primary has that is up now.</summary>
+    /// <summary>For nodes before release 0.15.0: the sources of moves whose writes a primary has that is not shown as down.</summary>
     private static IEnumerable<string> Superseded(ClusterState state, OwnedVolume volume, NodeId node) =>
         volume.HasLivePrimary(state)
         && volume is { Reset: null, Status.Error: null, Origin.Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover }

@@ -1,3 +1,4 @@
+using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -14,32 +15,54 @@ internal sealed class FormerCopyComparer(VolumeContext volume)
     {
         while (true)
         {
-            var due = await volume.Changed.UntilAsync(FindDue, stop);
+            var due = await volume.Changed.UntilAsync(() => FindDue(), stop);
             await volume.Changed.RunWhileAsync(() => FindDue() == due, ends => services.Work.UntilDoneAsync(
                 $"comparing the former copy of volume {volume.Name}", () => CompareAsync(due, ends), ends), stop);
         }
     }
 
-    private CopyComparison? FindDue() => volume.Newest is { } role && FormerCopyPlan.MayHaveEqualCopy(role)
+    private CopyComparison? FindDue() => FindDue(volume.Newest);
+
+    private CopyComparison? FindDue(VolumeRole? role) => role is not null && FormerCopyPlan.MayHaveEqualCopy(role)
         ? FormerCopyPlan.FindComparison(role, services.Store.KeptCopiesOf(volume.Name), services.Groups.Roles)
         : null;
 
-    /// <summary>An operator may have written the copy since the first comparison, so a deletion has its own.</summary>
     private async Task CompareAsync(CopyComparison due, CancellationToken stop)
     {
-        if (!due.Deletes)
-            await MarkAsync(await IsEqualAsync());
-        else if (await services.Store.DiscardKeptAsync(due.Name, IsEqualAsync, stop))
-            services.Log.EqualCopyDeleted(volume.Name, due.Name);
-        else if (FindDue() == due)
-            await MarkAsync(isEqual: false);
+        if (due.Deletes)
+            await DeleteAsync(due, stop);
+        else
+            await MarkAsync(due, await services.Engine.IsEqualAsync(volume, due, stop));
         volume.Wake();
-
-        Task<bool> IsEqualAsync() => services.Engine.IsEqualAsync(volume, due, stop);
-
-        Task MarkAsync(bool isEqual) => services.Store.AmendAsync(
-            due.Name, local => local.Kept is { } copy ? KeptVolumePlan.Mark(local, copy with { IsEqual = isEqual }) : local);
     }
+
+    /// <summary>
+    /// An operator may have written the copy since the first comparison, so a deletion has its own. That reads the whole copy. So the
+    /// primary confirms before it, which saves the read while the primary is down, and again after it.
+    /// </summary>
+    private async Task DeleteAsync(CopyComparison due, CancellationToken stop)
+    {
+        if (volume.Newest is not { } role || FindDue(role) != due)
+            return;
+        var copy = new RedundantCopy(due.Name, role.Record.Epoch - 1, role.Record.Primary);
+        var isEqual = true;
+        var isConfirmed = await volume.Confirmer.ConfirmAsync(role, copy, stop) is not null;
+        if (isConfirmed && await services.Store.DiscardKeptAsync(due.Name, CheckAsync, stop))
+            services.Log.EqualCopyDeleted(volume.Name, due.Name);
+        else if (!isEqual)
+            await MarkAsync(due, isEqual: false);
+        else if (volume.Confirmer.ListUnconfirmed(role).GetValueOrDefault(due.Name) is { } failed)
+            await volume.Changed.UntilAsync(() => !ReferenceEquals(volume.Newest, role), failed.RetryAfter, services.Time, stop);
+
+        async Task<CopyConfirmation?> CheckAsync(StoredVolume kept, CancellationToken ends)
+        {
+            isEqual = await services.Engine.IsEqualAsync(volume, due, ends);
+            return isEqual ? await volume.Confirmer.ConfirmAsync(role, copy, ends) : null;
+        }
+    }
+
+    private Task MarkAsync(CopyComparison compared, bool isEqual) => services.Store.AmendAsync(
+        compared.Name, local => local.Kept is { } copy ? KeptVolumePlan.Mark(local, copy with { IsEqual = isEqual }) : local);
 }
 
 /// <summary>The comparison of a kept copy that is due.</summary>

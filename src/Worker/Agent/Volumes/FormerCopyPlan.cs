@@ -1,41 +1,68 @@
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
-/// <summary>Decides when a node may delete a copy that has no role any more: only while another copy has all its writes.</summary>
+/// <summary>
+/// Decides which copies without a role the record allows to delete, and which node has their writes. That node still has to confirm it
+/// (<see cref="CopyConfirmer"/>).
+/// </summary>
 internal static class FormerCopyPlan
 {
-    /// <summary>The time between two attempts to delete the source of a move.</summary>
+    /// <summary>The time between two looks at an expired source that a container uses.</summary>
     private static readonly TimeSpan DeletionInterval = TimeSpan.FromMinutes(10);
 
+    /// <summary>While a replica waits, no operator can promote it, and its node cannot become a standby again.</summary>
+    private static readonly TimeSpan MaxReplicaWait = TimeSpan.FromMinutes(10);
+
     /// <summary>The step for the replica of a node that is neither a standby nor a move's target.</summary>
-    internal static VolumeStepKind DecideReplica(VolumeFacts facts)
+    internal static VolumeStep DecideReplica(VolumeFacts facts)
     {
-        var mayBeLast = facts is { ReplicaHasFiles: true, Role.OrderToKeep: not null };
-        if (facts.Replica is not { } mark)
-            return mayBeLast ? VolumeStepKind.KeepReplica : VolumeStepKind.DeleteReplica;
-        if (mayBeLast || facts.Role is not { Record: var record } role || mark.VolumeId != record.Id
-            || role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Replica) is not { } order
-            || mark.Sequence > order.CoveredSequence)
-            return VolumeStepKind.KeepReplica;
-        if (order.CoveredBy is { } former && order.Epoch == mark.Epoch)
+        if (facts is { ReplicaHasFiles: true, Role.OrderToKeep: not null })
+            return new(VolumeStepKind.KeepReplica);
+        if (facts is { Replica: null } and ({ ReplicaHasFiles: false } or { Role: null }))
+            return new(VolumeStepKind.DeleteIncompleteReplica);
+        if (facts.Role is not { } role || FindOrderToDelete(role, facts.Replica) is not { } order)
+            return new(VolumeStepKind.KeepReplica);
+
+        var record = role.Record;
+        var name = VolumeCopyNames.Internal(facts.Name, VolumeCopyNames.Replica);
+        var replica = new RedundantCopy(name, facts.Replica?.Epoch ?? order.Epoch, record.Primary) { Mark = facts.Replica };
+        if (order.CoveredBy is { } former && order.Epoch == replica.Epoch)
         {
-            var covering = (former, mark.Epoch, FormerCopyKind.Diverged);
+            var covering = (former, replica.Epoch, FormerCopyKind.Diverged);
             return record.FormerCopies.FirstOrDefault(copy => (copy.Node, copy.Epoch, copy.Kind) == covering) switch
             {
-                null => VolumeStepKind.KeepReplica,
-                { KeptAs: null } => VolumeStepKind.Wait,
-                _ => VolumeStepKind.DeleteReplica,
+                null => new(VolumeStepKind.KeepReplica),
+                { KeptAs: null } => new(VolumeStepKind.Wait),
+                { KeptAs: var kept } => DeleteReplica(facts, replica with { Holder = former, KeptAs = kept }),
             };
         }
 
-        return record is { Reset: null, Loss: null, IsActive: true }
-            && (mark.Epoch == record.Epoch || (mark.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move))
-            ? VolumeStepKind.DeleteReplica
-            : VolumeStepKind.KeepReplica;
+        var isBeforeMove = replica.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move;
+        var isCovered = replica.Epoch == record.Epoch || isBeforeMove;
+        return isCovered && record is { Reset: null, Loss: null, IsActive: true }
+            ? DeleteReplica(facts, replica)
+            : new(VolumeStepKind.KeepReplica);
     }
+
+    private static FormerCopy? FindOrderToDelete(VolumeRole role, CopyMark? replica)
+    {
+        var order = role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Replica);
+        if (replica is null)
+            return order;
+        return replica.VolumeId != role.Record.Id || replica.Sequence > order?.CoveredSequence ? null : order;
+    }
+
+    private static VolumeStep DeleteReplica(VolumeFacts facts, RedundantCopy replica) =>
+        facts.Unconfirmed.GetValueOrDefault(replica.Copy) switch
+        {
+            { } failed when failed.Duration >= MaxReplicaWait => new(VolumeStepKind.KeepReplica),
+            { } failed when failed.RetryAfter > TimeSpan.Zero => new(VolumeStepKind.Wait) { WakeAfter = failed.RetryAfter },
+            _ => new(VolumeStepKind.DeleteReplica) { Redundant = replica },
+        };
 
     /// <summary>The node was the primary before a failover, whose data is known and is not about to be replaced.</summary>
     internal static bool MayHaveEqualCopy(VolumeRole role) =>
@@ -79,23 +106,41 @@ internal static class FormerCopyPlan
             if (view.Volume.Kept is not { Kind: FormerCopyKind.Source } copy)
                 continue;
             var mark = new VolumeStep(VolumeStepKind.MarkKept) { Name = view.Volume.Name };
-
-            // After data was given up, or without its record, the source may be the only copy of its writes.
-            if (facts.Role is not { Record: { Origin.Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover } record } role
-                || copy.Id != record.Id
-                || role.FormerCopies.Any(listed => listed.Kind == FormerCopyKind.Diverged && listed.KeptAs == view.Volume.Name))
+            if (facts.Role is not { } role || !IsSuperseded(role, view.Volume))
                 return mark with { Copy = copy with { Kind = FormerCopyKind.Diverged } };
-            if (!record.IsActive && !facts.IsActive)
+            if (!role.Record.IsActive && !facts.IsActive)
                 continue;
             if (copy.ReplacedAt is not { } since)
                 return mark with { Copy = copy with { ReplacedAt = facts.Now } };
             var left = since + KeptVolumePlan.SourceRetention - facts.Now;
-            if (left <= TimeSpan.Zero && facts.IsFresh && view.Users.Count == 0)
-                return new(VolumeStepKind.Discard) { Name = view.Volume.Name };
-            left = left > TimeSpan.Zero ? left : DeletionInterval;
+            if (left <= TimeSpan.Zero)
+                left = FindDelay(facts, role, view);
+            if (left <= TimeSpan.Zero)
+                return new(VolumeStepKind.DiscardSource) { Name = view.Volume.Name };
             wake = wake < left ? wake : left;
         }
 
         return facts.Role is null ? null : new(VolumeStepKind.None) { WakeAfter = wake };
+    }
+
+    /// <summary>Null unless the kept copy is the source of a move, and the record allows its deletion now.</summary>
+    internal static RedundantCopy? FindRedundantSource(VolumeRole role, StoredVolume kept) =>
+        role.Record is { Reset: null, IsActive: true } record && IsSuperseded(role, kept)
+            ? new(kept.Name, kept.Kept!.Epoch, record.Primary)
+            : null;
+
+    /// <summary>The time until the next attempt to delete an expired source.</summary>
+    private static TimeSpan FindDelay(VolumeFacts facts, VolumeRole role, VolumeView source) =>
+        source.Users.Count > 0 || FindRedundantSource(role, source.Volume) is null
+            ? DeletionInterval
+            : facts.Unconfirmed.GetValueOrDefault(source.Volume.Name)?.RetryAfter ?? TimeSpan.Zero;
+
+    /// <summary>After data was given up, or under another record, a source may be the only copy of its writes.</summary>
+    private static bool IsSuperseded(VolumeRole role, StoredVolume kept)
+    {
+        if (kept.Kept is not { Kind: FormerCopyKind.Source } source || source.Id != role.Record.Id)
+            return false;
+        var isSaved = role.FormerCopies.Any(listed => listed.Kind == FormerCopyKind.Diverged && listed.KeptAs == kept.Name);
+        return !isSaved && role.Record.Origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover;
     }
 }

@@ -18,6 +18,9 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(59, LogLevel.Information, "Deleted volume {KeptAs}: the failover of volume {Name} has lost none of its writes")]
     public static partial void EqualCopyDeleted(this ILogger log, string name, string keptAs);
 
+    [LoggerMessage(49, LogLevel.Information, "The copy {Copy} stays, because node {Holder} does not confirm its data: {Reason}")]
+    public static partial void CopyUnconfirmed(this ILogger log, string copy, NodeId holder, string reason);
+
     [LoggerMessage(43, LogLevel.Warning, "Killing container {Container}: its volume {Name} is being moved or replaced")]
     public static partial void KillingContainer(this ILogger log, string name, string container);
 

@@ -25,7 +25,13 @@ public sealed class VolumeAgent
     private volatile ImmutableSortedDictionary<string, VolumeRunner> runners =
         ImmutableSortedDictionary.Create<string, VolumeRunner>(StringComparer.Ordinal);
 
-    internal VolumeAgent(VolumeServices services) => this.services = services;
+    internal VolumeAgent(VolumeServices services)
+    {
+        this.services = services;
+        services.Store.ConfirmSource = async (kept, stop) => runners.GetValueOrDefault(kept.Kept!.Volume) is { } runner
+            ? await runner.Context.Confirmer.ConfirmSourceAsync(kept, stop)
+            : null;
+    }
 
     /// <summary>The restic of this host, which the daemon also uses for the swarm.</summary>
     public ResticHost Restic => services.Restic;
@@ -89,6 +95,7 @@ public sealed class VolumeAgent
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, VolumePeerConnect connect, CancellationToken stop)
     {
         services.RepositoryLock = new(dispatcher, node, services.Time);
+        services.Connect = connect;
         await using var loops = new KeyedWorkers<object>(stop);
         _ = loops.Start(services.Reporter, ends => services.Reporter.RunAsync(dispatcher, node, services.Work, ends));
         for (; ; await assigned.WaitAsync(stop))
@@ -175,6 +182,13 @@ public sealed class VolumeAgent
     private async Task RespondAsync(NodeId caller, Stream stream, CancellationToken stop)
     {
         var request = await VolumePeers.ReadAsync<VolumePeerRequest>(stream, stop);
+        if (request.ListsCopies)
+        {
+            var held = HeldCopies.Read(runners.GetValueOrDefault(request.Volume ?? "")?.Context, caller, request.Id);
+            await VolumePeers.WriteAsync(stream, new VolumePeerReply(null) { Held = held }, stop);
+            return;
+        }
+
         if (request.Confirmations.Count > 0)
         {
             await VolumePeers.WriteAsync(stream, new VolumePeerReply(null) { Confirmed = Confirm(caller, request.Confirmations) }, stop);

@@ -23,6 +23,8 @@ internal sealed class VolumeContext(string name, VolumeServices services)
 
     internal VolumeContainers Containers => new(this);
 
+    internal CopyConfirmer Confirmer => LazyInitializer.EnsureInitialized(ref field, () => new(this));
+
     /// <summary>Signalled whenever <see cref="Version"/> has grown.</summary>
     internal AsyncSignal Changed { get; } = new();
 

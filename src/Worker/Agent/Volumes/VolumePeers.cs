@@ -32,6 +32,9 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
     /// <summary>In a confirmation: the data was still that of the copy with this number at this later instant.</summary>
     public VolumeAncestor? Unchanged { get; init; }
 
+    /// <summary>Any node with a role may ask for <see cref="VolumePeerReply.Held"/>. Nothing else happens then.</summary>
+    public bool ListsCopies { get; init; }
+
     /// <summary>Requests for idle volumes. If there are any, the node ignores the other members.</summary>
     public IReadOnlyList<VolumePeerRequest> Confirmations { get; init => field = value ?? []; } = [];
 }
@@ -45,6 +48,9 @@ internal sealed record VolumePeerReply(string? Refusal)
 {
     /// <summary>The copy for whose sake the standby refuses: see <see cref="VolumePeerRequest.GivesWay"/>.</summary>
     public StandbyStatus? Newer { get; init; }
+
+    /// <summary>The reply to <see cref="VolumePeerRequest.ListsCopies"/>. Releases before 0.15.0 send none.</summary>
+    public HeldCopies? Held { get; init; }
 
     /// <summary>The volumes whose unchanged copy the node has, without known damage. 0.12.0 names none.</summary>
     public IReadOnlyList<string> Confirmed { get; init => field = value ?? []; } = [];
@@ -66,8 +72,7 @@ internal static class VolumePeers
     internal static async Task<(Stream Stream, VolumePeerReply Reply)> CallAsync(
         VolumePeerConnect connect, VolumeRole role, NodeId node, VolumePeerRequest request, CancellationToken stop)
     {
-        var address = role.Assignment.Addresses?.GetValueOrDefault(node.Value);
-        var stream = await connect(node, address ?? throw new IOException("the other node has not reported an address yet"), stop);
+        var stream = await ConnectAsync(connect, role, node, stop);
         try
         {
             await WriteAsync(stream, request, stop);
@@ -81,6 +86,20 @@ internal static class VolumePeers
             await stream.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Null: the node responds, but runs a release that cannot list its copies.</summary>
+    /// <exception cref="IOException">The node cannot be reached.</exception>
+    internal static async Task<HeldCopies?> ListCopiesAsync(VolumePeerConnect connect, VolumeRole role, NodeId node, CancellationToken stop)
+    {
+        if (role.Assignment.Addresses?.ContainsKey(node.Value) != true)
+            throw new IOException("the leader has not sent its address, which leaders before 0.15.0 never do");
+
+        // An older node reads this as a confirmation of no copy, or as a request for a lease of no length. Both change nothing.
+        var request = new VolumePeerRequest(role.Record.Name, role.Record.Id, role.Record.Epoch) { Lease = TimeSpan.Zero };
+        await using var stream = await ConnectAsync(connect, role, node, stop);
+        await WriteAsync(stream, request with { ListsCopies = true, Confirmations = [request] }, stop);
+        return (await ReadAsync<VolumePeerReply>(stream, stop)).Held;
     }
 
     internal static async Task WriteAsync<T>(Stream stream, T message, CancellationToken stop)
@@ -99,5 +118,11 @@ internal static class VolumePeers
         var body = length is > 0 and <= MaxMessageBytes ? new byte[length] : throw new IOException($"a message has {length} bytes");
         await stream.ReadExactlyAsync(body, stop);
         return VolumeAgentJson.Read<T>(body);
+    }
+
+    private static Task<Stream> ConnectAsync(VolumePeerConnect connect, VolumeRole role, NodeId node, CancellationToken stop)
+    {
+        var address = role.Assignment.Addresses?.GetValueOrDefault(node.Value);
+        return connect(node, address ?? throw new IOException("the other node has not reported an address yet"), stop);
     }
 }

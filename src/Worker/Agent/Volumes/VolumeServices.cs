@@ -46,6 +46,9 @@ internal sealed record VolumeServices(
     /// <summary>Set before the volumes' loops run, because it belongs to the node's membership in a cluster.</summary>
     internal RepositoryLock? RepositoryLock { get; set; }
 
+    /// <inheritdoc cref="RepositoryLock"/>
+    internal VolumePeerConnect? Connect { get; set; }
+
     /// <summary>The node is in a planned stop.</summary>
     internal bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

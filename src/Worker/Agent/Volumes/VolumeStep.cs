@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
@@ -47,15 +48,23 @@ internal enum VolumeStepKind
     /// <summary>Leave the local volume as it is, without an owner.</summary>
     Release,
 
-    /// <summary>Delete a volume without files, or the source of a move.</summary>
-    Discard,
+    /// <summary>Delete a volume without files.</summary>
+    DiscardEmpty,
+
+    /// <summary>Delete the source of a move, if its holder confirms.</summary>
+    DiscardSource,
 
     /// <summary>Make a local volume with another name of the staged data.</summary>
     KeepStaged,
 
     /// <summary>Make a local volume with another name of the replica.</summary>
     KeepReplica,
+
+    /// <summary>Delete the replica, if its holder confirms.</summary>
     DeleteReplica,
+
+    /// <summary>Delete a replica that has no files, or only a part of a copy of a volume that no longer concerns the node.</summary>
+    DeleteIncompleteReplica,
 
     /// <summary>Change the mark of a kept copy.</summary>
     MarkKept,
@@ -74,6 +83,9 @@ internal sealed record VolumeStep(VolumeStepKind Action)
     public string? Name { get; init; }
 
     public KeptCopy? Copy { get; init; }
+
+    /// <summary>The replica to delete.</summary>
+    public RedundantCopy? Redundant { get; init; }
 
     /// <summary>The reason for a wait that needs an operator, with what to do.</summary>
     public string? Error { get; init; }
@@ -99,8 +111,8 @@ internal sealed record VolumeFacts
     /// <summary>The node is in a planned stop.</summary>
     public bool IsStopping { get; init; }
 
-    /// <summary>The record is from a leader that has responded lately, not only from the disk.</summary>
-    public bool IsFresh { get; init; }
+    /// <summary>By the name of the kept or internal copy.</summary>
+    public IReadOnlyDictionary<string, UnconfirmedCopy> Unconfirmed { get; init; } = ImmutableDictionary<string, UnconfirmedCopy>.Empty;
 
     public LocalVolume? Local { get; init; }
     public StoredVolume? Staged { get; init; }

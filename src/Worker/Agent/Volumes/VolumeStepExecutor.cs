@@ -21,10 +21,10 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         return new()
         {
             Name = volume.Name, Role = role, Local = local, State = volume.State.Current,
-            Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored), IsFresh = services.Reporter.HasSession,
+            Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored),
             Kept = store.KeptCopiesOf(volume.Name), Granted = receiver.Granted, HoldsLease = lease.IsHeld,
             CannotFreeze = lease.Problem is not null, DownloadError = downloader.ErrorOf(role), IsStopping = services.IsStopping,
-            NewerCopies = volume.FindNewer(role, local?.Volume.Owner),
+            NewerCopies = volume.FindNewer(role, local?.Volume.Owner), Unconfirmed = volume.Confirmer.ListUnconfirmed(role),
         };
     }
 
@@ -86,8 +86,11 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             case VolumeStepKind.Release:
                 await store.AmendAsync(volume.Name, local => local with { Owner = null, FormerOwner = local.Owner });
                 break;
-            case VolumeStepKind.Discard:
-                if (await store.DiscardAsync(step.Name!) && step.Name != volume.Name)
+            case VolumeStepKind.DiscardEmpty:
+                await store.DiscardEmptyAsync(volume.Name);
+                break;
+            case VolumeStepKind.DiscardSource:
+                if (await store.DiscardKeptAsync(step.Name!, volume.Confirmer.ConfirmSourceAsync, stop))
                     services.Log.SourceDeleted(volume.Name, step.Name!);
                 break;
             case VolumeStepKind.KeepStaged:
@@ -97,8 +100,11 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 await receiver.KeepReplicaAsync();
                 break;
             case VolumeStepKind.DeleteReplica:
-                Invariant.Assert(facts.Replica is null || facts.Role is { IsStandby: false }, "a complete copy is deleted only by order");
-                folder.DeleteReplica();
+                if (await volume.Confirmer.ConfirmAsync(facts.Role!, step.Redundant!, stop) is { } confirmation)
+                    folder.DeleteReplica(confirmation);
+                break;
+            case VolumeStepKind.DeleteIncompleteReplica:
+                folder.DeleteIncompleteReplica();
                 break;
             case VolumeStepKind.MarkKept:
                 await store.AmendAsync(

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>
 /// Compares a volume's record with a node's disk, and decides the next step. Each step changes the disk atomically or can be repeated, so
-/// the plan needs no memory of a crash. Only three steps delete: of a volume without data, of a move's source, and of a replica.
+/// the plan needs no memory of a crash. <see cref="FormerCopyPlan"/> decides all steps that delete data.
 /// </summary>
 internal static class VolumeStepPlan
 {
@@ -39,7 +39,7 @@ internal static class VolumeStepPlan
         if (facts.State.IsLeased && facts.Role is not { NeedsLease: true })
             return new(VolumeStepKind.EndLease);
         if (facts.HasReplica && facts.Role is not ({ IsStandby: true } or { IsTarget: true }))
-            return new(FormerCopyPlan.DecideReplica(facts));
+            return FormerCopyPlan.DecideReplica(facts);
         return FormerCopyPlan.ExpireSources(facts) ?? new(VolumeStepKind.Forget);
     }
 
@@ -188,7 +188,7 @@ internal static class VolumeStepPlan
         if (local.Mounted.Count > 0)
             return new(VolumeStepKind.KillContainers);
         var owner = local.Volume.Owner?.Id == record.Id ? local.Volume.Owner : null;
-        return local.IsEmpty ? new(VolumeStepKind.Discard) { Name = facts.Name } : Retire(facts, record, owner?.Epoch ?? 0);
+        return local.IsEmpty ? new(VolumeStepKind.DiscardEmpty) : Retire(facts, record, owner?.Epoch ?? 0);
     }
 
     private static VolumeStep Leave(VolumeFacts facts, VolumeOwner former) =>

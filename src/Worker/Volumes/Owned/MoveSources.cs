@@ -2,16 +2,11 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Shared.Protocol;
-using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Volumes.Owned;
 
-/// <summary>
-/// Deletes the sources of moves before their time when the volumes' disk is short of space. It asks the managers each time: the node's own
-/// record does not say whether the primary is still up.
-/// </summary>
+/// <summary>Deletes the sources of moves before their time when the volumes' disk is short of space.</summary>
 internal sealed class MoveSources(VolumeStore store, string root, SpaceRequests? space, ILogger log)
 {
     /// <summary>For copies, which run on threads of their own. The clean-up follows if the sources are not enough.</summary>
@@ -32,7 +27,7 @@ internal sealed class MoveSources(VolumeStore store, string root, SpaceRequests?
             return;
         foreach (var source in await ListSupersededAsync(stop))
         {
-            if (!await store.DiscardAsync(source.Volume.Name))
+            if (!await store.DiscardKeptAsync(source.Volume.Name, store.ConfirmSource, stop))
                 continue;
             log.SourceFreed(source.Volume.Name);
             store.Guards.GetValueOrDefault(source.Volume.Kept!.Volume)?.Changed();
@@ -41,21 +36,12 @@ internal sealed class MoveSources(VolumeStore store, string root, SpaceRequests?
         }
     }
 
+    /// <summary>The calls run at once, because each one to a dead node takes seconds.</summary>
     private async Task<IEnumerable<VolumeView>> ListSupersededAsync(CancellationToken stop)
     {
         var sources = store.List().Where(view => view is { Volume.Kept.Kind: FormerCopyKind.Source, Users.Count: 0 })
             .OrderBy(view => view.Volume.Kept!.ReplacedAt ?? DateTimeOffset.MaxValue).ToList();
-        var query = new OnlyCopyQuery(DataAct.Cleanup) { Volumes = sources.ConvertAll(view => view.Volume.Name) };
-        try
-        {
-            return sources.Count > 0 && await store.OnlyCopies(query, stop) is { } needed
-                ? sources.ExceptBy(needed, view => view.Volume.Name, StringComparer.Ordinal)
-                : [];
-        }
-        catch (RpcException failure)
-        {
-            log.SourcesKept(failure.Detail);
-            return [];
-        }
+        var confirmations = await Task.WhenAll(sources.Select(view => store.ConfirmSource(view.Volume, stop)));
+        return sources.Where((_, index) => confirmations[index] is not null);
     }
 }

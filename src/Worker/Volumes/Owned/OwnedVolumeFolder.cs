@@ -65,7 +65,7 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
             Replica.Promote(Staging.Data);
         else
             Replica.Salvage(Staging.Data);
-        DeleteReplica();
+        DeleteReplicaFolder();
     }
 
     /// <summary>Stages a kept copy with its own record, so that it is kept again if the epoch passes.</summary>
@@ -124,11 +124,17 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal Task DeleteBaseAsync() => DeleteAsync(BasePath);
 
-    internal void DeleteReplica()
+    internal void DeleteReplica(CopyConfirmation confirmation)
     {
-        Replica.Delete();
-        replica = null;
-        Delete(ReplicaPath);
+        Invariant.Assert(confirmation.Copy == VolumeCopyNames.Internal(name, VolumeCopyNames.Replica), "a confirmation is for one copy");
+        DeleteReplicaFolder();
+    }
+
+    /// <summary>Deletes a replica whose first copy has never ended.</summary>
+    internal void DeleteIncompleteReplica()
+    {
+        Invariant.Assert(Replica.Mark is null, "a complete copy is deleted only with a confirmation");
+        DeleteReplicaFolder();
     }
 
     /// <summary>Deletes what the primary keeps for its next copy and its next backup.</summary>
@@ -143,6 +149,13 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
     {
         Invariant.Assert(!HasReplica && Staged is null, "a folder with data is never deleted");
         Delete(root);
+    }
+
+    private void DeleteReplicaFolder()
+    {
+        Replica.Delete();
+        replica = null;
+        Delete(ReplicaPath);
     }
 
     private Replica OpenReplica()

@@ -63,11 +63,21 @@ public sealed class OwnedStoreTests : IDisposable
     public async Task The_source_of_a_move_is_discarded_unless_a_container_may_have_written_it(bool readOnly)
     {
         await FillAsync("row");
-        Assert.False(await store.DiscardAsync("data"));
         var name = await store.RetireAsync(Source);
         await store.MountAsync(name, "c1", new("/d", readOnly), null);
         await store.UnmountAsync(name, "c1", null);
-        Assert.Equal(readOnly, await store.DiscardAsync(name));
+        Assert.Equal(readOnly, await store.DiscardKeptAsync(name, ConfirmSourcesExcept(), None));
+    }
+
+    [Fact]
+    public async Task Files_are_discarded_only_with_a_confirmation_and_only_in_a_kept_copy()
+    {
+        await FillAsync("row");
+        Assert.False(await store.DiscardEmptyAsync("data"));
+        Assert.False(await store.DiscardKeptAsync("data", ConfirmSourcesExcept(), None));
+        var name = await store.RetireAsync(Source);
+        Assert.False(await store.DiscardKeptAsync(name, ConfirmSourcesExcept(name), None));
+        Assert.Equal("row", Read(name));
     }
 
     [Fact]
@@ -154,7 +164,7 @@ public sealed class OwnedStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_sources_that_the_managers_release_give_way_and_no_more_than_needed()
+    public async Task Only_confirmed_sources_give_way_and_no_more_than_needed()
     {
         foreach (var copy in new[] { Diverged, Source, Source with { Epoch = 2 }, Source with { Epoch = 3 } })
         {
@@ -162,9 +172,8 @@ public sealed class OwnedStoreTests : IDisposable
             await store.RetireAsync(copy);
         }
 
-        store.OnlyCopies = (_, _) => throw new RpcException(RpcStatus.Unavailable, "no leader");
         await store.Sources.FreeUntilAsync(_ => false, None);
-        ManagersNeed("data.moved-1");
+        store.ConfirmSource = ConfirmSourcesExcept("data.moved-1");
         Assert.Equal(2 * "row".Length, store.Sources.Spare.Measure());
         await store.Sources.FreeUntilAsync(_ => store.List().Count < 4, None);
         Assert.Equal(["data.diverged-1", "data.moved-1", "data.moved-3"], store.List().Select(view => view.Volume.Name));
@@ -200,6 +209,9 @@ public sealed class OwnedStoreTests : IDisposable
         Assert.True(inventory.Refresh());
         Assert.True(inventory.Current is { Plain: [{ Name: "seed", HasFiles: true }], AnonymousUsers: ["service of c1"] });
     }
+
+    private static KeptCopyCheck ConfirmSourcesExcept(string? unconfirmed = null) => (kept, _) => Task.FromResult(
+        kept.Kept!.Kind == FormerCopyKind.Source && kept.Name != unconfirmed ? new CopyConfirmation(kept.Name, new("primary")) : null);
 
     private void ManagersNeed(string volume) => store.OnlyCopies = (_, _) => Task.FromResult<IReadOnlyList<string>?>([volume]);
 

@@ -117,7 +117,7 @@ public sealed class VolumeStepPlanTests
         var copy = new KeptCopy("data", "id", 2, FormerCopyKind.Source) { ReplacedAt = Now.AddHours(-hours) };
         var view = new VolumeView(new() { Name = "data.moved-2", Created = Now, Kept = copy }, "", [.. Enumerable.Repeat("c1", users)]);
         var facts = Facts(Former(FormerCopyKind.Source) with { Status = new() { ActiveEpoch = (ulong)active } }) with { Kept = [view] };
-        Assert.Equal(goes ? VolumeStepKind.Discard : VolumeStepKind.None, VolumeStepPlan.Next(facts).Action);
+        Assert.Equal(goes ? VolumeStepKind.DiscardSource : VolumeStepKind.None, VolumeStepPlan.Next(facts).Action);
     }
 
     [Fact]
@@ -135,12 +135,33 @@ public sealed class VolumeStepPlanTests
     }
 
     [Theory]
-    [InlineData(FormerCopyKind.Diverged, true, true)]
-    [InlineData(FormerCopyKind.Diverged, false, false)]
-    [InlineData(FormerCopyKind.Replica, true, false)]
-    public void A_part_of_a_copy_is_kept_if_it_may_be_all_that_is_left(FormerCopyKind order, bool hasFiles, bool isKept) => Assert.Equal(
-        isKept ? VolumeStepKind.KeepReplica : VolumeStepKind.DeleteReplica,
-        VolumeStepPlan.Next(Facts(Former(order)) with { HasReplica = true, ReplicaHasFiles = hasFiles }).Action);
+    [InlineData(FormerCopyKind.Diverged, true, nameof(VolumeStepKind.KeepReplica))]
+    [InlineData(FormerCopyKind.Diverged, false, nameof(VolumeStepKind.DeleteIncompleteReplica))]
+    [InlineData(FormerCopyKind.Replica, true, nameof(VolumeStepKind.DeleteReplica))]
+    public void A_part_of_a_copy_is_kept_if_it_may_be_all_that_is_left(FormerCopyKind order, bool hasFiles, string step)
+    {
+        var facts = Facts(Former(order) with { Status = new() { ActiveEpoch = 3 } });
+        Assert.Equal(step, $"{VolumeStepPlan.Next(facts with { HasReplica = true, ReplicaHasFiles = hasFiles }).Action}");
+    }
+
+    [Fact]
+    public void An_unconfirmed_replica_waits_for_the_next_attempt_and_is_kept_after_ten_minutes()
+    {
+        Assert.Equal(new(VolumeStepKind.Wait) { WakeAfter = TimeSpan.FromSeconds(30) }, Decide(minutes: 9, retrySeconds: 30));
+        Assert.Equal(Other, Decide(minutes: 9, retrySeconds: 0).Redundant!.Holder);
+        Assert.Equal(VolumeStepKind.KeepReplica, Decide(minutes: 10, retrySeconds: 30).Action);
+
+        static VolumeStep Decide(int minutes, int retrySeconds)
+        {
+            var failed = new UnconfirmedCopy(TimeSpan.FromMinutes(minutes), TimeSpan.FromSeconds(retrySeconds));
+            return VolumeStepPlan.Next(Facts(Former(FormerCopyKind.Replica) with { Status = new() { ActiveEpoch = 3 } }) with
+            {
+                HasReplica = true,
+                Replica = Mark(3, CopyKind.Snapshot),
+                Unconfirmed = new Dictionary<string, UnconfirmedCopy> { ["data@replica"] = failed },
+            });
+        }
+    }
 
     [Fact]
     public void A_replica_of_replaced_data_is_deleted_only_after_the_former_primary_has_kept_that_data()
@@ -237,7 +258,7 @@ public sealed class VolumeStepPlanTests
         Record(Other, VolumeOriginKind.Move) with { FormerCopies = [new() { Node = Me, Epoch = 2, Kind = kind }] };
 
     private static VolumeFacts Facts(OwnedVolume record) =>
-        new() { Name = "data", Role = new(Me, new() { Volume = record }), State = new(), Now = Now, IsStored = true, IsFresh = true };
+        new() { Name = "data", Role = new(Me, new() { Volume = record }), State = new(), Now = Now, IsStored = true };
 
     private static CopyMark Mark(ulong epoch, CopyKind kind) => new("id", epoch, 5, kind, Now);
 
