@@ -184,6 +184,8 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     private static ContainerSpec CreateContainer(int copies, string? failoverAfter)
     {
         var labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}", [VolumeLabels.Every] = "5s" };
+        if (copies == 0)
+            labels[VolumeLabels.Data] = "follow"; // copies imply it
         if (failoverAfter is not null)
             labels[VolumeLabels.FailoverAfter] = failoverAfter;
         var mounts = SimulatedNode.Volumes.Select(name =>

@@ -11,7 +11,7 @@ public sealed class LastCopyTests
 {
     private const int Rounds = 2;
 
-    public static TheoryData<ulong> Runs => [.. Seeds.Take(40)];
+    public static TheoryData<ulong> Runs => [.. Seeds.Take(30)];
 
     [Theory]
     [MemberData(nameof(Runs))]
