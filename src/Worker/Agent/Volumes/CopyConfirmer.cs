@@ -21,7 +21,7 @@ internal sealed class CopyConfirmer(VolumeContext volume)
     private static readonly Backoff Retry = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromMinutes(1) };
 
     private readonly VolumeServices services = volume.Services;
-    private ImmutableDictionary<string, Attempts> failed = ImmutableDictionary<string, Attempts>.Empty;
+    private ImmutableDictionary<string, FailedCalls> failed = ImmutableDictionary<string, FailedCalls>.Empty;
 
     /// <summary>The copies for which an attempt has failed under this record, by their names.</summary>
     internal Dictionary<string, UnconfirmedCopy> ListUnconfirmed(VolumeRole? role) => Volatile.Read(ref failed)
@@ -53,7 +53,7 @@ internal sealed class CopyConfirmer(VolumeContext volume)
     private void NoteFailure(VolumeRole role, RedundantCopy copy, string reason)
     {
         var now = services.BootTime();
-        var first = new Attempts(role, Count: 1, now, now);
+        var first = new FailedCalls(role, Count: 1, now, now);
         var attempts = ImmutableInterlocked.AddOrUpdate(ref failed, copy.Copy, first, (_, earlier) =>
             ReferenceEquals(earlier.Role, role) ? earlier with { Count = earlier.Count + 1, Last = now } : first);
         if (attempts.Count == 1)
@@ -85,7 +85,7 @@ internal sealed class CopyConfirmer(VolumeContext volume)
     }
 
     /// <param name="First">A boot time, like <paramref name="Last"/>.</param>
-    private sealed record Attempts(VolumeRole Role, int Count, TimeSpan First, TimeSpan Last)
+    private sealed record FailedCalls(VolumeRole Role, int Count, TimeSpan First, TimeSpan Last)
     {
         internal UnconfirmedCopy Describe(TimeSpan now) => new(Last - First, (Last + Retry.Delay(Count, 0) - now).Clamp());
     }

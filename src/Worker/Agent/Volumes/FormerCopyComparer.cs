@@ -54,7 +54,7 @@ internal sealed class FormerCopyComparer(VolumeContext volume)
         else if (volume.Confirmer.ListUnconfirmed(role).GetValueOrDefault(due.Name) is { } failed)
             await volume.Changed.UntilAsync(() => !ReferenceEquals(volume.Newest, role), failed.RetryAfter, services.Time, stop);
 
-        async Task<CopyConfirmation?> CheckAsync(StoredVolume kept, CancellationToken ends)
+        async Task<CopyConfirmation?> CheckAsync(StoredVolume _, CancellationToken ends)
         {
             isEqual = await services.Engine.IsEqualAsync(volume, due, ends);
             return isEqual ? await volume.Confirmer.ConfirmAsync(role, copy, ends) : null;
