@@ -12,4 +12,7 @@ public sealed class HistoryTests
 
     [Fact]
     public Task The_listed_histories_break_no_invariant() => search.CheckRegressionsAsync();
+
+    [Fact]
+    public Task Each_known_fault_is_still_there() => search.CheckKnownFaultsAsync();
 }

@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Acceptance.Apps;
 using Orchestrator.Tests.Histories;
 using Orchestrator.Tests.Histories.Model;
+using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Acceptance.Histories;
 
@@ -103,19 +104,22 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
     /// <summary>Null if the service has no container now.</summary>
     private async Task<Observation?> ReadContainerAsync(string service)
     {
-        var result = await orch.TryAsync(Exec(service, """
+        var result = await orch.TryAsync(Exec(service, $$"""
             echo $RELEASE ${SECRET##*-} / $PUSHED
             echo $(sed -n "s|^[^ ]* /app/\([^ ]*\) [^ ]* ro[, ].*|\1|p" /proc/mounts)
             for file in $(find /app -type f); do echo ${file#/app/}:$(cat $file); done
+            {{LabSite.ListScript}}
             """));
         if (result.ExitCode != 0)
             return null;
-        var lines = result.Output.Split('\n');
+        var parts = result.Output.Split(LabSite.Heading);
+        var lines = parts[0].Split('\n');
         var files = lines[2..^1].Select(line => line.Split(':', 2)).ToDictionary(file => file[0], file => file[1]);
         var (variables, image) = (ParseNumbers(lines[0].Split('/')[0]), ParseNumbers(lines[0].Split('/')[1]));
         return new(service, variables[0], files, lines[1].Split(' '))
         {
             Secret = variables.ElementAtOrDefault(1), Image = image is [var pushed] ? pushed : null,
+            Site = parts is [_, var listing] ? LabSite.ParseListing(listing) : null,
         };
 
         static int[] ParseNumbers(string text) =>
@@ -124,6 +128,8 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
 
     public Task WriteAsync(string service, string path, string content) =>
         orch.EventuallyAsync(Exec(service, $"echo {content} >/app/{path}"));
+
+    public Task ActAsync(FileAct act) => orch.EventuallyAsync(Exec("web", LabSite.FormatRequest(act)));
 
     public async Task CrashAsync(string service)
     {

@@ -22,5 +22,12 @@ public sealed class HistoryTests
         return search.CheckRegressionsAsync();
     }
 
+    [Fact]
+    public Task Each_known_fault_is_still_there()
+    {
+        RequireRoot();
+        return search.CheckKnownFaultsAsync();
+    }
+
     private static void RequireRoot() => Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root for the attributes trusted.*");
 }

@@ -3,7 +3,9 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Tests.Histories;
 using Orchestrator.Tests.Histories.Model;
+using Orchestrator.Tests.Histories.Site;
 using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Simulation.Histories;
@@ -12,6 +14,9 @@ namespace Orchestrator.Tests.Simulation.Histories;
 internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateRequest request) : IDisposable
 {
     private readonly List<(string Target, bool ReadOnly, SafeFileHandle Source)> bound = [];
+
+    /// <summary>Null unless it has mounted the site's folder.</summary>
+    internal FolderProgram? Site { get; private set; }
 
     internal string Service => task.ServiceName["app_".Length..];
 
@@ -29,6 +34,19 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
     {
         var handle = Directory.Exists(source) ? FileOps.OpenDirectory(source) : File.OpenHandle(source);
         bound.Add((mount.Target["/app/".Length..], mount.ReadOnly, handle));
+        if (mount.Target == $"/app/{Targets.Site}")
+            Site = new(PathOf(handle));
+    }
+
+    /// <summary>Runs the acts with which a migration's script begins. Returns the rest: of any other program, all of it.</summary>
+    internal string RunActs()
+    {
+        var script = task.Spec.ContainerSpec!.Args[^1];
+        if (!IsRunning || script.Split("; ") is not [ComposeFile.EnterSite, .. var commands, var rest])
+            return script;
+        foreach (var command in commands)
+            Site!.Run(FileAct.Parse(command));
+        return rest;
     }
 
     internal Observation Observe()
@@ -42,7 +60,7 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
         var readOnly = bound.Where(mount => mount.ReadOnly).Select(mount => mount.Target);
         return new(Service, ReadNumber("RELEASE="), files.ToDictionary(), [.. readOnly])
         {
-            Secret = ReadNumber($"SECRET={InputModel.SecretPrefix}"), Image = SimulatedRegistry.PushedAt(task.Spec),
+            Secret = ReadNumber($"SECRET={InputModel.SecretPrefix}"), Image = SimulatedRegistry.PushedAt(task.Spec), Site = Site?.List(),
         };
     }
 
@@ -58,6 +76,7 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
     public void Dispose()
     {
         IsRunning = false;
+        Site?.Dispose();
         bound.ForEach(mount => mount.Source.Dispose());
     }
 

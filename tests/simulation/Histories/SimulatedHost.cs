@@ -112,8 +112,11 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
 
     private void Remove(TaskId task)
     {
-        if (Containers.Remove(task, out var container))
-            container.Dispose();
+        if (!Containers.Remove(task, out var container))
+            return;
+        if (container.Site?.Stop() == true)
+            Events++;
+        container.Dispose();
     }
 
     private async Task<ServiceTaskStatus?> AdvanceAsync(ServiceTask task)
@@ -126,7 +129,9 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
             return await PrepareAsync(task);
         if (task.Status.State == TaskState.Ready)
             return task.DesiredState == TaskState.Running && container.Mounts.All(IsInPlace) ? await StartAsync(task, container) : null;
-        var program = task.Spec.ContainerSpec!.Args[^1];
+        var program = container.RunActs();
+        if (program != task.Spec.ContainerSpec!.Args[^1])
+            Events++;
         if (!container.IsRunning || program is "false" or "exit 1")
             return Status(TaskState.Failed, "task: non-zero exit (1)") with { ContainerStatus = new() { ExitCode = 1 } };
         return program == "exit 0" ? Status(TaskState.Complete) : null;

@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Histories;
 using Orchestrator.Tests.Histories.Model;
+using Orchestrator.Tests.Histories.Site;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Build;
 
@@ -86,6 +87,13 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
     {
         var container = await RequireContainerAsync(service);
         container.Write(path, content);
+        HostOf(container).Events++;
+    }
+
+    public async Task ActAsync(FileAct act)
+    {
+        var container = await RequireContainerAsync("web");
+        container.Site!.Run(act);
         HostOf(container).Events++;
     }
 

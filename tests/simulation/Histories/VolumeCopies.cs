@@ -37,6 +37,10 @@ internal sealed class VolumeCopies(string repository)
             CopyEntries(from, to);
         else
             File.Copy(from, to);
+        var status = FileOps.Status(from)!.Value;
+        using var parent = FileOps.OpenDirectory(Path.GetDirectoryName(to)!);
+        FileOps.ChangeOwner(parent, Path.GetFileName(to), status.Uid, status.Gid);
+        FileOps.ChangeMode(parent, Path.GetFileName(to), status.Permissions);
         foreach (var attribute in ExtendedAttributes.List(from))
             ExtendedAttributes.Set(to, attribute, ExtendedAttributes.Get(from, attribute));
     }

@@ -11,8 +11,19 @@ internal static class ComposeFile
     /// <summary>It is in the registry, and has <c>VOLUME /app/db</c>.</summary>
     internal const string DatabaseImage = "localhost:5000/db:1";
 
+    /// <summary>The script that the site's main process runs and deletes at SIGUSR2.</summary>
+    internal const string ActFile = "/dev/shm/act";
+
+    /// <summary>Begins a script that acts in the site's folder.</summary>
+    internal const string EnterSite = $"cd /app/{Targets.Site}";
+
     /// <summary>SIGUSR1 makes it crash.</summary>
     private const string Server = """restart: always, command: [sh, -c, 'trap "exit 0" TERM; trap "exit 1" USR1; sleep 1d & wait']""";
+
+    private const string SiteServer = $"""
+        restart: always, command: [sh, -c, 'trap "exit 0" TERM; trap "exit 1" USR1;
+            trap "if [ -e {ActFile} ]; then . {ActFile}; rm {ActFile}; fi" USR2; sleep 1d & while :; do wait; done']
+        """;
 
     /// <summary>With a health check it never counts as running, however slow the machine is.</summary>
     private const string BrokenServer =
@@ -53,23 +64,42 @@ internal static class ComposeFile
     private static string Format(string service, Project project)
     {
         var mounts = project.MountsOf(service).ToLookup(mount => mount.Kind == SourceKind.ImageVolume);
-        var (isMigration, isBroken) = (service == "migrate", project.Broken == service);
+        var isMigration = service == "migrate";
+        var hasSetupService = project.HasSetupService && project.Services.Contains("migrate");
         string[] dependencies = isMigration ? ["db"] : ["db", "web"];
         return Mapping(
             (true, $"image: '{(mounts[true].Any() ? DatabaseImage : Image)}'"),
             (true, $"environment: [RELEASE={project.Release}{(project.HasInputs ? ", 'SECRET=${SECRET}'" : "")}]"),
-            (isMigration, $"command: [sh, -c, exit {(isBroken ? 1 : 0)}], x-orch: {{run: before-deploy}}"),
-            (!isMigration, isBroken ? BrokenServer : Server),
+            (true, isMigration ? FormatMigration(project) : FormatServer(service, project)),
+            (isMigration && !hasSetupService, "x-orch: {run: before-deploy}"),
+            (service == "web" && hasSetupService, "depends_on: {migrate: {condition: service_completed_successfully}}"),
             (service is "migrate" or "worker", $"depends_on: [{string.Join(", ", dependencies.Intersect(project.Services))}]"),
             (true, $"volumes: [{string.Join(", ", mounts[false].Select(mount => Format(mount, project)))}]"));
+    }
+
+    private static string FormatMigration(Project project)
+    {
+        var exit = project.Broken == "migrate" ? "exit 1" : "exit 0";
+        string[] commands = project.Migration.Count == 0 ? [exit] : [EnterSite, .. project.Migration.Select(act => act.Command), exit];
+        return $"command: [sh, -c, '{string.Join("; ", commands)}']";
+    }
+
+    private static string FormatServer(string service, Project project)
+    {
+        if (project.Broken == service)
+            return BrokenServer;
+        return service == "web" && project.HasSite ? SiteServer : Server;
     }
 
     private static string Format(ProjectMount mount, Project project)
     {
         if (mount.Kind == SourceKind.AnonymousVolume)
             return $"/app/{mount.Path}";
+
+        // Without Git, only the user can say that all of the checkout's files there are code.
+        var syncsAll = mount.Target == Targets.Site && !project.HasGit;
         var keys = Mapping(
-            (mount.Follows, "data: follow"), (mount.SyncsVendor, "sync: [vendor]"),
+            (mount.Follows, "data: follow"), (mount.SyncsVendor, "sync: [vendor]"), (syncsAll, "sync: [.]"),
             (mount.MovedFrom is not null, $"moved_from: {mount.MovedFrom}"));
         if (keys == "{}")
             return $"'{project.SourceText(mount)}:/app/{mount.Path}{(mount.IsReadOnly ? ":ro" : "")}'";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Histories;
 
@@ -18,6 +19,9 @@ internal sealed class HistoryGenerator(ulong seed)
     ];
 
     private readonly Doubles.SeededRandom random = new(seed);
+
+    /// <summary>A stream of its own, so that the site's steps only come between those that the seed has without them.</summary>
+    private readonly Doubles.SeededRandom siteRandom = new(seed ^ 0x5173_0000_0000_0000);
     private readonly List<Step> history = [];
     private Topics topics;
 
@@ -33,6 +37,7 @@ internal sealed class HistoryGenerator(ulong seed)
         topics |= hasInputs ? Topics.Inputs : Topics.None;
         history.AddRange(Steps.Foundations.Where(IsAvailable));
         history.AddRange(Steps.Options.Where(IsAvailable).Where(_ => random.Chance(60)));
+        var siteRound = DrawSite();
 
         var databaseRound = random.Chance(70) ? 0 : 1;
         for (var round = 0; round < Rounds; round++)
@@ -40,19 +45,50 @@ internal sealed class HistoryGenerator(ulong seed)
             var movesDatabase = topics.HasFlag(Topics.Renames) && random.Chance(25);
             Draw(Steps.Databases, round == databaseRound || movesDatabase ? 1 : 0);
             Draw(Steps.Changes, 1 + random.Below(2));
+            DrawSiteRelease(round - siteRound);
             Draw(round == 0 && random.Chance(80) ? Steps.Parse("deploy") : Steps.Deploys, 1);
             Draw(Steps.Writes, random.Below(3));
+            DrawSiteActs(round - siteRound);
             Draw(Steps.Events, random.Chance(70) ? 1 : 0);
         }
 
         return [.. history];
     }
 
-    private void Draw(ImmutableArray<Step> steps, int count)
+    /// <summary>Returns the round in which programs begin to act. Until then the folder is unwritten: a case of its own.</summary>
+    private int DrawSite()
+    {
+        if (!siteRandom.Chance(40))
+            return Rounds;
+        topics |= Topics.Site;
+        history.Add(SiteSteps.Mount);
+        Draw([SiteSteps.SetupService], siteRandom.Chance(40) ? 1 : 0, siteRandom);
+        return siteRandom.Below(3);
+    }
+
+    /// <param name="age">The rounds since programs began to act.</param>
+    private void DrawSiteRelease(int age)
+    {
+        Draw(SiteSteps.Releases, siteRandom.Chance(75) ? 1 : 0, siteRandom);
+        var migrates = age >= 0 && siteRandom.Chance(age == 0 ? 25 : 80);
+        Draw(SiteSteps.Migrations, migrates ? 1 + siteRandom.Below(3) : 0, siteRandom);
+    }
+
+    private void DrawSiteActs(int age)
+    {
+        if (age < 0)
+            return;
+        Draw([SiteSteps.Open], siteRandom.Chance(55) ? 1 : 0, siteRandom);
+        Draw(SiteSteps.Acts, siteRandom.Below(age == 0 ? 2 : 3), siteRandom);
+    }
+
+    private void Draw(ImmutableArray<Step> steps, int count) => Draw(steps, count, random);
+
+    private void Draw(ImmutableArray<Step> steps, int count, Doubles.SeededRandom stream)
     {
         var weighted = steps.Where(IsAvailable).SelectMany(step => Enumerable.Repeat(step, step.Weight)).ToList();
         for (var i = 0; i < count && weighted.Count > 0; i++)
-            history.Add(weighted[random.Below(weighted.Count)]);
+            history.Add(weighted[stream.Below(weighted.Count)]);
     }
 
     private bool IsAvailable(Step step) => topics.HasFlag(step.Topics);

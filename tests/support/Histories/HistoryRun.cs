@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Orchestrator.Tests.Histories.Model;
+using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Histories;
 
@@ -13,7 +14,7 @@ internal sealed record Failure(ImmutableArray<Step> History, Violation Violation
 
 /// <summary>Carries each step out in a cluster and in the model, and compares the two after it.</summary>
 /// <remarks>An operation that has no subject does nothing, so that every part of a history is a history too.</remarks>
-internal sealed class HistoryRun(IStackDriver stack)
+internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
 {
     private readonly StackModel model = new();
     private readonly InputModel inputs = new();
@@ -25,10 +26,10 @@ internal sealed class HistoryRun(IStackDriver stack)
 
     /// <summary>Null if every invariant has held.</summary>
     /// <param name="start">Makes a cluster with that many workers. Without any, the manager runs the tasks.</param>
-    internal static async Task<Failure?> RunAsync(ImmutableArray<Step> history, Func<int, Task<IStackDriver>> start)
+    internal static async Task<Failure?> RunAsync(ImmutableArray<Step> history, Func<int, Task<IStackDriver>> start, SiteModel site)
     {
         await using var stack = await start(history.Any(step => step.Topics.HasFlag(Topics.Nodes)) ? 2 : 0);
-        var run = new HistoryRun(stack);
+        var run = new HistoryRun(stack, site);
         foreach (var step in history)
         {
             await run.TakeAsync(step);
@@ -47,6 +48,7 @@ internal sealed class HistoryRun(IStackDriver stack)
         await SwitchRegistryAsync(model.IsRegistryAway);
         var earlier = await stack.ReadNumberAsync();
         var result = await stack.DeployAsync(sent, (only is null ? "" : $"--only {only}") + (pulls ? "--pull" : ""));
+        await RecordMigrationAsync(sent, result);
         violation = InputModel.JudgeOutput(result) ?? model.RecordDeploy(sent, only, result);
         if (result.ExitCode == 0)
             violation ??= inputs.RecordDeploy(sent, only is null ? sent.Services : [only], pulls, model.IsRegistryAway);
@@ -74,6 +76,7 @@ internal sealed class HistoryRun(IStackDriver stack)
         if (!model.Running.Any())
             return;
         (await stack.TryAsync("stack stop app")).Succeeded();
+        site.RecordStop();
         var result = await DeployAsync();
         if (result.ExitCode != 0)
             (await stack.TryAsync("stack start --detach app")).Succeeded();
@@ -116,6 +119,7 @@ internal sealed class HistoryRun(IStackDriver stack)
     {
         (await stack.TryAsync("stack rm --force --detach=false app")).Succeeded();
         model.RecordRemoval();
+        site.RecordRemoval();
         inputs.RecordRemoval();
     }
 
@@ -130,7 +134,29 @@ internal sealed class HistoryRun(IStackDriver stack)
         model.RecordWrite(file, content);
     }
 
-    internal Task CrashAsync(string service) => model.Running.Contains(service) ? stack.CrashAsync(service) : Task.CompletedTask;
+    /// <param name="create">Gets the step's number.</param>
+    internal async Task ActAsync(Func<int, FileAct> create)
+    {
+        var act = create(number);
+        var lacksDescriptor = act.Kind == ActKind.WriteOpen && !site.HasOpenFile;
+        if (lacksDescriptor || !model.Holds("web", version => version.HasSite))
+            return;
+        await stack.ActAsync(act);
+        site.RecordAct(act);
+
+        // An open file counts as written, because any stop of the application writes to it.
+        if (act.Writes || act.Kind == ActKind.Open)
+            model.RecordSiteWrite();
+    }
+
+    internal async Task CrashAsync(string service)
+    {
+        if (!model.Running.Contains(service))
+            return;
+        await stack.CrashAsync(service);
+        if (service == "web")
+            site.RecordCrash();
+    }
 
     /// <summary>The command fails for a service whose update has failed. The service has to run afterwards in either case.</summary>
     internal Task RestartAsync(string service) =>
@@ -184,10 +210,24 @@ internal sealed class HistoryRun(IStackDriver stack)
             return;
         var copied = model.Holds(service, version => version.HasCopies) ? await ListVolumesAsync() : [];
         var host = await stack.PowerOffAsync(service, copied);
+        site.RecordPowerCut();
         if (model.MustFailOver())
             violation = await JudgeAsync("E:failover");
         await stack.PowerOnAsync(host);
         await SwitchRegistryAsync(model.IsRegistryAway);
+    }
+
+    /// <summary>The acts of a migration belong to one deploy, also if that fails.</summary>
+    private async Task RecordMigrationAsync(Project sent, ShellResult result)
+    {
+        project = project with { Migration = [] };
+        site.RecordDeploy(sent, result);
+        if (sent.Migration.Any(act => act.Writes))
+            model.RecordSiteWrite(sent);
+
+        // The command ends before the cluster has cleaned up. Until then the folder can look as if the migration had left nothing.
+        if (result.ExitCode != 0 && sent.Migration.Count > 0)
+            await stack.PauseAsync();
     }
 
     private async Task TakeAsync(Step step)
@@ -234,10 +274,11 @@ internal sealed class HistoryRun(IStackDriver stack)
 
         model.Accept(observations);
         inputs.Accept(observations);
+        site.Accept(observations);
         return null;
     }
 
-    private Violation? Judge(Observation seen) => model.Judge(seen) ?? inputs.Judge(seen);
+    private Violation? Judge(Observation seen) => model.Judge(seen) ?? inputs.Judge(seen) ?? site.Judge(seen);
 
     private async Task<List<string>> ListVolumesAsync()
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Tests.Histories.Model;
+using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Histories;
 
@@ -34,6 +35,9 @@ internal interface IStackDriver : IAsyncDisposable
     Task PauseAsync();
 
     Task WriteAsync(string service, string path, string content);
+
+    /// <summary>The main process of <c>web</c> acts in the site's folder.</summary>
+    Task ActAsync(FileAct act);
 
     /// <summary>Returns when the process is gone.</summary>
     Task CrashAsync(string service);

@@ -22,6 +22,9 @@ internal enum Topics
 
     /// <summary>A stored variable, a second Compose file, and a tag that moves.</summary>
     Inputs = 1024,
+
+    /// <summary>A folder in which the application and migrations delete, rename, change owners and modes, and hold a file open.</summary>
+    Site = 2048,
 }
 
 /// <summary>One event of a history: an edit of the project, or an operation in the cluster.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Tests.Histories.Model;
+using Orchestrator.Tests.Histories.Site;
 using static Orchestrator.Tests.Histories.Topics;
 
 namespace Orchestrator.Tests.Histories;
@@ -121,7 +122,7 @@ internal static class Steps
     ];
 
     internal static ImmutableArray<Step> All { get; } =
-        [.. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events];
+        [.. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events, .. SiteSteps.All];
 
     internal static ImmutableArray<Step> Parse(string history) =>
     [

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Histories.Model;
 
@@ -77,6 +78,8 @@ internal sealed class FileModel
     private (char, string)? JudgeFile(Project version, ProjectMount mount, string path, string? found)
     {
         var (data, released) = (Data.GetValueOrDefault(path), version.Files.GetValueOrDefault(path));
+        if (mount.Target == Targets.Site) // its other files are compared with a plain folder
+            return path == $"{Targets.Site}/{SiteFiles.Index}" ? Expect('C', released, found) : null;
         if (version.HasOwnCode)
             return version.IsIgnored(path) ? null : Expect('C', released, found);
         if (data is { IsWritten: true })

@@ -1,3 +1,5 @@
+using Orchestrator.Tests.Histories.Site;
+
 namespace Orchestrator.Tests.Histories.Model;
 
 /// <summary>The variable <c>RELEASE</c>, the files and the read-only mounts that a service's container sees.</summary>
@@ -8,6 +10,9 @@ internal sealed record Observation(string Service, int Release, IReadOnlyDiction
 
     /// <summary>The step that pushed its image, from 0; null for the image that is in no registry.</summary>
     internal int? Image { get; init; }
+
+    /// <summary>The site's folder; null if the container does not mount it.</summary>
+    internal FolderListing? Site { get; init; }
 }
 
 /// <summary>A broken invariant.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Histories.Model;
 
@@ -22,6 +23,12 @@ internal sealed record Project
 
     /// <summary>The service whose program exits with 1.</summary>
     internal string? Broken { get; init; }
+
+    /// <summary>The acts of <c>migrate</c> in the site's folder.</summary>
+    internal IReadOnlyList<FileAct> Migration { get; init; } = [];
+
+    /// <summary><c>migrate</c> has no key of orch. It is a migration because <c>web</c> waits for its completion.</summary>
+    internal bool HasSetupService { get; init; }
 
     /// <summary>Each number is another folder.</summary>
     internal int CheckoutNumber { get; init; }
@@ -52,6 +59,8 @@ internal sealed record Project
 
     internal bool PinsImages { get; init; }
 
+    internal bool HasSite => Mounts.ContainsKey(Targets.Site);
+
     internal bool HasDatabaseImage => Mounts.Values.Any(mount => mount.Kind == SourceKind.ImageVolume);
 
     /// <summary>The files that lie in a mounted part of the checkout.</summary>
@@ -60,8 +69,12 @@ internal sealed record Project
 
     internal bool Runs(string service) => Services.Contains(service) && Broken != service;
 
-    internal IEnumerable<ProjectMount> MountsOf(string service) => Mounts.Values.Where(mount =>
-        service is "worker" or "migrate" ? mount.Target == Targets.Code : Targets.Writer(mount.Target) == service);
+    internal IEnumerable<ProjectMount> MountsOf(string service) => Mounts.Values.Where(mount => service switch
+    {
+        "worker" => mount.Target == Targets.Code,
+        "migrate" => mount.Target is Targets.Code or Targets.Site,
+        _ => Targets.Writer(mount.Target) == service,
+    });
 
     internal bool CanWrite(string path) => Mounts.Values.Any(mount => mount.Contains(path) && !mount.IsReadOnly);
 

@@ -8,6 +8,7 @@ internal static class Targets
     internal const string Assets = "dist";
     internal const string Uploads = "uploads";
     internal const string Database = "db";
+    internal const string Site = "www";
 
     internal static string FromPath(string path) => path.Split('/')[0];
 

@@ -45,6 +45,11 @@ internal sealed class StackModel
     internal void RecordWrite(string path, string content) =>
         Files.RecordWrite(path, content, allowed[Targets.Writer(Targets.FromPath(path))]);
 
+    /// <summary>From now on the site's folder counts as data. Only the plain folder has its content, so one name stands for all.</summary>
+    /// <param name="migrating">The version whose migration writes; null if the application does.</param>
+    internal void RecordSiteWrite(Project? migrating = null) =>
+        Files.RecordWrite($"{Targets.Site}/*", "", allowed["web"].Append(migrating ?? Project.None).Where(version => version.HasSite));
+
     /// <summary>Takes the number that the stack gives its present version.</summary>
     internal void RecordNumber(int number) => numbered[number] = allowed;
 
