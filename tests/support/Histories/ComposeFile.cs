@@ -71,6 +71,7 @@ internal static class ComposeFile
             (true, $"image: '{(mounts[true].Any() ? DatabaseImage : Image)}'"),
             (true, $"environment: [RELEASE={project.Release}{(project.HasInputs ? ", 'SECRET=${SECRET}'" : "")}]"),
             (true, isMigration ? FormatMigration(project) : FormatServer(service, project)),
+            (isMigration && project.Migration.Count > 0, $"labels: [step={project.MigrationStep}]"),
             (isMigration && !hasSetupService, "x-orch: {run: before-deploy}"),
             (service == "web" && hasSetupService, "depends_on: {migrate: {condition: service_completed_successfully}}"),
             (service is "migrate" or "worker", $"depends_on: [{string.Join(", ", dependencies.Intersect(project.Services))}]"),

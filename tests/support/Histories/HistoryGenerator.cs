@@ -70,7 +70,7 @@ internal sealed class HistoryGenerator(ulong seed)
     private void DrawSiteRelease(int age)
     {
         Draw(SiteSteps.Releases, siteRandom.Chance(75) ? 1 : 0, siteRandom);
-        var migrates = age >= 0 && siteRandom.Chance(age == 0 ? 25 : 80);
+        var migrates = age >= 0 && siteRandom.Chance(age == 0 ? 15 : 80);
         Draw(SiteSteps.Migrations, migrates ? 1 + siteRandom.Below(3) : 0, siteRandom);
     }
 
@@ -78,8 +78,8 @@ internal sealed class HistoryGenerator(ulong seed)
     {
         if (age < 0)
             return;
-        Draw([SiteSteps.Open], siteRandom.Chance(55) ? 1 : 0, siteRandom);
-        Draw(SiteSteps.Acts, siteRandom.Below(age == 0 ? 2 : 3), siteRandom);
+        Draw([SiteSteps.Open], siteRandom.Chance(60) ? 1 : 0, siteRandom);
+        Draw(age == 0 ? SiteSteps.AttributeActs : SiteSteps.Acts, siteRandom.Below(age == 0 ? 2 : 3), siteRandom);
     }
 
     private void Draw(ImmutableArray<Step> steps, int count) => Draw(steps, count, random);

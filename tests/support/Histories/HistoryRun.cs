@@ -119,7 +119,7 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
     {
         (await stack.TryAsync("stack rm --force --detach=false app")).Succeeded();
         model.RecordRemoval();
-        site.RecordRemoval();
+        site.RecordStop();
         inputs.RecordRemoval();
     }
 

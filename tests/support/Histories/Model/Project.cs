@@ -27,6 +27,9 @@ internal sealed record Project
     /// <summary>The acts of <c>migrate</c> in the site's folder.</summary>
     internal IReadOnlyList<FileAct> Migration { get; init; } = [];
 
+    /// <summary>The step that last added to <see cref="Migration"/>. With it, a deploy of the same acts is still a change.</summary>
+    internal int MigrationStep { get; init; }
+
     /// <summary><c>migrate</c> has no key of orch. It is a migration because <c>web</c> waits for its completion.</summary>
     internal bool HasSetupService { get; init; }
 

@@ -10,9 +10,6 @@ internal sealed record Expectation(PlainFolder Folder)
     /// <summary>The folder at the time of a power cut.</summary>
     internal PlainFolder? AtPowerCut { get; init; }
 
-    /// <summary>The folder just before the stack was removed.</summary>
-    internal PlainFolder? AtRemoval { get; init; }
-
     /// <summary>The failed release whose migration is taken to have left nothing. The site cannot run that release.</summary>
     internal int? DiscardedRelease { get; init; }
 

@@ -18,6 +18,9 @@ internal sealed class SiteModel(IReadOnlyList<KnownFault> tolerated)
     /// <summary>There are several after an operation that may or may not have run a migration or killed the application.</summary>
     private List<Expectation> allowed = [new(new())];
 
+    /// <summary>From a power cut until a deploy succeeds. The application can be back before the migration has run again.</summary>
+    private bool mayRepeatMigration;
+
     /// <summary>The tolerated faults that the history has met.</summary>
     internal HashSet<KnownFault> Met { get; } = [];
 
@@ -29,12 +32,6 @@ internal sealed class SiteModel(IReadOnlyList<KnownFault> tolerated)
 
     internal void RecordCrash() => Change(folder => folder.KillApplication());
 
-    internal void RecordRemoval()
-    {
-        allowed = allowed.ConvertAll(one => one with { AtRemoval = one.Folder });
-        RecordStop();
-    }
-
     /// <summary>A deploy that fails leaves all acts of its migration, or none.</summary>
     internal void RecordDeploy(Project project, ShellResult result)
     {
@@ -42,23 +39,20 @@ internal sealed class SiteModel(IReadOnlyList<KnownFault> tolerated)
             return;
         var release = ListRelease(project);
         releases[release[SiteFiles.Index]] = release;
+        allowed = ListAllowed();
+        mayRepeatMigration &= result.ExitCode != 0;
         deployed.Add(project);
         var discarded = allowed.Select(one => project.Broken is null ? one : one with { DiscardedRelease = project.Release });
         var migrated = allowed.Select(one => one.Migrate(release, project.Migration));
         allowed = result.ExitCode == 0 ? [.. migrated] : [.. migrated, .. discarded];
     }
 
-    /// <summary>The host may be the application's. If it is the database's, the migration of the site's release may run again.</summary>
+    /// <summary>The host may be the application's.</summary>
     internal void RecordPowerCut()
     {
         var cut = allowed.ConvertAll(one => one with { AtPowerCut = one.Folder });
-        cut = [.. cut.Select(one => one.Change(folder => folder.KillApplication())), .. cut];
-        var repeated = from one in cut
-                       from project in deployed
-                       where project.Migration.Count > 0 && project.Services.Contains("db")
-                       where one.Folder.HasRelease(ListRelease(project))
-                       select one.Migrate(one.Folder.Release, project.Migration);
-        allowed = [.. cut, .. repeated];
+        allowed = [.. cut.Select(one => one.Change(folder => folder.KillApplication())), .. cut];
+        mayRepeatMigration = true;
     }
 
     internal Violation? Judge(Observation seen)
@@ -79,9 +73,19 @@ internal sealed class SiteModel(IReadOnlyList<KnownFault> tolerated)
     }
 
     /// <summary>The expectation that is nearest to the observation. One that needs no known fault comes first.</summary>
-    private Verdict Choose(Observation seen, FolderListing found) => allowed
+    private Verdict Choose(Observation seen, FolderListing found) => ListAllowed()
         .Where(one => one.DiscardedRelease != seen.Release).Select(one => Compare(Complete(one, found), found))
         .OrderBy(verdict => verdict.Unexplained.Count).ThenBy(verdict => verdict.Faults.Count).First();
+
+    private List<Expectation> ListAllowed()
+    {
+        var repeated = from one in allowed
+                       from project in deployed
+                       where project.Migration.Count > 0
+                       where one.Folder.HasRelease(ListRelease(project))
+                       select one.Migrate(one.Folder.Release, project.Migration);
+        return mayRepeatMigration ? [.. allowed, .. repeated] : allowed;
+    }
 
     private Expectation Complete(Expectation expectation, FolderListing found)
     {

@@ -39,7 +39,14 @@ internal static class SiteSteps
 
     internal static Step Open { get; } = Act("app-opens", number => new(ActKind.Open, SiteFiles.Rows, $"stop-{number}"));
 
-    /// <summary>The application's other acts.</summary>
+    /// <summary>The application's acts that change neither names nor bytes.</summary>
+    internal static ImmutableArray<Step> AttributeActs { get; } =
+    [
+        Act("app-chowns", _ => new(ActKind.ChangeOwner, SiteFiles.Index, "82:82")),
+        Act("app-chmods", _ => new(ActKind.ChangeMode, SiteFiles.Rows, "640")),
+    ];
+
+    /// <summary>The application's acts, except for <see cref="Open"/>.</summary>
     internal static ImmutableArray<Step> Acts { get; } =
     [
         Act("app-writes-open", number => new(ActKind.WriteOpen, "", $"application-{number}")) with { Weight = 3 },
@@ -48,16 +55,16 @@ internal static class SiteSteps
         Act("app-deletes-directory", _ => new(ActKind.Delete, "lib")),
         Act("app-renames", number => new(ActKind.Rename, SiteFiles.Rows, $"rows{number}")),
         Act("app-renames-directory", number => new(ActKind.Rename, "lib", $"lib{number}")),
-        Act("app-chowns", _ => new(ActKind.ChangeOwner, SiteFiles.Index, "82:82")) with { Weight = 2 },
-        Act("app-chmods", _ => new(ActKind.ChangeMode, SiteFiles.Rows, "640")) with { Weight = 2 },
+        .. AttributeActs,
     ];
 
     internal static ImmutableArray<Step> All { get; } = [Mount, SetupService, .. Releases, .. Migrations, Open, .. Acts];
 
     private static Step Edit(string name, Func<Project, EditContext, Project> edit) => new(name, Topics.Site) { Edit = edit };
 
-    private static Step Migrate(string name, Func<int, FileAct[]> acts) =>
-        Edit(name, (p, at) => p.HasSite ? p.WithService("migrate") with { Migration = [.. p.Migration, .. acts(at.Number)] } : p);
+    private static Step Migrate(string name, Func<int, FileAct[]> acts) => Edit(name, (p, at) => p.HasSite
+        ? p.WithService("migrate") with { Migration = [.. p.Migration, .. acts(at.Number)], MigrationStep = at.Number }
+        : p);
 
     private static Step Act(string name, Func<int, FileAct> act) => new(name, Topics.Site) { Operate = run => run.ActAsync(act) };
 
