@@ -6,8 +6,8 @@ namespace Orchestrator.Tests.Acceptance.Manual;
 /// </summary>
 /// <remarks>
 /// Unlike a reader's: <c>./orch</c> compiles nothing, and <c>./test</c> does nothing. The lab starts the daemons, and
-/// <c>systemctl</c> is a stand-in. The hosts already have images of the pages' names. Let's Encrypt is Pebble: the word <c>letsencrypt</c>
-/// is the only text of a command that is replaced.
+/// <c>systemctl</c> is a stand-in. The hosts already have images of the pages' names, with Debian's versions of the programs. Let's Encrypt
+/// is Pebble: the word <c>letsencrypt</c> is the only text of a command that is replaced.
 /// </remarks>
 internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
 {
@@ -27,13 +27,7 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
     internal async Task PrepareAsync(params string[] images)
     {
         await MakeFilesAsync();
-        if (images.Contains("wordpress:6", StringComparer.Ordinal)) // an installation would start Apache on this machine
-            await CommandRunner.Machine.RunAsync($"env -C {work.Path} apt-get download -qq -o APT::Sandbox::User=root wordpress");
-        foreach (var image in images)
-        {
-            await Login("host1").RunAsync($"{Scripts}/make-image {image}");
-            (await lab.LabAsync("load", "--from", "host1", image)).Succeeded();
-        }
+        await lab.LoadProgramsAsync(images);
         await authority.StartAsync("DNS:acme.example,DNS:monitor.example", "203.0.113.11");
         foreach (var host in lab.Hosts.Append("switch"))
         {
