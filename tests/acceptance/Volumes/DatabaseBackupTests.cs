@@ -50,14 +50,16 @@ public sealed class DatabaseBackupTests
         {
             await CommandRunner.Machine.WithVariable("RESTIC_PASSWORD", Password)
                 .RunAsync($"restic --repo {repository} --no-cache --no-lock restore {snapshot} --target {folder.At(name)}");
-            await CommandRunner.Machine.RunAsync($"chown 70:70 {folder.At(name)}");
         }
         await database.AcceptReportedGapAsync();
         await database.CheckAsync();
 
         const string Query = "select id from rows order by id";
-        var alone = await orch.RunAsync($"run --detach --volume {folder.At(Data)}:/data --volume {folder.At(Log)}:/log {Image}");
-        Assert.Equal(await database.QueryAsync(Query), (await orch.EventuallyAsync($"exec {alone} psql -qXAt -c '{Query}'")).Split('\n'));
+        var alone = await orch.RunAsync(
+            $"run --detach --env POSTGRES_INITDB_WALDIR=/log --volume {folder.At(Data)}:/var/lib/postgresql/data "
+            + $"--volume {folder.At(Log)}:/log {Image}");
+        var restored = await orch.EventuallyAsync($"exec {alone} psql -qXAt -c '{Query}' postgres app");
+        Assert.Equal(await database.QueryAsync(Query), restored.Split('\n'));
     }
 
     /// <summary>Waits until the leader's newest snapshot has the fingerprint that one on request gets, and removes the latter.</summary>

@@ -9,29 +9,10 @@ namespace Orchestrator.Tests.Acceptance.Volumes;
 /// </summary>
 internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
 {
-    internal const string Image = "lab-postgres:15", Service = "pg_db", Data = "pg_data", Log = "pg_log";
+    internal const string Image = "postgres:15", Service = "pg_db", Data = "pg_data", Log = "pg_log";
 
     /// <summary>The content of the stack's secret <c>password</c>.</summary>
     internal const string Password = "a-long-password";
-
-    private static readonly string Dockerfile = $"""
-        FROM demo-postgres:{PostgresServer.Version}
-        USER root
-        COPY start /start
-        RUN mkdir /data /log && chown 70:70 /data /log
-        USER postgres
-        HEALTHCHECK --interval=5s --timeout=30s --start-period=5m --start-interval=500ms CMD ["pg_isready", "-q"]
-        CMD ["sh", "-e", "/start"]
-        """;
-
-    private const string Start = """
-        if [ ! -d /data/pg ]; then
-            initdb --pgdata=/data/pg --waldir=/log/pg --wal-segsize=1 --username=app --auth=trust --locale=C
-            echo 'host all all all trust' >>/data/pg/pg_hba.conf
-            sync /data/pg/pg_hba.conf
-        fi
-        exec postgres -D /data/pg -c listen_addresses='*' -c unix_socket_directories=/tmp -c log_checkpoints=off
-        """;
 
     private readonly RowWriter writer = new(lab);
     private readonly List<(DateTimeOffset From, DateTimeOffset Until)> reportedGaps = [];
@@ -57,19 +38,24 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
     internal static async Task<LabPostgres> DeployAsync(LabCluster lab, string settings, string constraint = "", string? logSettings = null)
     {
         using var folder = new ScratchFolder();
-        await File.WriteAllTextAsync(folder.At("Dockerfile"), Dockerfile);
-        await File.WriteAllTextAsync(folder.At("start"), Start);
         await File.WriteAllTextAsync(folder.At("password"), Password);
-        await lab.MakeImageAsync("host1", "postgres");
-        await lab.Orch().RunAsync($"build --tag {Image} {folder.Path}");
-        await new CommandRunner([.. lab.Command("load")]).RunAsync($"--from host1 {Image}");
+        await lab.LoadProgramsAsync(Image);
         await lab.DeployAsync("host1", "pg", $$"""
             services:
               db:
                 image: {{Image}}
+                command: [-c, log_checkpoints=off]
+                environment:
+                  POSTGRES_USER: app
+                  POSTGRES_DB: postgres
+                  POSTGRES_HOST_AUTH_METHOD: trust
+                  POSTGRES_INITDB_ARGS: --wal-segsize=1 --locale=C
+                  POSTGRES_INITDB_WALDIR: /log/pg
+                healthcheck:
+                  {test: [CMD, pg_isready, -qh, 127.0.0.1, -U, app, -d, postgres], interval: 5s, start_period: 5m, start_interval: 500ms}
                 ports: ["5432:5432"]
                 stop_grace_period: 60s
-                volumes: [data:/data, log:/log]
+                volumes: [data:/var/lib/postgresql/data, log:/log]
                 deploy:
                   update_config: {monitor: 1ms}
                   restart_policy: {delay: 100ms}

@@ -12,8 +12,8 @@ public sealed class SynchronousReplicationTests
     public async Task The_promoted_standby_has_every_row_that_the_lost_primary_has_acknowledged()
     {
         await using var lab = await LabCluster.UpAsync(3, "--managers", "1");
-        await lab.MakeImageAsync("host1", "postgres");
-        var orch = lab.Orch().WithVariable("POSTGRES_IMAGE", $"demo-postgres:{PostgresServer.Version}").WithVariable("ORCH_MONITOR", "1s");
+        await lab.LoadProgramsAsync("postgres:17");
+        var orch = lab.Orch();
         await orch.RunAsync("node update --label-add pg=primary host2");
         await orch.RunAsync("node update --label-add pg=standby host3");
         await orch.RunAsync("stack env set --generate pg DB_PASSWORD");
