@@ -5,9 +5,9 @@ public sealed class SlowestFirstOrdererTests
     [Fact]
     public void Acceptance_tests_start_by_the_seconds_of_their_whole_class()
     {
-        Assert.True(Rank("Upgrade.UpgradeOrderTests") < Rank("Manual.OperationPageTests"));
-        Assert.True(Rank("Manual.OperationPageTests") < Rank("Leaks.LeakTests"));
-        Assert.True(Rank("Leaks.LeakTests") < Rank("Routes.CanaryTests"));
+        Assert.True(Rank("Manual.OperationPageTests") < Rank("Volumes.MoveTests"));
+        Assert.True(Rank("Volumes.MoveTests") < Rank("Volumes.DatabaseMoveTests"));
+        Assert.True(Rank("Volumes.DatabaseMoveTests") < Rank("Routes.CanaryTests"));
     }
 
     [Fact]
