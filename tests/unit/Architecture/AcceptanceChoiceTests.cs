@@ -87,11 +87,11 @@ public sealed partial class AcceptanceChoiceTests
     public void Every_subject_exists() =>
         Assert.DoesNotContain(QuickTableTests.Read("subjects.txt"), row => !Path.Exists(Checkout.At(row[0])));
 
-    /// <summary>The sum of the seconds of the tests at these places of <see cref="Tests"/>.</summary>
-    private static async Task<string> BudgetForAsync(params int[] places)
+    /// <summary>The sum of the seconds of the tests at these positions of <see cref="Tests"/>.</summary>
+    private static async Task<string> BudgetForAsync(params int[] positions)
     {
         var described = await ChooseAsync("shards", "1");
-        return $"{places.Sum(place => described[Tests[place]].Seconds)}";
+        return $"{positions.Sum(position => described[Tests[position]].Seconds)}";
     }
 
     private static string Groups(Dictionary<string, (string Group, int Seconds)> chosen) =>
