@@ -196,6 +196,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         FormerTasks = FormerContainers.Describe(state, task),
         ContainerNames = ComposeContainerNames.List(state, task),
         NamesImageVolumes = StoredMounts.HasUnreadImage(state, state.Services.GetValueOrDefault(task.ServiceId)?.Spec),
+        IsPreview = StackLifetime.IsOfPreview(state, state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels),
         RoutePorts = dispatch.Map.FindEndpoints(task.ServiceId)?.Rule?.PortsOf(task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };

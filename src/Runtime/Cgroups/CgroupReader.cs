@@ -81,6 +81,19 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
     public bool IsBelowMemoryLimit() => Memory() is { } memory
         && (layout.LegacyMount("memory") is null ? memory.Failures == 0 : !(memory.Peak >= memory.Limit / 10 * 9));
 
+    /// <summary>Whether the group's own limit makes the kernel take pages from it now. The page cache counts.</summary>
+    public bool IsAtMemoryLimit() => Memory() is { Limit: { } limit } memory && memory.Usage >= limit / 10 * 9;
+
+    /// <summary>The time for which the group's processes have waited for memory so far.</summary>
+    public TimeSpan ReadMemoryStall()
+    {
+        if (layout.Unified is { } unified && MemoryStall.ReadPressure($"{unified}{path}/memory.pressure") is { } stall)
+            return stall;
+        return MemoryStall.FromFaults(layout.LegacyMount("memory") is { } legacy
+            ? Value(legacy, "memory.stat", "total_pgmajfault"u8)
+            : Value(layout.Unified, "memory.stat", "pgmajfault"u8));
+    }
+
     /// <summary>The processes of the group itself, without those of groups below it.</summary>
     public IEnumerable<int> ListPids() => Pids(Legacy("memory", "cgroup.procs") ?? Unified("cgroup.procs") ?? "");
 

@@ -17,6 +17,7 @@ public readonly record struct HostMemory(long Total, long Available)
     {
         Span<byte> buffer = stackalloc byte[BufferBytes];
         var machine = Parse(KernelFile.ReadStart("/proc/meminfo", buffer[..MeminfoHeadBytes]));
+        machine = machine.WithZfsCache(KernelFile.ReadStart("/proc/spl/kstat/zfs/arcstats", buffer));
         if (Root.Value is not { } root)
             return machine;
         var limit = CgroupStatParser.Value(KernelFile.ReadStart(root.LimitFile, buffer), []) ?? long.MaxValue;
@@ -30,6 +31,14 @@ public readonly record struct HostMemory(long Total, long Available)
         return new(total << 10, (CgroupStatParser.Value(meminfo, "MemAvailable:"u8) ?? total) << 10);
     }
 
+    /// <summary>The cache of ZFS (ARC) shrinks on demand to its minimum, but MemAvailable leaves it out.</summary>
+    /// <param name="arcstats">Lines of a name, a type and a value; empty on a host without ZFS.</param>
+    public HostMemory WithZfsCache(ReadOnlySpan<byte> arcstats)
+    {
+        var shrinkable = ReadKstat(arcstats, "\nsize "u8) - ReadKstat(arcstats, "\nc_min "u8);
+        return this with { Available = Math.Min(Total, Available + Math.Max(0, shrinkable ?? 0)) };
+    }
+
     /// <summary>The memory of a cgroup with this limit. The lists of anonymous pages include shared memory and tmpfs.</summary>
     /// <param name="stat">The group's <c>memory.stat</c>. In v1, only the counters with <c>total_</c> include the groups below.</param>
     public HostMemory Within(long limit, ReadOnlySpan<byte> stat)
@@ -37,6 +46,14 @@ public readonly record struct HostMemory(long Total, long Available)
         var used = ReadCounter(stat, "total_active_anon"u8) + ReadCounter(stat, "total_inactive_anon"u8)
             + ReadCounter(stat, "total_unevictable"u8);
         return new(limit, Math.Clamp(limit - used, 0, Available));
+    }
+
+    private static long? ReadKstat(ReadOnlySpan<byte> text, ReadOnlySpan<byte> lineStart)
+    {
+        if (text.IndexOf(lineStart) is not (>= 0 and var start))
+            return null;
+        var rest = text[(start + lineStart.Length)..].TrimStart((byte)' ');
+        return CgroupStatParser.Value(rest[(rest.IndexOf((byte)' ') + 1)..], []);
     }
 
     private static long ReadCounter(ReadOnlySpan<byte> stat, ReadOnlySpan<byte> legacyName) =>

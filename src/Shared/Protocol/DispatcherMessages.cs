@@ -158,6 +158,9 @@ public sealed record TaskAssignment
     /// <summary>The node gives the volumes that the image declares the names that a deploy would have given them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NamesImageVolumes { get; init; }
 
+    /// <summary>The task gives way first when its node lacks memory or disk space. Releases before 0.15.0 do not read it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPreview { get; init; }
+
     /// <summary>Null unless a route leads to the task. Releases before 0.11.0 do not read it.</summary>
     public RoutePorts? RoutePorts { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Hosting;
@@ -6,61 +7,93 @@ using Orchestrator.Worker.Engine.Containers.Memory;
 
 namespace Orchestrator.Worker.Eviction;
 
-/// <summary>Watches the node's memory, evicts one user at a time while the node is short of it, and owns the node's condition.</summary>
+/// <summary>Watches the node's memory, keeps the OOM scores, evicts one user at a time, and owns the node's condition.</summary>
 internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger log)
 {
     /// <summary>The time in which a killed program gives its memory back.</summary>
     private static readonly TimeSpan ExitTime = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
     private readonly MemoryUsers users = host.Containers.Memory;
+    private readonly OomScoreReconciler scores = new(host.Containers.Memory);
     private readonly MemorySampler sampler = new(CgroupLayout.Discover(), "/proc");
     private readonly long began = time.GetTimestamp();
-    private MemoryTrend? trend;
+    private MemoryStalls? stalls;
+    private MemoryGrowth growth = new();
     private MemoryPressureState pressure = new();
+
+    /// <summary>The time at which the scores of new programs are looked at; null if there are none.</summary>
+    private TimeSpan? arrivalsDueAt;
 
     internal async Task RunAsync(CancellationToken stop)
     {
         var work = new LoopWork("eviction", time, log);
-        var scores = new OomScoreReconciler(users);
         while (true)
         {
-            await work.TryAsync("watching the node's memory", () => WatchAsync(stop), stop);
-            work.Try("setting OOM scores", () => scores.Reconcile(host.OwnedVolumes.ListUnwritten()));
-            await users.Kills.Reported.WaitAsync(trend is null ? ExitTime : ShortagePlan.Interval(trend), time, stop);
+            var interval = RetryInterval;
+            await work.TryAsync("watching the node's memory", async () => interval = await WatchAsync(work, stop), stop);
+            await users.Events.Reported.WaitAsync(interval, time, stop);
         }
     }
 
-    private async Task WatchAsync(CancellationToken stop)
+    /// <summary>Returns the time until the next sample.</summary>
+    private async Task<TimeSpan> WatchAsync(LoopWork work, CancellationToken stop)
     {
-        var (memory, killed) = (HostMemory.Read(), users.Kills.Take());
-        var sample = new MemorySample(time.GetElapsedTime(began), memory.Total, memory.Available) { FollowsKill = killed is not null };
-        var observed = trend = ShortagePlan.Next(trend, sampler.Complete(sample));
-        var listed = observed.IsShort ? users.List(host.OwnedVolumes.ListUnwritten()) : null;
-        var victim = listed is null ? null : EvictionPlan.Choose(listed, observed);
-        if (observed.IsShort)
-            trend = ShortagePlan.Restart(observed, victim is { Rank: < MemoryRank.Job } ? victim.Bytes : 0);
-        if (victim is not null)
+        var (sample, victims) = (ReadSample(), users.Events.TakeVictims());
+        if (users.Events.HasArrivals)
+            arrivalsDueAt ??= sample.At + OomScorePlan.ArrivalTime;
+        var isDue = sample.At >= arrivalsDueAt || !victims.IsEmpty;
+        var isShort = false;
+        MemoryUser? evicted = null;
+        if (stalls is null || isDue || ShortagePlan.NeedsUsers(stalls.Last, sample))
         {
-            await users.EvictAsync(victim, stop);
-            log.Evicted(victim.Name, victim.Bytes >> 20, memory.Available >> 20);
+            var observed = stalls = Observe(sample, victims);
+            work.Try("setting OOM scores", () => scores.Reconcile(observed.Last.Users, users.Events.Suspect));
+            isShort = ShortagePlan.IsShort(observed);
+            evicted = EvictionPlan.Choose(observed, users.Events.Suspect);
         }
 
-        Report(observed, listed, victim?.Name ?? killed);
-        if (victim is not null)
+        if (evicted is not null)
+        {
+            await users.EvictAsync(evicted, stop);
+            log.Evicted(evicted.Name, evicted.Bytes >> 20, sample.Available >> 20);
+            victims = victims.Add(evicted.Name);
+            stalls = new(stalls.Last); // only new stalls count for the next eviction
+        }
+
+        Report(sample with { Users = stalls.Last.Users }, isShort, victims);
+        if (evicted is not null)
             await Task.Delay(ExitTime, time, stop);
+        var interval = ShortagePlan.Interval(stalls.Last, sample);
+        return arrivalsDueAt is { } due && due - sample.At < interval ? due - sample.At : interval;
     }
 
-    /// <param name="listed">The users before an eviction; null if they were not listed.</param>
-    private void Report(MemoryTrend observed, List<MemoryUser>? listed, string? victim)
+    private MemorySample ReadSample()
+    {
+        var memory = HostMemory.Read();
+        var sample = new MemorySample(time.GetElapsedTime(began), memory.Total, memory.Available);
+        return sample.IsTight ? sample with { Stalled = sampler.ReadStall() } : sample;
+    }
+
+    private MemoryStalls Observe(MemorySample sample, ImmutableList<string> victims)
+    {
+        users.Events.ClearArrivals();
+        arrivalsDueAt = sample.At + RetryInterval;
+        var listed = sample with { Users = users.List(withStalls: sample.IsTight), FreeSwap = sampler.ReadFreeSwap() };
+        if (!listed.Users.Any(user => user.IsNew))
+            arrivalsDueAt = null;
+        growth = SuspectPlan.Next(growth, listed, victims);
+        users.Events.Suspect = growth.Suspect?.Name;
+        return ShortagePlan.Next(stalls, listed);
+    }
+
+    private void Report(MemorySample sample, bool isShort, ImmutableList<string> victims)
     {
         var before = pressure.Message;
-        pressure = MemoryPressurePlan.Next(pressure, observed, victim);
+        pressure = MemoryPressurePlan.Next(pressure, sample, isShort, victims);
         if (pressure.NeedsUsers)
-        {
-            List<MemoryUser> all = [.. listed ?? users.List([]), .. OutsidePrograms.List(host.InstanceGroup)];
-            pressure = MemoryPressurePlan.Describe(pressure, observed.Last, all, victim);
-        }
-
+            pressure = MemoryPressurePlan.Describe(pressure, sample, [.. sample.Users, .. OutsidePrograms.List(host.InstanceGroup)]);
         if (pressure.Message != before)
             host.Conditions.Set(ConditionTypes.MemoryPressure, "", pressure.Message);
     }

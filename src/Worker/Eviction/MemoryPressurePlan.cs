@@ -9,11 +9,11 @@ internal sealed record MemoryPressureState
     /// <summary>Null while the node has no condition.</summary>
     internal string? Message { get; init; }
 
-    /// <summary>The names of the users in the message.</summary>
+    /// <summary>The names of the victims and the users in the message.</summary>
     internal string Names { get; init; } = "";
 
-    /// <summary>The one that the message says was killed.</summary>
-    internal string? Victim { get; init; }
+    /// <summary>Those that were killed since the kills began, the earliest first.</summary>
+    internal IReadOnlyList<string> Victims { get; init; } = [];
 
     internal TimeSpan DescribedAt { get; init; }
 
@@ -30,11 +30,11 @@ internal sealed record MemoryPressureState
 
 /// <summary>
 /// Decides whether the node has the condition <c>MemoryPressure</c>. Each new message is an entry of the managers' log, so a message keeps
-/// its sizes until it would name another victim or other users.
+/// its sizes until it would name other victims or other users.
 /// </summary>
 internal static class MemoryPressurePlan
 {
-    private const int MaxNames = 4;
+    private const int MaxNames = 4, MaxVictims = 20;
 
     private static readonly TimeSpan LowTime = TimeSpan.FromSeconds(30), RecoveryTime = TimeSpan.FromMinutes(1);
 
@@ -43,45 +43,51 @@ internal static class MemoryPressurePlan
 
     private static readonly TimeSpan MessageTime = TimeSpan.FromMinutes(5);
 
-    /// <param name="victim">The one that was killed since the last call; null if none was.</param>
-    internal static MemoryPressureState Next(MemoryPressureState before, MemoryTrend trend, string? victim)
+    /// <param name="isShort">See <see cref="ShortagePlan.IsShort"/>.</param>
+    /// <param name="killed">The victims since the last call.</param>
+    internal static MemoryPressureState Next(MemoryPressureState before, MemorySample memory, bool isShort, IReadOnlyList<string> killed)
     {
-        var (memory, now, isRaised) = (trend.Last, trend.Last.At, before.Message is not null);
+        var (now, isRaised, hasKills) = (memory.At, before.Message is not null, killed.Count > 0);
         var isLow = memory.Available < (isRaised ? memory.Reserve * 3 / 2 : memory.Reserve);
         var lowSince = isLow ? before.LowSince ?? now : (TimeSpan?)null;
-        var isShort = victim is not null || trend.IsShort;
-        if (!isShort && !(isLow && (isRaised || now - lowSince >= LowTime)))
+        var staysLow = isLow && (isRaised || now - lowSince >= LowTime);
+        var isAcute = hasKills || isShort;
+        if (!isAcute && !staysLow)
             return now < before.ClearsAt ? before with { LowSince = lowSince } : new() { LowSince = lowSince };
-        var clearsAt = now + (isShort ? ShortageTime : RecoveryTime);
-        var isNewVictim = victim is not null && victim != before.Victim;
+        var clearsAt = now + (isAcute ? ShortageTime : RecoveryTime);
 
-        // The message about a kill stays between the kills of a crash loop.
-        var isOutdated = now - before.DescribedAt >= MessageTime && (victim is not null || now - before.KilledAt >= ShortageTime);
+        // The victims stay between the kills of a crash loop.
+        var earlier = now - before.KilledAt < ShortageTime ? before.Victims : [];
+        var victims = earlier.Union(killed, StringComparer.Ordinal).TakeLast(MaxVictims).ToList();
+        var hasOtherVictims = !victims.SequenceEqual(before.Victims, StringComparer.Ordinal);
+
+        // After a kill the largest users are no longer those of the shortage.
+        var isOutdated = now - before.DescribedAt >= MessageTime && (hasKills || victims.Count == 0);
         return before with
         {
-            LowSince = lowSince, ClearsAt = clearsAt > before.ClearsAt ? clearsAt : before.ClearsAt,
-            NeedsUsers = !isRaised || isNewVictim || isOutdated, KilledAt = victim is null ? before.KilledAt : now,
+            LowSince = lowSince, ClearsAt = clearsAt > before.ClearsAt ? clearsAt : before.ClearsAt, Victims = victims,
+            NeedsUsers = !isRaised || hasOtherVictims || isOutdated, KilledAt = hasKills ? now : before.KilledAt,
         };
     }
 
     /// <param name="users">Those of the engine, and the programs outside of it.</param>
-    internal static MemoryPressureState Describe(
-        MemoryPressureState state, MemorySample memory, IReadOnlyList<MemoryUser> users, string? victim)
+    internal static MemoryPressureState Describe(MemoryPressureState state, MemorySample memory, IReadOnlyList<MemoryUser> users)
     {
-        var all = users.Where(user => user.ConsolePid == 0).GroupBy(user => user.Name, StringComparer.Ordinal)
-            .Select(same => same.First() with { Bytes = same.Sum(user => user.Bytes) }).ToList();
-        all.Add(new("the kernel and files in memory", MemoryRank.Data, memory.Total - memory.Available - all.Sum(user => user.Bytes)));
+        var all = users.GroupBy(user => user.Name, StringComparer.Ordinal)
+            .Select(same => new MemoryUser(same.Key, same.Sum(user => user.Bytes))).ToList();
+        all.Add(new("the kernel and files in memory", memory.Total - memory.Available - all.Sum(user => user.Bytes)));
         var named = all.Where(user => user.Bytes >= memory.Total / 50).OrderByDescending(user => user.Bytes).Take(MaxNames).ToList();
-        var names = string.Join(", ", named.Select(user => user.Name).Order(StringComparer.Ordinal));
+        var victims = string.Join(" and ", state.Victims);
+        var names = $"{victims}; {string.Join(", ", named.Select(user => user.Name).Order(StringComparer.Ordinal))}";
         var next = state with { DescribedAt = memory.At, NeedsUsers = false };
-        if (state.Message is not null && names == state.Names && victim == state.Victim)
+        if (state.Message is not null && names == state.Names)
             return next;
         var sizes = string.Join(", ", named.Select(user => $"{user.Name} ({Size(user.Bytes)})"));
+        var fault = victims.Length == 0 ? "the node is nearly out of memory" : $"the node ran out of memory, and {victims} had to give way";
         return next with
         {
-            Names = names, Victim = victim,
-            Message = (victim is null ? "the node is nearly out of memory" : $"the node ran out of memory, and {victim} had to give way")
-                + (named.Count == 0 ? "" : $". The largest users of its {Size(memory.Total)} were {sizes}")
+            Names = names,
+            Message = fault + (named.Count == 0 ? "" : $". The largest users of its {Size(memory.Total)} were {sizes}")
                 + ": move or stop one, limit a program that grows, or add memory",
         };
     }

@@ -1,60 +1,52 @@
 using System.Globalization;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
-using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Memory;
 
 namespace Orchestrator.Worker.Eviction;
 
-/// <summary>
-/// Gives running processes the score of their container's present rank: an earlier release has started them, their volumes have stayed
-/// unwritten, or they have written after all. Without CAP_SYS_RESOURCE a score can still go back to 0.
-/// </summary>
+/// <summary>Gives running processes the score of <see cref="OomScorePlan"/>. Going back to 0 needs no CAP_SYS_RESOURCE.</summary>
 internal sealed class OomScoreReconciler(MemoryUsers users)
 {
-    /// <summary>By container, the number of unwritten volumes with which it was last ranked. Null before the first pass.</summary>
-    private Dictionary<string, int>? ranked;
+    /// <summary>By the user's key. It is empty at first, so the scores that an earlier daemon has left are replaced.</summary>
+    private Dictionary<string, (int Score, DateTimeOffset? LastConsoleAt)> applied = new(StringComparer.Ordinal);
 
-    /// <param name="unwritten">The volumes in which the node has found no write.</param>
-    internal void Reconcile(IReadOnlyCollection<string> unwritten)
+    internal void Reconcile(IReadOnlyList<MemoryUser> listed, string? suspect)
     {
-        if (ranked is { Count: 0 } && unwritten.Count == 0)
-            return;
-        var counts = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var running in users.ListRunning().Where(one => one.Container.HostConfig.OomScoreAdj == 0))
+        var next = new Dictionary<string, (int Score, DateTimeOffset? LastConsoleAt)>(StringComparer.Ordinal);
+        var ofConsoles = listed.SelectMany(user => user.ConsolePids ?? []).ToHashSet();
+        foreach (var user in listed)
         {
-            var own = users.ListUnwritten(running, unwritten);
-            if (own.Count != ranked?.GetValueOrDefault(running.Id))
-                Apply(running.Container, MemoryRankPlan.Rank(running.Container, own));
-            if (own.Count > 0)
-                counts[running.Id] = own.Count;
+            if (OomScorePlan.Choose(user, suspect) is not { } score)
+                continue;
+            var wanted = next[user.Key] = (score, user.LastConsoleAt);
+            if (!applied.TryGetValue(user.Key, out var present) || present != wanted)
+                Apply(user, score, user.ConsolePids is null ? ofConsoles : []);
         }
 
-        ranked = counts;
+        applied = next;
     }
 
-    /// <summary>A console keeps its score, and so does a process that has chosen its own.</summary>
-    private void Apply(StoredContainer container, MemoryRank rank)
+    private void Apply(MemoryUser user, int score, HashSet<int> skipped)
     {
         // The second pass finds the children that were forked during the first.
         for (var pass = 0; pass < 2; pass++)
         {
-            foreach (var pid in users.ListPids(container))
+            foreach (var pid in users.ListPids(user).Where(pid => !skipped.Contains(pid)))
             {
                 var file = string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/oom_score_adj");
-                var score = CgroupStatParser.Number(KernelFile.ReadOrNull(file));
-                var isDefault = score is (long)MemoryRank.Data or (long)MemoryRank.LocalData or (long)MemoryRank.Stateless;
-                if (isDefault && score != (long)rank)
-                    Write(file, rank);
+                var present = CgroupStatParser.Number(KernelFile.ReadOrNull(file)) ?? score;
+                if (present != score && OomScorePlan.IsFromNode(present))
+                    Write(file, score);
             }
         }
     }
 
-    private static void Write(string file, MemoryRank rank)
+    private static void Write(string file, int score)
     {
         try
         {
-            KernelFile.Write(file, ((int)rank).ToString(CultureInfo.InvariantCulture));
+            KernelFile.Write(file, score.ToString(CultureInfo.InvariantCulture));
         }
         catch (LinuxException gone) when (gone.Errno is Errno.ENOENT or Errno.ESRCH)
         {

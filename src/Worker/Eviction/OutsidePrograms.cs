@@ -17,9 +17,9 @@ internal static class OutsidePrograms
                 || ProcessMemory.Read(pid) is not { Bytes: > 0 } process)
                 continue;
             if (pid == Environment.ProcessId)
-                yield return new("orch's daemon", MemoryRank.Data, process.Bytes);
+                yield return new("orch's daemon", process.Bytes);
             else if (KernelFile.ReadOrNull($"{directory}/cgroup")?.Contains(group, StringComparison.Ordinal) == false)
-                yield return new($"program {process.Name} outside the cluster", MemoryRank.Data, process.Bytes);
+                yield return new($"program {process.Name} outside the cluster", process.Bytes);
         }
     }
 }

@@ -29,6 +29,24 @@ public sealed class ShortageTests
         Assert.Matches($"^{database} Running [^:]* ago$", await manager.RunAsync(DatabaseTask));
     }
 
+    [Fact]
+    public async Task A_leak_with_a_volume_is_the_only_victim_beside_a_larger_program_and_a_small_one()
+    {
+        await using var lab = await LabCluster.UpAsync(1, "--memory", "600m");
+        var orch = lab.Orch();
+        foreach (var (name, mebibytes) in new[] { ("cache", 300), ("queue", 20) })
+        {
+            await orch.RunAsync($"service create --detach --init --name {name} busybox:latest {Hold(mebibytes)}");
+            await orch.EventuallyAsync($"service logs {name}", "full");
+        }
+
+        await orch.RunAsync(
+            "service create --detach --init --name leak --restart-condition none --mount source=uploads,target=/up busybox:latest sh -c "
+            + "'date >/up/a; while head -c 2m /dev/zero; do usleep 100000; done | dd bs=600M count=1 iflag=fullblock of=/dev/null'");
+        await orch.EventuallyAsync("node inspect --pretty host1", "ran out of memory, and service leak had to give way");
+        Assert.Equal(["Running", "Running"], await orch.LinesAsync("service ps cache queue --format {{.DesiredState}}"));
+    }
+
     /// <summary>The command of a program that holds this much memory, and logs when it has it.</summary>
     private static string Hold(int mebibytes) => "sh -c 'mkfifo /dev/shm/pipe; (head -c 1 /dev/shm/pipe >/dev/null; echo full) & "
         + $"exec dd if=/dev/zero bs={mebibytes}M count=1 1<>/dev/shm/pipe'";

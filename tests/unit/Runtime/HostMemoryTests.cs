@@ -23,4 +23,11 @@ public sealed class HostMemoryTests
     [Fact]
     public void A_cgroup_has_no_more_available_than_its_machine() =>
         Assert.Equal(new HostMemory(500, 40), new HostMemory(9000, 40).Within(500, "active_anon 100\n"u8));
+
+    [Theory]
+    [InlineData("", 100)]
+    [InlineData("name   type data\nc_min      4    128\nc_max      4    3000\nsize       4    2128\nl2_size    4    9\n", 2100)]
+    [InlineData("name   type data\nc_min      4    128\nsize       4    50\n", 100)]
+    public void The_cache_of_ZFS_is_available_down_to_its_minimum(string arcstats, long available) =>
+        Assert.Equal(available, new HostMemory(4000, 100).WithZfsCache(System.Text.Encoding.UTF8.GetBytes(arcstats)).Available);
 }

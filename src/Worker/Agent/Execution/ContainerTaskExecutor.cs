@@ -133,7 +133,7 @@ internal sealed class ContainerTaskExecutor(
     private async Task CreateAsync(TaskAssignment task, ContainerCreateRequest request, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
-        var files = await FilesAsync(task, stop) with { LocalPaths = NodePaths.ListLocal(task.ServiceLabels) };
+        var files = await FilesAsync(task, stop);
         try
         {
             using var loan = Reserve?.Lend();

@@ -58,7 +58,7 @@ internal static class TaskContainerPlan
             StopSignal = spec.StopSignal,
             StopTimeout = (int)Math.Ceiling((spec.StopGracePeriod ?? DefaultGrace).TotalSeconds),
             Healthcheck = spec.Healthcheck,
-            Labels = WithOwnNames(Labels(task, spec), assignment),
+            Labels = WithOwnNames(Labels(assignment, spec), assignment),
             ExposedPorts = task.HostPorts.Select(Key).Distinct().ToDictionary(p => p, _ => new EmptyObject(), StringComparer.Ordinal),
             HostConfig = Host(task, spec, Expand),
             NetworkingConfig = new NetworkingConfig { EndpointsConfig = Endpoints(task) },
@@ -157,8 +157,9 @@ internal static class TaskContainerPlan
         },
     };
 
-    private static Dictionary<string, string> Labels(ServiceTask task, ContainerSpec spec)
+    private static Dictionary<string, string> Labels(TaskAssignment assignment, ContainerSpec spec)
     {
+        var task = assignment.Task;
         var labels = new Dictionary<string, string>(spec.Labels, StringComparer.Ordinal)
         {
             [TaskLabels.Task] = "",
@@ -168,6 +169,8 @@ internal static class TaskContainerPlan
             [TaskLabels.ServiceId] = task.ServiceId.Value,
             [TaskLabels.ServiceName] = task.ServiceName,
         };
+        if (assignment.IsPreview)
+            labels[TaskLabels.Preview] = task.Id.Value;
         if (task.JobIteration is { } iteration)
             labels[TaskLabels.JobIteration] = iteration.Index.ToString(CultureInfo.InvariantCulture);
         if (task.EarlierFailures is { } failures)

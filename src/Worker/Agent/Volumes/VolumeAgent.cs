@@ -63,10 +63,6 @@ public sealed class VolumeAgent
     /// </summary>
     public bool KeepsSources { get; set; }
 
-    /// <summary>The volumes of which this node is the primary, and in which it has found no write.</summary>
-    internal List<string> ListUnwritten() =>
-        [.. runners.Values.Where(runner => runner.Observed?.IsWritten == false).Select(runner => runner.Context.Name)];
-
     /// <summary>Reads the records of the last daemon. Call it before any container starts.</summary>
     internal void Recover(CorruptRecordStore unreadable)
     {

@@ -99,7 +99,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
             Path.Combine(directory, "resolv.conf"), sandbox?.ResolvConf ?? await File.ReadAllTextAsync("/etc/resolv.conf", stop));
         var user = ContainerUser.Find(step.LowerDirs, step.User, []);
         var spec = SpecPlan.Build(
-            step.Id, config, MemoryRankPlan.WithScore(host, MemoryRank.Build),
+            step.Id, config, OomScorePlan.WithScore(host, OomScorePlan.Disposable),
             new StartFacts
             {
                 NetnsPath = sandbox?.NetnsPath, User = user.Ids, Home = user.Home, FilesDirectory = directory,

@@ -83,7 +83,6 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             Remap = services.Facts.RemapOf(NamespaceModes.From(host)),
             Links = links, JoinedNames = joined,
             MemoryFiles = files.Files.IsEmpty ? null : files.Targets,
-            LocalPaths = files.LocalPaths.Count == 0 ? null : files.LocalPaths,
             Volumes = VolumePlan.Build(mounts, config.Volumes.Keys, inherited, VolumeStore.GenerateName, services.Volumes.MountpointOf),
         };
         await MakeAsync(container, sent.ImageIds, stop);

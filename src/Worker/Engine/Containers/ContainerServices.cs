@@ -72,7 +72,7 @@ public sealed record ContainerServices
     public required TimeProvider Time { get; init; }
     public required ILogger<ContainerHost> Log { get; init; }
 
-    internal MemoryKills MemoryKills { get; } = new();
+    internal MemoryEvents MemoryEvents { get; } = new();
 
     /// <summary>The steps of builds, by their ids in the runtime.</summary>
     internal ConcurrentDictionary<string, RunningStep> RunningSteps { get; } = new(StringComparer.Ordinal);

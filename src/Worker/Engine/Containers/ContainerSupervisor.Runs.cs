@@ -244,6 +244,7 @@ internal sealed partial class ContainerSupervisor
             throw new ContainerStartException(e.Message, code, e);
         }
 
+        services.MemoryEvents.ReportArrival();
         services.Log.ContainerStarted(recorded.Container.Name, Id, recorded.State.Pid);
         services.Events.PublishNetworks(Id, "connect", recorded.State.Endpoints);
         services.Events.Publish(recorded.Container, "start");

@@ -1,52 +1,105 @@
 using Orchestrator.Worker.Engine.Containers.Memory;
-using Orchestrator.Worker.Eviction;
 
 namespace Orchestrator.Tests.Unit.Worker.Eviction;
 
-/// <summary>A node of 1000 MiB that has 10 MiB left.</summary>
 public sealed class EvictionPlanTests
 {
-    private static readonly MemoryTrend Short = new(new(TimeSpan.Zero, 1000 << 20, 10 << 20)) { IsShort = true };
-
-    [Fact]
-    public void Builds_give_way_first_then_jobs_then_the_largest_task_and_data_never()
-    {
-        List<MemoryUser> users =
-        [
-            User("db", 400, MemoryRank.Data), User("api", 100), User("web", 200), User("backup", 50, MemoryRank.Job),
-            User("build", 20, MemoryRank.Build),
-        ];
-        var order = new List<string>();
-        while (EvictionPlan.Choose(users, Short) is { } victim && users.Remove(victim))
-            order.Add(victim.Name);
-        Assert.Equal(["build", "backup", "web", "api"], order);
-    }
+    private MemoryScene node = new();
 
     [Theory]
-    [InlineData(150, "new")]
-    [InlineData(30, "old")]
-    public void A_newcomer_gives_way_unless_it_is_far_smaller(int size, string victim) =>
-        Assert.Equal(victim, Choose(Short, User("old", 400), User("new", size) with { Age = TimeSpan.FromSeconds(20) }));
-
-    [Fact]
-    public void A_score_of_the_user_changes_the_order() =>
-        Assert.Equal("small", Choose(Short, User("large", 400), User("small", 50) with { Score = 900 }));
-
-    [Fact]
-    public void Nothing_is_evicted_where_that_frees_too_little() =>
-        Assert.Null(Choose(Short, User("web", 15), User("api", 20), User("shell", 1, MemoryRank.Job)));
-
-    [Fact]
-    public void After_a_futile_eviction_only_a_clearly_larger_task_or_a_build_gives_way()
+    [InlineData("db", 0.9, 0, true)]
+    [InlineData("outside", 0.9, 0, true)]
+    [InlineData("db", 0.2, 0, false)]
+    [InlineData("leak", 0.9, 0, false)] // it harms only itself
+    [InlineData("db", 0.4, 2000, false)] // swap does its work
+    [InlineData("db", 0.9, 2000, true)]
+    public void The_program_that_grew_is_evicted_when_others_wait(string waiter, double share, int swap, bool isEvicted)
     {
-        var futile = Short with { FutileBytes = 80 << 20 };
-        Assert.Null(Choose(futile, User("web", 85), User("api", 60)));
-        Assert.Equal("leak", Choose(futile, User("web", 85), User("leak", 300)));
-        Assert.Equal("build", Choose(futile, User("web", 85), User("build", 30, MemoryRank.Build)));
+        node = new() { Swap = swap };
+        Grow();
+        node.Waits[waiter] = share;
+        node.Run(20);
+        Assert.Equal(isEvicted ? ["leak"] : [], node.Evicted);
     }
 
-    private static string? Choose(MemoryTrend trend, params MemoryUser[] users) => EvictionPlan.Choose(users, trend)?.Name;
+    [Fact]
+    public void A_peak_that_fits_evicts_nothing()
+    {
+        Grow();
+        node.Run(600);
+        Assert.Empty(node.Evicted);
+        Assert.False(node.WasShort);
+    }
 
-    private static MemoryUser User(string name, long mebibytes, MemoryRank rank = MemoryRank.Stateless) =>
-        new(name, rank, mebibytes << 20) { IsEvictable = MemoryRankPlan.IsEvictable(new(), rank), Age = TimeSpan.FromDays(1) };
+    [Fact]
+    public void A_short_stall_evicts_nothing()
+    {
+        Grow();
+        node.Waits["db"] = 1;
+        node.Run(1);
+        node.Waits.Clear();
+        node.Run(60);
+        Assert.Empty(node.Evicted);
+    }
+
+    [Fact]
+    public void The_waits_of_a_container_at_its_own_limit_do_not_count()
+    {
+        node.Hold("search", 5, user => user with { IsAtOwnLimit = true });
+        node.Waits["search"] = 1;
+        Grow();
+        node.Run(600);
+        Assert.Empty(node.Evicted);
+        Assert.False(node.WasShort);
+    }
+
+    [Fact]
+    public void A_shortage_that_no_container_explains_is_only_reported()
+    {
+        node.Hold("db", 600);
+        node.Hold("queue", 30);
+        node.Waits["db"] = 0.9;
+        node.Run(60, time => node.Outside = 6 * time);
+        Assert.Empty(node.Evicted);
+        Assert.True(node.WasShort);
+    }
+
+    [Fact]
+    public void Builds_give_way_first_then_previews_and_then_the_program_that_grew()
+    {
+        node.Hold(MemoryUser.BuildName, 13, user => user with { IsDisposable = true });
+        node.Hold("preview", 15, user => user with { IsDisposable = true });
+        Grow();
+        node.Waits["db"] = 0.9;
+        node.Run(60);
+        Assert.Equal([MemoryUser.BuildName, "preview", "leak"], node.Evicted);
+    }
+
+    [Fact]
+    public void Production_does_not_give_way_for_a_preview_that_waits()
+    {
+        node.Hold("preview", 5, user => user with { IsDisposable = true });
+        Grow();
+        node.Waits["preview"] = 0.9;
+        node.Run(60);
+        Assert.Empty(node.Evicted);
+    }
+
+    [Fact]
+    public void A_container_that_its_user_has_exempted_stays_and_so_do_its_neighbours()
+    {
+        node.Hold("leak", 0, user => user with { IsExempt = true });
+        Grow();
+        node.Waits["db"] = 0.9;
+        node.Run(60);
+        Assert.Empty(node.Evicted);
+    }
+
+    /// <summary>The service "leak" takes the node to 96.5%.</summary>
+    private void Grow()
+    {
+        node.Hold("db", 600);
+        node.Hold("queue", 30);
+        node.Run(33.5, time => node.Set("leak", 10 * time));
+    }
 }

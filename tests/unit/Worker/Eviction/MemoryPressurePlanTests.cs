@@ -52,26 +52,25 @@ public sealed class MemoryPressurePlanTests
     }
 
     [Fact]
-    public void Another_victim_is_named_at_once()
+    public void Every_victim_is_named()
     {
         Pass(1, available: 300, victim: "a build");
         Pass(1, available: 300, victim: "service leak");
-        Assert.Contains("service leak had to give way", state.Message, StringComparison.Ordinal);
+        Assert.Contains("a build and service leak had to give way", state.Message, StringComparison.Ordinal);
     }
 
     private void Pass(int seconds, long available, string? victim = null)
     {
         MemoryUser[] users =
         [
-            new("service db", MemoryRank.Data, 200 << 20), new("service db", MemoryRank.Data, 200 << 20),
-            new("program java outside the cluster", MemoryRank.Data, 200 << 20), new("service idle", MemoryRank.Stateless, 1 << 20),
-            new("a console in service db", MemoryRank.Job, 50 << 20) { ConsolePid = 7 },
+            new("service db", 200 << 20), new("service db", 200 << 20), new("program java outside the cluster", 200 << 20),
+            new("service idle", 1 << 20),
         ];
         for (var end = second + seconds; second < end; second++)
         {
             var (memory, before) = (new MemorySample(TimeSpan.FromSeconds(second), 1000 << 20, available << 20), state.Message);
-            state = MemoryPressurePlan.Next(state, new(memory), victim);
-            state = state.NeedsUsers ? MemoryPressurePlan.Describe(state, memory, users, victim) : state;
+            state = MemoryPressurePlan.Next(state, memory, isShort: false, victim is null ? [] : [victim]);
+            state = state.NeedsUsers ? MemoryPressurePlan.Describe(state, memory, users) : state;
             if (state.Message != before)
                 changes.Add(state.Message);
         }

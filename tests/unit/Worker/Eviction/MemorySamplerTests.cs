@@ -9,26 +9,39 @@ public sealed class MemorySamplerTests : IDisposable
 {
     private const string Stalls = "some avg10=1.00 avg60=0.00 avg300=0.00 total=7000\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=9\n";
 
-    private static readonly MemorySample Tight = new(TimeSpan.Zero, 1000 << 20, 10 << 20);
-
     private readonly string root = Directory.CreateTempSubdirectory("sampler").FullName;
 
     public MemorySamplerTests()
     {
-        Write("vmstat", "pgmajfault 40\npgscan_kswapd 100\npgscan_direct_throttle 9\npgscan_direct 20\n");
+        Write("vmstat", "pgfault 100\npgmajfault 40\n");
         Write("meminfo", "SwapTotal:       4096 kB\nSwapFree:        2048 kB\n");
     }
 
     [Fact]
-    public void A_kernel_without_PSI_counts_major_faults() => Assert.Equal((2L << 20, 20, 120L), Read(new([], null, [], false)));
+    public void A_kernel_without_PSI_counts_major_faults() => Assert.Equal((2L << 20, 20), Read(new([], null, [], false)));
 
     [Fact]
-    public void On_v1_the_machines_PSI_and_the_root_groups_limit_count()
+    public void The_host_and_its_containers_have_one_measure_where_only_the_host_has_PSI()
     {
         Directory.CreateDirectory(Path.Combine(root, "pressure"));
         Write("pressure/memory", Stalls);
-        Write("memory.failcnt", "5\n");
-        Assert.Equal((2L << 20, 7, 125L), Read(new([new(root, ["memory"])], null, [], false)));
+        Write("memory.stat", "pgmajfault 2\ntotal_pgmajfault 40\n");
+        var layout = new CgroupLayout([new(root, ["memory"])], null, [], false);
+        Assert.Equal((2L << 20, 20), Read(layout));
+        Assert.Equal(TimeSpan.FromMilliseconds(20), new CgroupReader(layout, "").ReadMemoryStall());
+    }
+
+    [Theory]
+    [InlineData("1000", true)]
+    [InlineData("2000", false)]
+    [InlineData("max", false)]
+    public void On_v2_a_container_has_its_own_PSI_and_limit(string limit, bool isAtLimit)
+    {
+        Write("memory.pressure", Stalls);
+        Write("memory.current", "990");
+        Write("memory.max", limit);
+        var cgroup = new CgroupReader(new([], root, ["memory"], false), "");
+        Assert.Equal((TimeSpan.FromMilliseconds(7), isAtLimit), (cgroup.ReadMemoryStall(), cgroup.IsAtMemoryLimit()));
     }
 
     [Theory]
@@ -37,10 +50,9 @@ public sealed class MemorySamplerTests : IDisposable
     public void On_v2_the_root_group_has_its_own_PSI_and_swap(string maxSwap, long freeSwap)
     {
         Write("memory.pressure", Stalls);
-        Write("memory.events.local", "high 0\nmax 3\noom 0\n");
         Write("memory.swap.max", maxSwap);
         Write("memory.swap.current", "0");
-        Assert.Equal((freeSwap, 7, 123L), Read(new([], root, ["memory"], false)));
+        Assert.Equal((freeSwap, 7), Read(new([], root, ["memory"], false)));
     }
 
     [Theory]
@@ -71,10 +83,10 @@ public sealed class MemorySamplerTests : IDisposable
 
     public void Dispose() => Directory.Delete(root, recursive: true);
 
-    private (long Swap, int StallMilliseconds, long Reclaims) Read(CgroupLayout layout)
+    private (long Swap, int StallMilliseconds) Read(CgroupLayout layout)
     {
-        var sample = new MemorySampler(layout, root).Complete(Tight);
-        return (sample.FreeSwap, (int)sample.Stalled.TotalMilliseconds, sample.Reclaims);
+        var sampler = new MemorySampler(layout, root);
+        return (sampler.ReadFreeSwap(), (int)sampler.ReadStall().TotalMilliseconds);
     }
 
     private void Write(string file, string text) => File.WriteAllText(Path.Combine(root, file), text);

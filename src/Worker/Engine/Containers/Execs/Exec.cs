@@ -30,15 +30,18 @@ internal sealed class Exec(string id, string containerId, ExecCreateRequest requ
     /// <summary>The running program's stdio, from its start on.</summary>
     internal IExecSession? Session { get; private set; }
 
+    /// <summary>Null until the program has started.</summary>
+    internal DateTimeOffset? StartedAt { get; private set; }
+
     /// <summary>Completes when no client reads the output any more. From then on the output is discarded.</summary>
     internal Task Released => released.Task;
 
     /// <summary>True for the first call only, because an exec can be started only once.</summary>
     internal bool TryBegin() => Interlocked.Exchange(ref begun, 1) == 0;
 
-    internal void Started(IExecSession session)
+    internal void Started(IExecSession session, DateTimeOffset at)
     {
-        Session = session;
+        (Session, StartedAt) = (session, at);
         state = new ExecState(ExecStage.Running, session.Pid);
         startTried.TrySetResult();
     }

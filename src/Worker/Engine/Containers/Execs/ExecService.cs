@@ -91,7 +91,9 @@ internal sealed class ExecService : IAsyncDisposable
             throw new ContainerStartException(e.Message, code, e);
         }
 
-        exec.Started(session);
+        exec.Started(session, services.Time.GetUtcNow());
+        if (exec.IsConsole)
+            services.MemoryEvents.ReportArrival();
         if (detached)
             exec.Release();
         watches.Add(exec, session);
@@ -194,7 +196,7 @@ internal sealed class ExecService : IAsyncDisposable
         var snapshot = index.Find(exec.ContainerId).Snapshot;
         var (request, container) = (exec.Request, snapshot.Container);
         var user = await FindUserAsync(container, string.IsNullOrEmpty(request.User) ? container.Config.User ?? "" : request.User, stop);
-        var host = MemoryRankPlan.WithScore(container.HostConfig, exec.IsConsole ? MemoryRank.Job : MemoryRankPlan.AtStart(container));
+        var host = exec.IsConsole ? OomScorePlan.ForArrival(container) : OomScorePlan.ForOwnWork(container);
         var process = SpecPlan.Process(container.Config, host, user.Ids, services.Facts) with
         {
             ApparmorProfile = services.AppArmor.ForExec(container.HostConfig, snapshot.State.Pid),

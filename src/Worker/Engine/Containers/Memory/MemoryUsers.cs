@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Engine.Containers.Execs;
 
@@ -7,84 +8,87 @@ namespace Orchestrator.Worker.Engine.Containers.Memory;
 /// <summary>Lists and evicts the engine's users of memory. It reads their cgroups itself, because the shim may be paged out.</summary>
 internal sealed class MemoryUsers(ContainerServices services, ContainerIndex index, ExecService execs)
 {
-    /// <summary>A program that keeps data has written some within this time of its start.</summary>
-    private static readonly TimeSpan FirstWriteTime = TimeSpan.FromMinutes(1);
+    internal MemoryEvents Events => services.MemoryEvents;
 
-    internal MemoryKills Kills => services.MemoryKills;
-
-    /// <summary>The container's writable volumes that do not count as data.</summary>
-    /// <param name="unwritten">The volumes in which the node has found no write.</param>
-    internal IReadOnlyCollection<string> ListUnwritten(ContainerSnapshot running, IReadOnlyCollection<string> unwritten)
-    {
-        if (running.Container.Volumes.Count == 0 || AgeOf(running.State.StartedAt) < FirstWriteTime)
-            return [];
-        var writable = running.Container.Volumes.Where(mount => !mount.ReadOnly).Select(mount => mount.Name);
-        return [.. writable.Where(name => unwritten.Contains(name, StringComparer.Ordinal))];
-    }
-
-    internal IEnumerable<ContainerSnapshot> ListRunning() => index.All().Select(one => one.Snapshot).Where(one => one.IsRunning);
-
-    internal IEnumerable<int> ListPids(StoredContainer container) => services.CgroupOf(container.Id, container.HostConfig).ListPids();
-
-    /// <param name="unwritten">The volumes in which the node has found no write.</param>
-    internal List<MemoryUser> List(IReadOnlyCollection<string> unwritten)
+    /// <param name="withStalls">Also reads how long each has waited for memory.</param>
+    internal List<MemoryUser> List(bool withStalls)
     {
         var users = new List<MemoryUser>();
         foreach (var (id, step) in services.RunningSteps)
-        {
-            users.Add(new(MemoryUser.BuildName, MemoryRank.Build, step.Cgroup.HeldMemory())
-            {
-                Id = id, IsEvictable = true, Age = AgeOf(step.StartedAt),
-            });
-        }
+            users.Add(Measure(new(MemoryUser.BuildName, 0) { Key = id, Id = id, IsDisposable = true }, step.Cgroup));
 
-        foreach (var running in ListRunning())
+        foreach (var running in index.All().Select(one => one.Snapshot).Where(one => one.IsRunning))
         {
-            var (container, host) = (running.Container, running.Container.HostConfig);
-            var rank = MemoryRankPlan.Rank(container, ListUnwritten(running, unwritten));
-            users.Add(new(MemoryUser.NameOf(container), rank, services.CgroupOf(container.Id, host).HeldMemory())
+            var (container, sessions) = (running.Container, execs.ListConsoles(running.Id));
+            var cgroup = services.CgroupOf(container.Id, container.HostConfig);
+            var user = Describe(running);
+            var consoles = ListConsoles(user with { Name = MemoryUser.ConsoleNameOf(container) }, sessions, cgroup);
+            user = Measure(user, cgroup);
+            users.Add(user with
             {
-                Id = container.Id, Score = MemoryRankPlan.Score(host, rank), IsEvictable = MemoryRankPlan.IsEvictable(host, rank),
-                Age = AgeOf(running.State.StartedAt),
+                Bytes = Math.Max(0, user.Bytes - consoles.Sum(console => console.Bytes)),
+                IsAtOwnLimit = withStalls && container.HostConfig.Memory > 0 && cgroup.IsAtMemoryLimit(),
+                LastConsoleAt = sessions.Max(session => session.StartedAt),
             });
-            users.AddRange(ListConsoles(container));
+            users.AddRange(consoles);
         }
 
         return users;
+
+        MemoryUser Measure(MemoryUser user, CgroupReader cgroup) =>
+            user with { Bytes = cgroup.HeldMemory(), Stalled = withStalls ? cgroup.ReadMemoryStall() : TimeSpan.Zero };
     }
 
-    /// <summary>Kills at once: a program that cleans up needs the memory that the node lacks.</summary>
+    /// <summary>A container's processes are all of its cgroup, those of its consoles too.</summary>
+    internal IEnumerable<int> ListPids(MemoryUser user) => user.ConsolePids
+        ?? (index.TryGet(user.Id)?.Snapshot.Container is { } container ? services.CgroupOf(user.Id, container.HostConfig).ListPids() : []);
+
+    /// <summary>
+    /// Kills at once: a program that cleans up needs the memory that the node lacks. A console loses only its largest process, whose parent
+    /// collects it. Killed orphans would pass to the container's first process, and PostgreSQL takes such a child for a crash of its own.
+    /// </summary>
     internal async Task EvictAsync(MemoryUser victim, CancellationToken stop)
     {
-        if (victim.ConsolePid > 0)
-            PidFd.Kill(victim.ConsolePid, Signals.Kill);
+        if (victim.ConsolePids is [var largest, ..])
+            PidFd.Kill(largest, Signals.Kill);
         else if (services.RunningSteps.TryGetValue(victim.Id, out var step))
             await step.EvictAsync(stop);
         else if (index.TryGet(victim.Id) is { } supervisor)
             await supervisor.EvictAsync();
     }
 
-    /// <summary>
-    /// A console loses only its largest process, whose parent collects it. Killed orphans would pass to the container's first process, and
-    /// PostgreSQL takes such a child for a crash of its own.
-    /// </summary>
-    private IEnumerable<MemoryUser> ListConsoles(StoredContainer container)
+    private MemoryUser Describe(ContainerSnapshot running)
     {
-        var sessions = execs.ListConsoles(container.Id).FindAll(exec => exec.State.Stage == ExecStage.Running);
-        if (sessions.Count == 0)
-            yield break;
-        var processes = ListPids(container).Select(ProcessMemory.Read).OfType<ProcessMemory>().ToList();
-        foreach (var session in sessions)
+        var host = running.Container.HostConfig;
+        return new(MemoryUser.NameOf(running.Container), 0)
         {
-            if (processes.Where(process => process.Session == session.State.Pid).MaxBy(process => process.Bytes) is not { } biggest)
-                continue;
-            yield return new(MemoryUser.ConsoleNameOf(container), MemoryRank.Job, biggest.Bytes)
-            {
-                Id = container.Id, ConsolePid = biggest.Pid, Score = MemoryRankPlan.Score(container.HostConfig, MemoryRank.Job),
-                IsEvictable = MemoryRankPlan.IsEvictable(container.HostConfig, MemoryRank.Job),
-            };
-        }
+            Key = FormattableString.Invariant($"{running.Id}/{running.State.Pid}"), Id = running.Id,
+            IsDisposable = TaskLabels.IsPreview(running.Container), IsNew = IsRecent(running.State.StartedAt),
+            HasOwnScore = host.OomScoreAdj != 0, IsExempt = host.OomScoreAdj < 0 || host.OomKillDisable == true,
+        };
     }
 
-    private TimeSpan AgeOf(DateTimeOffset? start) => (services.Time.GetUtcNow() - start) ?? TimeSpan.Zero;
+    /// <param name="common">The properties that all consoles of the container share.</param>
+    private List<MemoryUser> ListConsoles(MemoryUser common, List<Exec> sessions, CgroupReader cgroup)
+    {
+        var open = sessions.FindAll(exec => exec.State.Stage == ExecStage.Running);
+        if (open.Count == 0)
+            return [];
+        var bySession = cgroup.ListPids().Select(ProcessMemory.Read).OfType<ProcessMemory>()
+            .OrderByDescending(process => process.Bytes).ToLookup(process => process.Session);
+        return
+        [
+            .. from session in open
+               let processes = bySession[session.State.Pid].ToList()
+               where processes.Count > 0
+               select common with
+               {
+                   Key = session.Id, Bytes = processes.Sum(process => process.Bytes), IsNew = IsRecent(session.StartedAt),
+                   ConsolePids = processes.ConvertAll(process => process.Pid),
+               },
+        ];
+    }
+
+    /// <summary>A clock that was set back does not keep a program new.</summary>
+    private bool IsRecent(DateTimeOffset? start) => (services.Time.GetUtcNow() - start)?.Duration() < OomScorePlan.ArrivalTime;
 }

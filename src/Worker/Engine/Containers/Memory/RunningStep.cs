@@ -17,11 +17,9 @@ internal sealed class RunningStep : IDisposable
 
     internal RunningStep(ContainerServices services, BuildStep step)
     {
-        (this.services, this.step, StartedAt) = (services, step, services.Time.GetUtcNow());
+        (this.services, this.step) = (services, step);
         services.RunningSteps[step.Id] = this;
     }
-
-    internal DateTimeOffset StartedAt { get; }
 
     internal CgroupReader Cgroup => services.CgroupOf(step.Id, step.Host);
 
@@ -39,7 +37,7 @@ internal sealed class RunningStep : IDisposable
     {
         var isKilledByKernel = exit.OomKilled && services.IsBelowMemoryLimit(step.Id, step.Host);
         if (isKilledByKernel)
-            services.MemoryKills.Report(MemoryUser.BuildName);
+            services.MemoryEvents.ReportKill(MemoryUser.BuildName);
         return isKilledByKernel || (isEvicted && exit.ExitCode != 0);
     }
 

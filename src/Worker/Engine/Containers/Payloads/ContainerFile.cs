@@ -15,8 +15,5 @@ internal sealed record ContainerFiles(ImmutableArray<ContainerFile> Files)
 {
     internal static ContainerFiles None { get; } = new([]);
 
-    /// <summary>See <see cref="StoredContainer.LocalPaths"/>. Like the files, they are no part of the request.</summary>
-    internal IReadOnlyList<string> LocalPaths { get; init; } = [];
-
     internal ImmutableArray<string> Targets => [.. Files.Select(f => f.Target)];
 }

@@ -64,7 +64,7 @@ internal sealed class ContainerLauncher(
             LinkVariables = LinkPlan.Variables(
                 container, find),
         };
-        var process = SpecPlan.Build(container.Id, container.Config, WithScore(container), facts, services.Facts).Process;
+        var process = SpecPlan.Build(container.Id, container.Config, OomScorePlan.ForOwnWork(container), facts, services.Facts).Process;
         return CdiPlan.Apply(process, services.Cdi.ResolveIfPresent(container.HostConfig));
     }
 
@@ -82,7 +82,7 @@ internal sealed class ContainerLauncher(
         var user = User(container, layers);
         var edits = services.Cdi.Resolve(host);
         var spec = SpecPlan.Build(
-            container.Id, container.Config, WithScore(container),
+            container.Id, container.Config, OomScorePlan.ForArrival(container),
             new StartFacts
             {
                 NetnsPath = sandbox?.NetnsPath ?? joined.NetnsPath,
@@ -122,9 +122,6 @@ internal sealed class ContainerLauncher(
             SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
         };
     }
-
-    private static HostConfig WithScore(StoredContainer container) =>
-        MemoryRankPlan.WithScore(container.HostConfig, MemoryRankPlan.AtStart(container));
 
     private OciSpec WithDockerSocket(OciSpec spec, LayerStack layers)
     {

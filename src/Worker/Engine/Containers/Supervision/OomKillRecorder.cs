@@ -41,7 +41,7 @@ internal sealed class OomKillRecorder(ContainerServices services, RecordedContai
     {
         if (ended is not { EndedByOomKill: true, KilledForNode: false } || !IsBelowLimit)
             return ended;
-        services.MemoryKills.Report(MemoryUser.NameOf(recorded.Container));
+        services.MemoryEvents.ReportKill(MemoryUser.NameOf(recorded.Container));
         return ended with { KilledForNode = true };
     }
 
@@ -93,17 +93,16 @@ internal sealed class OomKillRecorder(ContainerServices services, RecordedContai
             : state with { OomKilled = true, OomKills = kills, LastOomKillAt = lastEvent });
         recorded.WakeHealthWatchers();
         if (IsBelowLimit)
-            services.MemoryKills.Report(isOfConsole ? MemoryUser.ConsoleNameOf(container) : MemoryUser.NameOf(container));
+            services.MemoryEvents.ReportKill(isOfConsole ? MemoryUser.ConsoleNameOf(container) : MemoryUser.NameOf(container));
     }
 
-    /// <summary>
-    /// The kernel does not name its victim. It was a console if one has just been killed, or if one is open beside processes whose score is
-    /// far lower.
-    /// </summary>
+    /// <summary>The kernel does not name its victim. It was a console if one has just been killed, or has a high score.</summary>
     private bool HasHitConsole()
     {
-        var isFirstVictim = recorded.Container.HostConfig.OomScoreAdj == 0 && MemoryRankPlan.AtStart(recorded.Container) == MemoryRank.Data;
-        return execs.ListConsoles(recorded.Id).Exists(console => IsOpen(console) ? isFirstVictim : WasKilled(console.State));
+        var isSuspect = services.MemoryEvents.Suspect == MemoryUser.ConsoleNameOf(recorded.Container);
+        return execs.ListConsoles(recorded.Id).Exists(console => IsOpen(console) ? HadHighScore(console) : WasKilled(console.State));
+
+        bool HadHighScore(Exec console) => isSuspect || lastEvent - console.StartedAt < OomScorePlan.ArrivalTime;
 
         bool WasKilled(ExecState end) => end.ExitCode == StatePlan.Killed && end.EndedAt > lastEvent - ConsoleExitTime;
     }
