@@ -47,6 +47,10 @@ internal sealed class ResourceIds(ClusterState state)
         Resources.Copy => ListCopies(problem).Select(node => node.Value),
         Resources.Disk or Resources.DiskSpace or Resources.DiskReserve or Resources.Host or Resources.Network =>
             ListNodes(problem).Select(node => node.Value),
+        Resources.Memory when problem.Kind == ProblemSubject.Node => state.Tasks.OnNode(new(problem.SubjectId))
+            .Where(RestartRule.LackedNodeMemory).Select(task => task.ServiceId).Distinct()
+            .Where(IsKilledOnSeveralNodes).Select(id => id.Value),
+        Resources.Memory when IsKilledOnSeveralNodes(new(problem.SubjectId)) => [],
         Resources.Memory => ListShortNodes(problem).Concat(ListNodes(problem)).Select(node => node.Value),
         Resources.Peers when FindService(problem) is { } service => ServiceDependencies.List(state, service).Select(peer => peer.Id.Value),
         Resources.Manager => One(problem.Argument("lost") is null ? Only : null),
@@ -123,6 +127,13 @@ internal sealed class ResourceIds(ClusterState state)
     private IEnumerable<NodeId> ListShortNodes(ClusterProblem problem) => ListTasks(problem)
         .SelectMany(newest => state.Tasks.InSlot(newest.ServiceId, SlotId.For(newest)).Reverse())
         .Where(RestartRule.LackedNodeMemory).Select(task => task.NodeId);
+
+    /// <summary>The service is then what the nodes' shortages have in common.</summary>
+    private bool IsKilledOnSeveralNodes(ServiceId service) => state.Tasks.OfService(service).Take(MaxRead)
+        .Where(RestartRule.LackedNodeMemory).Select(task => task.NodeId).Distinct().Count(IsLowOnMemory) > 1;
+
+    private bool IsLowOnMemory(NodeId node) =>
+        state.Nodes.GetValueOrDefault(node)?.Status.Conditions.Any(condition => condition.Type == ConditionTypes.MemoryPressure) == true;
 
     /// <summary>The nodes that run the service's present spec, or have run it.</summary>
     private IEnumerable<NodeId> ListUsedNodes(Service service) => state.Tasks.OfService(service.Id).Take(MaxRead)

@@ -29,7 +29,7 @@ public static partial class ProblemTypes
     /// <summary>The node or its kernel has killed the task below the task's own limit.</summary>
     public static ProblemType TaskNodeOutOfMemory { get; } = OfTasks(
         "its node ran out of memory. If the program keeps growing, find out why. Otherwise add memory, or a node", "log nodes resources")
-        .Depends(Resources.Memory, Resources.Peers);
+        .Depends(Resources.Memory, Resources.Peers | Resources.Memory);
 
     public static ProblemType TaskProgramMissing { get; } = OfTasks("the command's executable is not in the image", "command image")
         .Depends(Resources.None);
@@ -45,7 +45,8 @@ public static partial class ProblemTypes
 
     /// <summary>A tool may stop a container for a short time, as for a backup. This is the cause until the task serves again.</summary>
     public static ProblemType TaskStopped { get; } = OfTasks(
-        "unless a backup or another tool still needs it stopped, run \"orch start CONTAINER\" on its node, or replace the task",
+        "unless a backup or another tool still needs it stopped, run \"orch start CONTAINER\" on its node. Or replace the task, "
+        + "which loses its files outside volumes",
         "restart", "orch service restart {name}", 60).Depends(Resources.None);
 
     public static ProblemType TaskNotListening { get; } = OfTasks("the program has not opened its port yet", "log ports", Logs, 10)

@@ -139,7 +139,7 @@ public static partial class ProblemTypes
             ConditionTypes.ManagerDegraded, "has a degraded manager", breaks: Resources.Manager,
             needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
-        Condition(ConditionTypes.MemoryPressure, "is low on memory", breaks: Resources.Memory),
+        Condition(ConditionTypes.MemoryPressure, "is low on memory", breaks: Resources.Memory, needs: Resources.Memory),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain", Resources.Network),
         Condition(ConditionTypes.NodeCloned, "has a clone"),
         Condition(ConditionTypes.NodeWentBack, "was reverted to a snapshot"),

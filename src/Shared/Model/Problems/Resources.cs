@@ -48,6 +48,7 @@ public enum Resources
     /// <summary>A node that is up.</summary>
     Host = 1 << 12,
 
+    /// <summary>A node's memory. A service that is killed for it on several nodes takes it from them.</summary>
     Memory = 1 << 13,
 
     /// <summary>The other services that the service depends on, or names.</summary>

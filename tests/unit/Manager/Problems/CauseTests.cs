@@ -25,6 +25,21 @@ public sealed class CauseTests
     }
 
     [Fact]
+    public void A_leak_on_several_nodes_is_one_problem_of_its_service()
+    {
+        var scene = new ProblemScene();
+        var condition = new NodeCondition { Type = ConditionTypes.MemoryPressure, Message = "the node ran out of memory" };
+        scene.Register(1, condition);
+        scene.Register(2, condition);
+        scene.Create(Scene.Spec("leak") with { Mode = new() { Global = new() } });
+        scene.RunFor(200, scene.Failing(_ => true, "killed", ProblemTypes.TaskNodeOutOfMemory));
+
+        var problem = Assert.Single(scene.Problems);
+        Assert.Equal((nameof(ProblemTypes.TaskNodeOutOfMemory), "leak"), (problem.Code, problem.Subject));
+        Assert.Equal(["node host-1 is low on memory", "node host-2 is low on memory"], problem.Effects);
+    }
+
+    [Fact]
     public void A_service_whose_name_is_only_a_part_of_a_word_is_no_cause() =>
         Assert.Equal(["shop_api", "shop_db"], CrashWithDatabase("DEBUG=pdb").Problems.Select(problem => problem.Subject));
 
