@@ -10,6 +10,7 @@ public enum FileSystemMagic : long
     Ext4 = 0xef53,
     Xfs = 0x58465342,
     Btrfs = 0x9123683e,
+    Zfs = 0x2fc12fc1,
 }
 
 /// <summary>Calls for the file system of a directory that is open for reading.</summary>
