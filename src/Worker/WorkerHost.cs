@@ -128,7 +128,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         clusterVolumes = new(options, Containers, services, Plugins);
         Stop = new(new(OwnedVolumes, suspension, BootTimer.Now), new(options.Time, logs.CreateLogger<NodeAgent>()));
         Id = EngineId.LoadOrCreate(options.DataRoot);
-        BuildSteps = new(
+        BuildRunner = new GuardedBuildRunner(
             new BuildStepRunner(services, Path.Combine(options.ExecRoot, "build")), runtime, images.Content.Space, options.Time);
         TaskLogs = new HostTaskLogs(Containers, LogArchive, events);
         ArchivedLogs = new HostArchivedLogs(LogArchive, Containers.Snapshots, services.Root);
@@ -155,7 +155,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Null until the agent has started.</summary>
     public OneOffRunner? OneOffs { get; private set; }
 
-    public IBuildRunner BuildRunner => BuildSteps;
+    public IBuildRunner BuildRunner { get; }
     public AppArmorHost AppArmor { get; }
     public CdiRegistry Cdi { get; }
 
@@ -181,7 +181,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The settings in force.</summary>
     public EngineSettings Settings => settings;
 
-    internal GuardedBuildRunner BuildSteps { get; }
     internal RecordReserve Reserve { get; }
 
     /// <summary>Faults when a loop that owns state has failed. Does not complete otherwise.</summary>

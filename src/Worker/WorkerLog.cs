@@ -29,6 +29,9 @@ internal static partial class WorkerLog
     [LoggerMessage(20, LogLevel.Information, "Deleted {Subject} ({Reason})")]
     public static partial void SpaceFreed(this ILogger log, string subject, string reason);
 
-    [LoggerMessage(21, LogLevel.Warning, "The disk is below its floor: {Result}")]
-    public static partial void ContainerEvicted(this ILogger log, string result);
+    [LoggerMessage(21, LogLevel.Warning, "Paused container {Container}, which writes to a disk that is below its floor")]
+    public static partial void WriterPaused(this ILogger log, string container);
+
+    [LoggerMessage(23, LogLevel.Information, "Resumed container {Container}, because the disk has room again")]
+    public static partial void WriterResumed(this ILogger log, string container);
 }

@@ -87,7 +87,7 @@ public static class ConditionTypes
     /// <summary>The data root's disk is above the high mark, and the clean-up may remove nothing more.</summary>
     public const string CleanupBlocked = "CleanupBlocked";
 
-    /// <summary>A container's own files have brought the data root's disk below its floor.</summary>
+    /// <summary>A container's own files have brought a disk below its floor, or a preview is paused there.</summary>
     public const string ContainerFillsDisk = "ContainerFillsDisk";
 
     /// <summary>A CDI file cannot be used, so its devices are missing.</summary>

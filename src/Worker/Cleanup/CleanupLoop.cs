@@ -55,9 +55,8 @@ public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesC
     /// <summary>An explanation measures the whole data root, so it lasts this long unless the disk changes by a percent.</summary>
     private static readonly TimeSpan ExplanationTime = TimeSpan.FromMinutes(30);
 
-    private readonly CleanupParts parts = new(host, dataRoot, new(host.Images.Registries, time), new(host.LogArchive, time), log);
+    private readonly CleanupParts parts = new(host, dataRoot, new(host.Images.Registries, time), new(host.LogArchive, time), time, log);
     private readonly HistoryCleanup history = new(host, askCluster, time, log);
-    private readonly ContainerEvictor evictor = new(host, dataRoot, time, log);
     private readonly ConcurrentQueue<Request> requests = new();
     private readonly Wakeup wakeup = new();
     private Attempt? blocked, refused, explained;
@@ -121,7 +120,6 @@ public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesC
     private async Task TidyAsync(LoopWork work, CancellationToken stop)
     {
         work.Try("reserving space for records", () => host.Reserve.Restore(Disk));
-        evictor.Expire();
         await work.TryAsync("limiting the logs of ended tasks", () => parts.Logs.StepAsync(host.Settings.TaskLogs, stop), stop);
         if (host.Settings.Cleanup is not { } marks)
             return;
@@ -153,10 +151,6 @@ public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesC
         var (began, retry) = (time.GetTimestamp(), TimeSpan.FromTicks(Math.Min(RetryInterval.Ticks, marks.MinAge.Ticks)));
         blocked = new(began, disk, retry); // in case the pass fails
         var pass = await FreeAsync(marks, SpaceDemand.None, stop);
-
-        // A build step stops by itself, and comes before a container.
-        if (!DiskFloor.Fits(Disk) && !host.BuildSteps.IsRunning)
-            await evictor.EvictAsync(await pass.MeasureRunningAsync(stop), DiskCapacity.From(Disk), pass.Facts, stop);
         var floorRetry = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(began).Ticks * FloorRetryFactor, RetryInterval.Ticks));
         disk = Disk;
         if (!marks.IsHigh(disk))

@@ -12,7 +12,7 @@ using Orchestrator.Worker.Images.Build.Caches;
 namespace Orchestrator.Worker.Cleanup;
 
 /// <summary>The parts of a host's clean-up that outlast a pass.</summary>
-internal sealed record CleanupParts(WorkerHost Host, string DataRoot, SourceCheck Sources, LogCleanup Logs, ILogger Log)
+internal sealed record CleanupParts(WorkerHost Host, string DataRoot, SourceCheck Sources, LogCleanup Logs, TimeProvider Time, ILogger Log)
 {
     internal DiskInventory Inventory { get; } = new(Host.Containers, Host.Images, Host.Builds, Host.Volumes, DataRoot)
     {
@@ -36,8 +36,10 @@ internal sealed class CleanupPass(CleanupParts parts, CleanupMarks marks, Cluste
     /// <summary>The items whose removal was tried, each with the reason why it stayed.</summary>
     private readonly Dictionary<string, KeepReason?> tried = new(StringComparer.Ordinal);
 
-    internal CleanupFacts Facts => facts;
+    /// <summary>The most that the removals since the last wait for <see cref="FreedSpace"/> can still add to the free bytes.</summary>
+    private long unshownBytes;
 
+    /// <summary>The disk is read and not computed, because images share layers and containers write at the same time.</summary>
     private FileSystemUsage Disk => FileSystemUsage.Read(parts.DataRoot);
 
     /// <summary>Removes things until the disk is at its low mark and the demand is met, or nothing is left.</summary>
@@ -49,13 +51,16 @@ internal sealed class CleanupPass(CleanupParts parts, CleanupMarks marks, Cluste
         if (demand.Bytes > DiskFloor.Bytes(Disk) && !await CanMeetAsync(demand, steps, stop))
             demand = SpaceDemand.None;
 
-        // The disk is read and not computed, because images share layers and containers write at the same time.
-        while (Disk is var disk && CleanupPlan.Order(steps).Find(step => IsDue(step, disk, demand)) is { } next)
+        // Something else may just have deleted files, so a delayed disk is first expected to be empty.
+        unshownBytes = FreedSpace.IsDelayed(parts.DataRoot) && FindDue(steps, demand) is not null ? Disk.Bytes : 0;
+        while ((FindDue(steps, demand) ?? await WaitAndFindDueAsync(steps, demand, stop)) is { } next)
         {
             var reason = string.Create(
                 CultureInfo.InvariantCulture,
                 $"clean-up: {cause}, and this was last used at {next.Item.LastUsed.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+            var delayedBytes = await MeasureDelayedAsync(next.Item, stop);
             var kept = tried[KeyOf(next.Item)] = await RemoveAsync(next, reason, stop);
+            unshownBytes += kept is null ? delayedBytes : 0;
 
             // A removed image leaves the layers that it shared to the build cache.
             if (kept is null && next.Item.Image is not null)
@@ -73,9 +78,6 @@ internal sealed class CleanupPass(CleanupParts parts, CleanupMarks marks, Cluste
         return DiskReportPlan.Explain(steps.Select((step, at) => step with { Item = measured[at] }), DiskCapacity.From(Disk));
     }, stop);
 
-    internal Task<List<DiskItem>> MeasureRunningAsync(CancellationToken stop) =>
-        MeasureAsync(parts.Inventory.ListContainers().FindAll(item => item.IsActive), stop);
-
     private static Task<List<DiskItem>> MeasureAsync(List<DiskItem> items, CancellationToken stop) =>
         Task.Run(() => DiskInventory.Measure(items, stop), stop);
 
@@ -89,6 +91,30 @@ internal sealed class CleanupPass(CleanupParts parts, CleanupMarks marks, Cluste
             .Select(step => step.Item).ToList();
         var measured = await MeasureAsync([.. staying, .. CleanupPlan.Order(steps).Select(step => step.Item)], stop);
         return DiskFloor.BytesAbove(Disk) + measured.Skip(staying.Count).Sum(item => item.Usage.Bytes) >= demand.Bytes;
+    }
+
+    private CleanupStep? FindDue(List<CleanupStep> steps, SpaceDemand demand)
+    {
+        var disk = Disk;
+        var expected = disk with { AvailableBytes = disk.AvailableBytes + unshownBytes };
+        return CleanupPlan.Order(steps).Find(step => IsDue(step, expected, demand));
+    }
+
+    private async Task<CleanupStep?> WaitAndFindDueAsync(List<CleanupStep> steps, SpaceDemand demand, CancellationToken stop)
+    {
+        if (unshownBytes == 0)
+            return null;
+        await FreedSpace.WaitAsync(parts.DataRoot, parts.Time, stop);
+        unshownBytes = 0;
+        return FindDue(steps, demand);
+    }
+
+    /// <summary>The most that the item's removal frees without the disk showing it at once.</summary>
+    private async Task<long> MeasureDelayedAsync(DiskItem item, CancellationToken stop)
+    {
+        if (!FreedSpace.IsDelayed(parts.DataRoot))
+            return 0;
+        return item.Paths.Count == 0 ? Disk.Bytes : (await MeasureAsync([item], stop))[0].Usage.Bytes;
     }
 
     private bool IsDue(CleanupStep step, FileSystemUsage disk, SpaceDemand demand)

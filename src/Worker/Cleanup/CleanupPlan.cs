@@ -18,7 +18,7 @@ internal enum KeepReason
     CacheSettings,
 }
 
-/// <summary>The order in which things give way. After them come a running build, and then <see cref="DiskEvictionPlan"/>.</summary>
+/// <summary>The order in which things give way. After them comes a running build.</summary>
 internal enum CleanupStage
 {
     /// <summary>Build cache, and images that can be pulled again.</summary>

@@ -67,7 +67,7 @@ internal static class DiskReportPlan
     {
         { IsEndedTask: true } or { Service: null } =>
             $"\"orch cp\" saves them, and \"orch rm --force {ShellQuoting.Quote(item.Name)}\" on that node deletes them",
-        var task => $"\"orch service update --force {ShellQuoting.Quote(task!.Service!)}\" starts it without them",
+        var task => $"\"orch service update --force {ShellQuoting.Quote(task!.Service!)}\" replaces the task, and those files are lost",
     };
 
     private static Share Describe(KeepReason reason) => reason switch

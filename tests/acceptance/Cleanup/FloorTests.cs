@@ -30,20 +30,41 @@ public sealed class FloorTests
     }
 
     [Fact]
-    public async Task A_replica_that_fills_the_disk_is_stopped_and_named_and_keeps_its_files_until_an_update()
+    public async Task A_replica_that_fills_the_disk_of_a_volume_is_paused_and_resumes_with_its_files_after_a_restart_of_the_daemon()
     {
         await using var lab = await LabCluster.UpAsync(1);
         await using var disk = await ShrinkAsync(lab);
         using var app = new AppFolder(lab, $"services: {{web: {{{AppFolder.Idle}}}}}");
         await app.DeployAsync();
+        await app.Orch.RunAsync("run --detach --name db --volume data:/data busybox:latest sleep 1d");
+        disk.Fill(70);
 
-        // The write leaves space for the journal, and the stop may end it.
-        var megabytes = (new DriveInfo(disk.Root).AvailableFreeSpace >> 20) - 9;
-        await app.Orch.TryAsync($"exec app_web dd if=/dev/zero of=/cache bs=1M count={megabytes}");
-        await app.Orch.EventuallyAsync("node inspect --pretty host1", "service app_web has filled the disk .*it was stopped");
-        await app.Orch.ShowsAsync("system df --cluster", @"host1 +Containers +1 +0 +1\d\d");
+        // The writer would need more than is left.
+        await app.Orch.RunAsync(
+            "exec --detach app_web sh -c "
+            + "'for n in $(seq 700); do head -c 100k /dev/zero >>/cache || exit; usleep 20000; done; touch /done'");
+        await app.Orch.EventuallyAsync("ps --format {{.Status}}", "Paused");
+        await app.Orch.RunAsync("exec db dd if=/dev/zero of=/data/rows bs=1M count=1");
+        await lab.KillDaemonAsync("host1");
+        disk.Fill(0);
+        await lab.StartDaemonsAsync("host1");
+        await app.EventuallyAsync("web", "test -e /done; wc -c </cache", "^71680000$");
+    }
 
-        await app.Orch.RunAsync("service update --force --detach app_web");
+    [Fact]
+    public async Task A_preview_is_paused_at_the_floor_and_named_and_the_advice_removes_it()
+    {
+        await using var lab = await LabCluster.UpAsync(1);
+        await using var disk = await ShrinkAsync(lab);
+        using var app = new AppFolder(lab, $"services: {{db: {{{AppFolder.Idle}, volumes: [data:/data]}}}}\nvolumes: {{data: {{}}}}");
+        await app.Orch.WithVariable("ORCH_MONITOR", "1s").RunAsync("stack deploy --resolve-image never -c compose.yml --expire 1h pr-1");
+        await app.Orch.RunAsync(
+            "exec --detach pr-1_db sh -c "
+            + "'head -c 150m /dev/zero >/data/seed; while head -c 100k /dev/zero; do usleep 20000; done >>/data/seed'");
+
+        await app.Orch.EventuallyAsync("node inspect --pretty host1", "pr-1_db belongs to a preview.* paused.*stack rm --volumes pr-1");
+        Assert.InRange(disk.UsedPercent, 95, 97);
+        await app.Orch.RunAsync("stack rm --volumes --force pr-1");
         await Wait.UntilAsync(() => Task.Run(() => Assert.InRange(disk.UsedPercent, 0, 30)));
     }
 

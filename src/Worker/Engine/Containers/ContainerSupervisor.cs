@@ -182,6 +182,11 @@ internal sealed partial class ContainerSupervisor
 
     internal Task UnpauseAsync(CancellationToken stop) => inbox.InvokeAsync("unpause", processes.UnpauseAsync, stop);
 
+    internal Task PauseForDiskAsync(CancellationToken stop) => inbox.InvokeAsync("pause for the disk", processes.PauseForDiskAsync, stop);
+
+    internal Task ResumeForDiskAsync(CancellationToken stop) =>
+        inbox.InvokeAsync("resume for the disk", processes.ResumeForDiskAsync, stop);
+
     /// <summary>Changes the limits, also for later starts. Returns a warning for each limit that this host cannot enforce.</summary>
     internal Task<IReadOnlyList<string>> UpdateAsync(ContainerUpdateRequest request, CancellationToken stop) =>
         inbox.InvokeAsync("update", () => processes.UpdateAsync(request), stop);

@@ -39,7 +39,7 @@ public sealed record StoredContainer
     /// <summary>The paths at which the container sees secrets and configs; their bytes are never stored.</summary>
     public IReadOnlyList<string>? MemoryFiles { get; init; }
 
-    /// <summary>The sources of its binds that its service has marked with <c>data: local</c>.</summary>
+    /// <summary>Only in records of release 0.14.0: the sources of its binds with <c>data: local</c>.</summary>
     public IReadOnlyList<string>? LocalPaths { get; init; }
 
     /// <summary>
@@ -107,6 +107,12 @@ public sealed record StoredState
 
     /// <summary>The container is running, and its processes are paused.</summary>
     public bool Paused { get; init; }
+
+    /// <summary>
+    /// The node has paused the container for a full disk, and resumes it when there is room. It stays set after a person's unpause, so that
+    /// the node does not pause it again while the person deletes files.
+    /// </summary>
+    public bool PausedForDisk { get; init; }
 
     public int Pid { get; init; }
     public int ExitCode { get; init; }

@@ -168,7 +168,7 @@ internal sealed class DiskInventory(ContainerHost containers, ImageStore images,
     {
         Task = one.Container.Config.Labels.GetValueOrDefault(TaskLabels.TaskId),
         Service = one.Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceName),
-        IsEndedTask = one.IsEndedTask, IsReplica = containers.Replicas.Aliases.Contains(one.Container.Name),
+        IsEndedTask = one.IsEndedTask,
     };
 
     private ContainerDirectory DirectoryOf(ContainerSnapshot container) => new(Path.Combine(dataRoot, "containers"), container.Id);

@@ -93,7 +93,4 @@ internal sealed record ContainerFacts(string Id)
     internal string? Service { get; init; }
 
     internal bool IsEndedTask { get; init; }
-
-    /// <summary>Its task outlasts a stop, and keeps its files.</summary>
-    internal bool IsReplica { get; init; }
 }

@@ -16,10 +16,6 @@ internal sealed class GuardedBuildRunner(IBuildRunner steps, IRuntime runtime, S
 
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(10), MaxInterval = TimeSpan.FromSeconds(1);
 
-    private int running;
-
-    internal bool IsRunning => Volatile.Read(ref running) > 0;
-
     public IReadOnlyList<Problem> Check(HostConfig settings) => steps.Check(settings);
 
     public async Task<int> RunAsync(BuildStep step, BuildOutput output, CancellationToken stop)
@@ -29,7 +25,6 @@ internal sealed class GuardedBuildRunner(IBuildRunner steps, IRuntime runtime, S
             throw FreeSpaceGuard.NoSpace(Subject, disk);
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var exit = steps.RunAsync(step, output, ends.Token);
-        Interlocked.Increment(ref running);
         try
         {
             while (!stop.IsCancellationRequested
@@ -45,7 +40,6 @@ internal sealed class GuardedBuildRunner(IBuildRunner steps, IRuntime runtime, S
         {
             await ends.CancelAsync();
             await ((Task)exit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            Interlocked.Decrement(ref running);
         }
     }
 

@@ -8,9 +8,6 @@ internal sealed record TreeUsage(long Bytes, long Inodes)
 {
     internal static TreeUsage None { get; } = new(0, 0);
 
-    /// <summary>The newest ctime, which programs cannot set.</summary>
-    internal DateTimeOffset Changed { get; init; }
-
     /// <summary>One of the files has a name that the caller has looked for.</summary>
     internal bool HasMatch { get; init; }
 }
@@ -28,7 +25,7 @@ internal sealed class TreeMeter(IEnumerable<string> parts)
     /// <param name="matches">Gets the name of each regular file.</param>
     internal TreeUsage Measure(IEnumerable<string> paths, Func<string, bool>? matches, CancellationToken stop)
     {
-        var (bytes, inodes, changed, hasMatch) = (0L, 0L, 0L, false);
+        var (bytes, inodes, hasMatch) = (0L, 0L, false);
         foreach (var top in paths.Where(measured.Add))
         {
             var first = FileOps.InodeStatusOf($"{top}/.") ?? FileOps.InodeStatusOf(top); // a data root may be a link
@@ -42,13 +39,12 @@ internal sealed class TreeMeter(IEnumerable<string> parts)
                     ListBelow(path, path == top ? $"{top}/." : path).ForEach(left.Push);
                 else if (status.Links > 1 && !linked.Add((status.Device, status.Inode)))
                     continue;
-                (bytes, inodes, changed) = (bytes + status.AllocatedBytes, inodes + 1, Math.Max(changed, status.Changed));
+                (bytes, inodes) = (bytes + status.AllocatedBytes, inodes + 1);
                 hasMatch |= status.Kind == FileKind.Regular && matches?.Invoke(Path.GetFileName(path)) == true;
             }
         }
 
-        var changedAt = DateTimeOffset.UnixEpoch.AddTicks(changed / TimeSpan.NanosecondsPerTick);
-        return new(bytes, inodes) { Changed = changedAt, HasMatch = hasMatch };
+        return new(bytes, inodes) { HasMatch = hasMatch };
     }
 
     private List<string> ListBelow(string folder, string opened) =>

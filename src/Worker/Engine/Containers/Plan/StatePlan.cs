@@ -19,6 +19,7 @@ internal static class StatePlan
     {
         Status = ContainerStatus.Running,
         Paused = false,
+        PausedForDisk = false,
         Pid = run.Process.Pid,
         ExitCode = 0,
         Error = "",

@@ -28,17 +28,18 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         await ResumeForSignalAsync(signal);
     }
 
-    internal async Task PauseAsync()
+    internal Task PauseAsync() => PauseAsync(recorded.State with { PausedForDisk = false });
+
+    internal Task PauseForDiskAsync() => PauseAsync(recorded.State with { PausedForDisk = true });
+
+    /// <summary>A pause by a person stays.</summary>
+    internal async Task ResumeForDiskAsync()
     {
-        if (recorded.State.Status == ContainerStatus.Restarting)
-            throw new ContainerConflictException($"Container {recorded.Id} is restarting, wait until the container is running");
-        RefuseUnlessRunning();
+        if (!recorded.State.PausedForDisk)
+            return;
         if (recorded.State.Paused)
-            throw new ContainerConflictException($"container {recorded.Id} is already paused");
-        await health.EndAsync(); // a probe would be paused, too, and time out
-        await OnRuntimeAsync(() => services.Runtime.PauseAsync(recorded.Id, CancellationToken.None));
-        recorded.Keep(recorded.State with { Paused = true });
-        services.Events.Publish(recorded.Container, "pause");
+            await UnpauseAsync();
+        recorded.Keep(recorded.State with { PausedForDisk = false });
     }
 
     internal async Task UnpauseAsync()
@@ -69,6 +70,22 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         recorded.Set(recorded.Container with { HostConfig = plan.Next });
         services.Events.Publish(recorded.Container, "update");
         return warnings;
+    }
+
+    /// <param name="marked">It is recorded first, so that after a crash the next daemon knows whose pause it finds.</param>
+    private async Task PauseAsync(StoredState marked)
+    {
+        if (recorded.State.Status == ContainerStatus.Restarting)
+            throw new ContainerConflictException($"Container {recorded.Id} is restarting, wait until the container is running");
+        RefuseUnlessRunning();
+        if (recorded.State.Paused)
+            throw new ContainerConflictException($"container {recorded.Id} is already paused");
+        if (marked.PausedForDisk != recorded.State.PausedForDisk)
+            recorded.Keep(marked);
+        await health.EndAsync(); // a probe would be paused, too, and time out
+        await OnRuntimeAsync(() => services.Runtime.PauseAsync(recorded.Id, CancellationToken.None));
+        recorded.Keep(recorded.State with { Paused = true });
+        services.Events.Publish(recorded.Container, "pause");
     }
 
     /// <summary>
