@@ -56,6 +56,8 @@ public sealed record Message
     internal ulong Term { get; init; }
     internal ulong LogIndex { get; init; }
     internal ulong LogTerm { get; init; }
+
+    /// <summary>In a reply: the follower's commit index if that entry is of this term, else zero, as before 0.15.0.</summary>
     internal ulong Commit { get; init; }
     internal bool Reject { get; init; }
 

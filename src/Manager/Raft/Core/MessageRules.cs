@@ -16,10 +16,13 @@ internal static class MessageRules
             $"it claims to lead in term {term}, but this manager does",
         MessageKind.Append => Entries(message),
         MessageKind.Snapshot when message.Snapshot is null => "it holds a piece of a snapshot, but does not name the snapshot",
-        MessageKind.AppendReply when leads && message.Term == term && !message.Reject && message.LogIndex > last =>
+        MessageKind.AppendReply when leads && message.Term == term && ClaimsUnknownEntry(message, last) =>
             $"it claims to have entry {message.LogIndex}, but the leader's log ends at {last}",
         _ => null,
     };
+
+    /// <summary>If the follower has committed it in this term, the leader is at fault, and the core makes it step down.</summary>
+    private static bool ClaimsUnknownEntry(Message reply, ulong last) => !reply.Reject && reply.LogIndex > last && reply.Commit <= last;
 
     private static string? Entries(Message message)
     {

@@ -106,9 +106,27 @@ internal sealed partial class RaftCore
 
     private void AppendOwn(EntryKind kind, ReadOnlyMemory<byte> data) => log.Append(new(log.Last + 1, Term, kind, data));
 
-    private void OnAppendReply(Message m)
+    /// <summary>
+    /// Returns the sender of a reply; null if the reply does not count. A follower that has written or committed more of this term than
+    /// its leader proves that the leader was resumed from a snapshot of its memory. What the leader has appended since then has the
+    /// indexes and the term of other entries.
+    /// </summary>
+    private Progress? AcceptReply(Message m)
     {
         if (Role != Role.Leader || replication.Heard(m.From) is not { } follower)
+            return null;
+        var lacksEntry = m.LogTerm == Term && m.LogIndex > log.Last;
+        if (!lacksEntry && m.Commit <= log.Commit)
+            return follower;
+        NoteForgotten(new(m.LogTerm == Term ? Math.Max(m.LogIndex, m.Commit) : m.Commit, Term));
+        log.DropUncommitted();
+        BecomeFollower(Term, PeerId.None);
+        return null;
+    }
+
+    private void OnAppendReply(Message m)
+    {
+        if (AcceptReply(m) is not { } follower)
             return;
         if (m.Reject)
         {
@@ -118,6 +136,8 @@ internal sealed partial class RaftCore
             return;
         }
 
+        if (m.LogIndex > log.Last)
+            return; // without its term the index proves nothing, and the next reply to a heartbeat has both
         var stateBefore = follower.State;
         var moved = follower.Accepted(m.LogIndex);
         replication.CatchUp(follower);
@@ -134,18 +154,8 @@ internal sealed partial class RaftCore
 
     private void OnHeartbeatReply(Message m)
     {
-        if (Role != Role.Leader || replication.Heard(m.From) is not { } follower)
+        if (AcceptReply(m) is not { } follower)
             return;
-        if (m.LogTerm == Term && m.LogIndex > log.Last)
-        {
-            // Only this leader can have written that entry, so it was resumed from a snapshot of its memory. What it has appended since
-            // has the indexes and the term of other entries.
-            NoteForgotten(new(m.LogIndex, m.LogTerm));
-            log.DropUncommitted();
-            BecomeFollower(Term, PeerId.None);
-            return;
-        }
-
         if (m.Reject && m.Hint == follower.Match)
             follower.Restart(Math.Min(m.LogIndex, log.Last) + 1);
         follower.FreeInflightSlot();
@@ -158,7 +168,7 @@ internal sealed partial class RaftCore
 
     private void OnSnapshotReply(Message m)
     {
-        if (Role == Role.Leader && replication.Heard(m.From) is { } follower)
+        if (AcceptReply(m) is { } follower)
             replication.ContinueSnapshot(m, follower);
     }
 

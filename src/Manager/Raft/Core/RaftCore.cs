@@ -211,6 +211,9 @@ internal sealed partial class RaftCore
 
     private void Send(Message m) => outbox.Send(m);
 
+    /// <summary>Only the leader of a term commits that term's entries, so it finds out whether it has forgotten that it did.</summary>
+    private void Reply(Message m) => Send(m with { Commit = log.TermAt(log.Commit) == Term ? log.Commit : 0 });
+
     private void OnHeartbeat(Message m)
     {
         Silent = m.Silent;
@@ -219,7 +222,7 @@ internal sealed partial class RaftCore
             NoteForgotten(new(m.LogIndex, m.LogTerm));
         else
             log.CommitTo(Math.Min(m.Commit, log.Last));
-        Send(new()
+        Reply(new()
         {
             Kind = MessageKind.HeartbeatReply, To = m.From, Context = m.Context, LogIndex = log.Last, LogTerm = log.LastTerm,
             Reject = lacksEntry, Hint = lacksEntry ? m.LogIndex : 0,
@@ -231,14 +234,14 @@ internal sealed partial class RaftCore
         if (m.LogIndex < log.Commit)
         {
             // An outdated message: committed entries do not change.
-            Send(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = log.Commit });
+            Reply(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = log.Commit });
             return;
         }
 
         if (!log.Matches(m.LogIndex, m.LogTerm))
         {
             var (hint, hintTerm) = log.LastNotAbove(m.LogIndex, m.LogTerm);
-            Send(new()
+            Reply(new()
             {
                 Kind = MessageKind.AppendReply, To = m.From, Reject = true, LogIndex = m.LogIndex, Hint = hint, HintTerm = hintTerm,
             });
@@ -249,7 +252,7 @@ internal sealed partial class RaftCore
         var lastNew = m.LogIndex + (ulong)m.Entries.Count;
         log.CommitTo(Math.Min(m.Commit, lastNew));
         if (!m.Notice)
-            Send(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = lastNew });
+            Reply(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = lastNew });
     }
 
     private void OnSnapshot(Message m)
@@ -257,7 +260,7 @@ internal sealed partial class RaftCore
         var meta = m.Snapshot ?? throw new ArgumentException("a snapshot message without metadata", nameof(m));
         if (meta.Index <= log.Commit)
         {
-            Send(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = log.Commit });
+            Reply(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = log.Commit });
             return;
         }
 
@@ -265,18 +268,18 @@ internal sealed partial class RaftCore
         {
             // This node has all of the entries, and only did not know yet that they are committed.
             log.CommitTo(meta.Index);
-            Send(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = meta.Index });
+            Reply(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = meta.Index });
             return;
         }
 
         var complete = arrival.Take(m, meta, out var reply);
         if (reply is not null)
-            Send(reply);
+            Reply(reply);
         if (!complete)
             return;
         log.Restore(meta);
         install = meta;
-        Send(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = meta.Index });
+        Reply(new() { Kind = MessageKind.AppendReply, To = m.From, LogIndex = meta.Index });
     }
 
     private void OnReadIndexReply(Message m)

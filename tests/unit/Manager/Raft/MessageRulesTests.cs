@@ -12,6 +12,7 @@ public sealed class MessageRulesTests
         { "good", false }, { "gap", true }, { "older term", true }, { "term to come", true }, { "membership", true },
         { "another leader", true },
         { "unnamed snapshot", true }, { "holds more than there is", true }, { "holds all", false },
+        { "committed what the leader has forgotten", false },
     };
 
     [Theory]
@@ -29,6 +30,7 @@ public sealed class MessageRulesTests
             "another leader" => (append, true),
             "unnamed snapshot" => (append with { Kind = MessageKind.Snapshot }, false),
             "holds more than there is" => (reply with { LogIndex = 8 }, true),
+            "committed what the leader has forgotten" => (reply with { LogIndex = 8, Commit = 8 }, true),
             "holds all" => (reply, true),
             _ => (append, false),
         };

@@ -39,6 +39,71 @@ public sealed class RegressionTests
         Assert.Equal(1ul, core.Log.Commit);
     }
 
+    [Fact]
+    public void An_acknowledgement_beyond_the_leaders_log_commits_nothing()
+    {
+        var core = Leader();
+        core.Propose(new byte[1]);
+        core.Persisted(core.TakeReady().Ticket);
+        core.Step(new() { Kind = MessageKind.AppendReply, From = Two, To = One, Term = 1, LogIndex = 7 });
+        Assert.Equal((1ul, 1ul), (core.Log.Commit, core.Followers[Two].Match));
+    }
+
+    /// <summary>With as many new entries as it has forgotten, the length of the follower's log shows nothing.</summary>
+    [Theory]
+    [InlineData(MessageKind.Append, 1)]
+    [InlineData(MessageKind.Append, 3)]
+    [InlineData(MessageKind.Append, 5)]
+    [InlineData(MessageKind.Heartbeat, 1)]
+    [InlineData(MessageKind.Heartbeat, 5)]
+    public void A_resumed_leader_commits_nothing_in_place_of_the_entries_that_it_has_forgotten(MessageKind first, int appended)
+    {
+        var (leader, follower) = (Leader(), Follower(entries: 4));
+        for (var count = 0; count < appended; count++)
+            leader.Propose(new byte[] { 2 });
+        leader.Tick();
+        var sent = leader.TakeReady();
+        leader.Persisted(sent.Ticket);
+
+        foreach (var message in sent.Messages.Where(message => message.To == Two && message.Kind == first))
+            follower.Step(message);
+        var replies = follower.TakeReady();
+        foreach (var reply in replies.Messages.Concat(replies.AfterPersist))
+            leader.Step(reply);
+
+        leader.CampaignNow();
+        Assert.Equal((Role.Follower, 1ul, 1ul, 1), (leader.Role, leader.Log.Commit, leader.Log.Last, leader.Regressions));
+    }
+
+    [Fact]
+    public void A_reply_about_a_snapshot_that_the_leader_has_forgotten_makes_it_step_down()
+    {
+        var core = Leader();
+        core.Step(new() { Kind = MessageKind.SnapshotReply, From = Two, To = One, Term = 1, LogIndex = 7, LogTerm = 1 });
+        Assert.Equal((Role.Follower, 1), (core.Role, core.Regressions));
+    }
+
+    [Fact]
+    public void A_follower_that_has_committed_more_of_an_earlier_term_does_not_depose_a_new_leader()
+    {
+        var follower = Follower(entries: 4);
+        follower.Step(new() { Kind = MessageKind.Heartbeat, From = Three, To = Two, Term = 2 });
+        Assert.Equal(0ul, Assert.Single(follower.TakeReady().Messages).Commit);
+    }
+
+    /// <summary>It has committed that many entries of term 1.</summary>
+    private static RaftCore Follower(int entries)
+    {
+        var core = Voter(Two);
+        core.Step(new()
+        {
+            Kind = MessageKind.Append, From = One, To = Two, Term = 1, Commit = (ulong)entries,
+            Entries = [.. Enumerable.Range(1, entries).Select(index => new Entry((ulong)index, 1, EntryKind.Command, new byte[] { 1 }))],
+        });
+        core.Persisted(core.TakeReady().Ticket);
+        return core;
+    }
+
     private static RaftCore Voter(PeerId self) => new(new() { Self = self, Voters = [One, Two, Three] }, new(), () => 0);
 
     /// <summary>It leads in term 1, and has committed its first entry.</summary>

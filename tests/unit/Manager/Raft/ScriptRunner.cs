@@ -239,8 +239,9 @@ internal sealed class ScriptRunner
             var log = m.Kind is MessageKind.Heartbeat or MessageKind.HeartbeatReply or MessageKind.PreVoteReply or MessageKind.VoteReply
                 or MessageKind.TimeoutNow or MessageKind.ReadIndex
                 ? "" : $" at {m.LogIndex}{(m.LogTerm > 0 ? $"/{m.LogTerm}" : "")}";
+            var commit = m.Kind is MessageKind.Append or MessageKind.Heartbeat ? m.Commit : 0;
             Record($"{m.From}->{m.To} {m.Kind} term {m.Term}{log}{(m.Reject ? " REJECT" : "")}"
-                + $"{(m.Hint > 0 ? $" hint {m.Hint}/{m.HintTerm}" : "")}{(m.Commit > 0 ? $" commit {m.Commit}" : "")}"
+                + $"{(m.Hint > 0 ? $" hint {m.Hint}/{m.HintTerm}" : "")}{(commit > 0 ? $" commit {commit}" : "")}"
                 + $"{(m.Context > 0 ? $" read {m.Context}" : "")}{(m.Silent.IsEmpty ? "" : $" silent {string.Join(',', m.Silent)}")}"
                 + $"{(m.Kind == MessageKind.SnapshotReply ? $" holds {m.Offset} of {m.Length}" : "")}"
                 + $"{(m.Snapshot is { } s ? $" snapshot {s.Index}/{s.Term} from {m.Offset} of {m.Length}" : "")}{List(m.Entries)}");
