@@ -33,7 +33,7 @@ internal sealed class ManagerLinks : IDisposable
         Dispatcher = new(new()
         {
             Managers = identity.Current.Managers,
-            Dial = peer => IsSelf(peer) ? new(local, Channel: null) : Dial(peer),
+            Dial = peer => IsSelf(peer) ? new(local, Channel: null) { AcceptedAt = time.GetTimestamp } : Dial(peer),
             Complete = request =>
             {
                 var own = identity.FollowAddresses();
@@ -76,9 +76,12 @@ internal sealed class ManagerLinks : IDisposable
     internal RpcConnect Connect(ManagerPeer peer, SslApplicationProtocol? protocol = null) => MutualTls.Client(
         ClusterEndpoints.Parse(peer.Address) is { } endpoint ? RpcConnects.Tcp(endpoint) : _ =>
             throw new IOException($"'{peer.Address}' is not a valid address"),
-        credentials, time, new(NodeRole.Manager, peer.NodeId.Value is { Length: > 0 } ? peer.NodeId : null), protocol);
+        credentials, time, Expect(peer), protocol);
 
     public void Dispose() => Dispatcher.Dispose();
+
+    private static PeerExpectation Expect(ManagerPeer peer) =>
+        new(NodeRole.Manager, peer.NodeId.Value is { Length: > 0 } ? peer.NodeId : null);
 
     private bool IsSelf(ManagerPeer peer) => peer.NodeId == identity.Current.NodeId || peer.Address == identity.Current.ClusterAddr;
 
@@ -89,10 +92,19 @@ internal sealed class ManagerLinks : IDisposable
 
     private DispatcherLink? Dial(ManagerPeer peer)
     {
-        if (ClusterEndpoints.Parse(peer.Address) is null)
+        if (ClusterEndpoints.Parse(peer.Address) is not { } endpoint)
             return null;
-        var channel = new RpcChannel(DispatcherRpc.ChannelOptions(Connect(peer), credentials.Current, time));
-        return new(DispatcherRpc.Client(channel), channel);
+        var acceptedAt = long.MinValue;
+        var connect = MutualTls.Client(ConnectAsync, credentials, time, Expect(peer));
+        var channel = new RpcChannel(DispatcherRpc.ChannelOptions(connect, credentials.Current, time));
+        return new(DispatcherRpc.Client(channel), channel) { AcceptedAt = () => Volatile.Read(ref acceptedAt) };
+
+        async ValueTask<Stream> ConnectAsync(CancellationToken stop)
+        {
+            var connection = await RpcConnects.Tcp(endpoint)(stop);
+            Volatile.Write(ref acceptedAt, time.GetTimestamp());
+            return connection;
+        }
     }
 
     /// <summary>Opens a connection for each call, because a node makes few of them.</summary>

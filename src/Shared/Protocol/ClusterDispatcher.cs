@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 
@@ -16,7 +17,14 @@ namespace Orchestrator.Shared.Protocol;
 /// </remarks>
 public sealed class ClusterDispatcher : IDispatcher, IDisposable
 {
+    /// <summary>
+    /// The search goes on for so much longer while it waits for a host that has accepted a connection. Another attempt would only give a
+    /// slow daemon another handshake to compute.
+    /// </summary>
+    private static readonly TimeSpan HandshakeTime = TimeSpan.FromSeconds(10);
+
     private readonly ClusterDispatcherOptions options;
+    private readonly HeartbeatTimeout heartbeatTimeout = new();
     private readonly ElectionWatch elections;
     private readonly Dictionary<string, (NodeId Node, DispatcherLink Link)> links = new(StringComparer.Ordinal);
     private volatile IReadOnlyList<ManagerPeer> managers;
@@ -60,6 +68,9 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
             options.Complete(request) with { AcceptsDifferences = true, Tables = tables.Digest() }, candidates, spread, stop);
         hasSearched = false;
         Volatile.Write(ref spreadTicks, found.Messages.Current.Spread.Ticks);
+        if (found.Peer.Address != lost)
+            heartbeatTimeout.Reset();
+        heartbeatTimeout.Add(options.Time.GetElapsedTime(found.Began));
         var assembler = new AssignmentAssembler(tables);
         lost = found.Peer.Address; // however the session ends, this manager is asked last for the next one
         current = found;
@@ -90,18 +101,33 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
 
     public async Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop)
     {
-        var session = Current();
+        var (session, began) = (Current(), options.Time.GetTimestamp());
+
+        // Thousands of nodes that give up on a busy leader and connect again would keep it busy.
+        var timeout = heartbeatTimeout.Current + (TimeSpan.FromTicks(Volatile.Read(ref spreadTicks)) / 2);
+        using var deadline = new Deadline(timeout, options.Time, stop);
         try
         {
-            var reply = await session.CallAsync((manager, ends) => manager.HeartbeatAsync(request, ends), stop);
+            var reply = await session.CallAsync((manager, ends) => manager.HeartbeatAsync(request, ends), deadline.Token);
             Volatile.Write(ref spreadTicks, reply.Spread.Ticks);
             WatchFollowers(request.NodeId, session);
             return reply;
+        }
+        catch (OperationCanceledException) when (deadline.HasPassed)
+        {
+            session.IsDead = true;
+            throw new RpcException(
+                RpcStatus.DeadlineExceeded,
+                string.Create(CultureInfo.InvariantCulture, $"the leader did not answer a heartbeat within {timeout.TotalSeconds:0.#} s"));
         }
         catch (RpcException failure) when (failure.Status is RpcStatus.DeadlineExceeded or RpcStatus.Unavailable)
         {
             session.IsDead = true;
             throw;
+        }
+        finally
+        {
+            heartbeatTimeout.Add(options.Time.GetElapsedTime(began));
         }
     }
 
@@ -154,20 +180,21 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
             while (true)
             {
                 stop.ThrowIfCancellationRequested();
-                var now = Now();
-                if (now >= timeout)
+                var (now, end) = (Now(), asked.Exists(IsAccepted) ? timeout + HandshakeTime : timeout);
+                if (now >= end)
                     throw None(asked, reasons);
                 if (elections.Take() is { } elected)
                     Prefer(elected);
                 while (order.Take(now) is { } peer)
                 {
                     if (Link(peer) is { } link)
-                        asked.Add(new(peer, link, request, now + FirstMessageTimeout(peer), stop));
+                        asked.Add(new(peer, link, request, now + FirstMessageTimeout(peer), stop) { Began = options.Time.GetTimestamp() });
                     else
                         Refuse(peer, $"'{peer.Address}' is not a valid address", leader: null);
                 }
 
-                await AnyAsync(asked, Earlier(order.Next, asked.Select(s => s.Deadline).Append(timeout).Min()) - now, stop);
+                var due = asked.Where(s => !IsAccepted(s)).Select(s => s.Deadline).Append(end).Min();
+                await AnyAsync(asked, Earlier(order.Next, due) - now, stop);
                 await LeaveSilentAsync();
                 foreach (var done in asked.Where(s => s.First.IsCompleted).ToList())
                 {
@@ -201,11 +228,13 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
         // Not by the wall clock, which may be set back during the search.
         TimeSpan Now() => options.Time.GetElapsedTime(began);
 
+        bool IsAccepted(SessionAttempt attempt) => attempt.Link.AcceptedAt() >= began;
+
         // A connection that loses all packets does not recover soon, so a new one is opened.
         async Task LeaveSilentAsync()
         {
             var now = Now();
-            foreach (var silent in asked.Where(s => !s.First.IsCompleted && s.Deadline <= now).ToList())
+            foreach (var silent in asked.Where(s => !s.First.IsCompleted && s.Deadline <= now && !IsAccepted(s)).ToList())
             {
                 asked.Remove(silent);
                 silent.IsDead = true;

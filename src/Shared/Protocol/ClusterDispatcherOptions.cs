@@ -51,4 +51,11 @@ public sealed record ClusterDispatcherOptions
 
 /// <summary>A link to one manager's dispatcher.</summary>
 /// <param name="Channel">The connection. Disposed when it is no longer needed or the manager did not answer.</param>
-public sealed record DispatcherLink(IDispatcher Dispatcher, IDisposable? Channel);
+public sealed record DispatcherLink(IDispatcher Dispatcher, IDisposable? Channel)
+{
+    /// <summary>
+    /// The timestamp at which the manager's host last accepted a connection of this link. The kernel does that at once, also for a daemon
+    /// that is too slow for the TLS handshake.
+    /// </summary>
+    public Func<long> AcceptedAt { get; init; } = static () => long.MinValue;
+}

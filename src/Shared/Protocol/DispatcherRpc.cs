@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
@@ -85,29 +84,11 @@ public static class DispatcherRpc
     {
         private static readonly RpcCallOptions Short = new() { Timeout = TimeSpan.FromSeconds(30) };
 
-        /// <summary>
-        /// A manager that does not answer such a small call in this time counts as gone, and the agent looks for another one.
-        /// </summary>
-        private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(2);
+        public IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, CancellationToken stop) =>
+            channel.ServerStreamAsync(Session, request, stop: stop);
 
-        private volatile RpcCallOptions heartbeatOptions = new() { Timeout = HeartbeatTimeout };
-
-        public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
-        {
-            await foreach (var assignments in channel.ServerStreamAsync(Session, request, stop: stop))
-            {
-                if (assignments.Sequence == 1)
-                    ScaleTimeout(assignments.Spread);
-                yield return assignments;
-            }
-        }
-
-        public async Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop)
-        {
-            var reply = await channel.CallAsync(Heartbeat, request, heartbeatOptions, stop);
-            ScaleTimeout(reply.Spread);
-            return reply;
-        }
+        public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop) =>
+            channel.CallAsync(Heartbeat, request, Short, stop);
 
         public Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop) =>
             channel.CallAsync(Report, report, Short, stop);
@@ -123,8 +104,5 @@ public static class DispatcherRpc
 
         public Task<AwaitElectionReply> AwaitElectionAsync(AwaitElectionRequest request, CancellationToken stop) =>
             channel.CallAsync(AwaitElection, request, new() { Timeout = ElectionCallTimeout }, stop);
-
-        /// <summary>Thousands of nodes that give up on a busy leader and connect again would keep it busy.</summary>
-        private void ScaleTimeout(TimeSpan spread) => heartbeatOptions = new() { Timeout = HeartbeatTimeout + (spread / 2) };
     }
 }

@@ -24,6 +24,9 @@ internal sealed class SessionAttempt : IAsyncDisposable
     internal IAsyncEnumerator<Assignments> Messages { get; }
     internal Task<bool> First { get; }
 
+    /// <summary>The timestamp of the request.</summary>
+    internal required long Began { get; init; }
+
     /// <summary>The time at which the manager counts as unresponsive and is given up.</summary>
     internal TimeSpan Deadline { get; }
 

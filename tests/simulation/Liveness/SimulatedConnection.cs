@@ -11,10 +11,27 @@ namespace Orchestrator.Tests.Simulation.Liveness;
 internal sealed class SimulatedConnection(IDispatcher manager, Func<bool> isCut, VirtualTime time, SeededRandom random) : IDispatcher,
 IDisposable
 {
+    /// <summary>Those of TLS and HTTP/2 before the first request.</summary>
+    private const int HandshakeMessages = 3;
+
     private readonly CancellationTokenSource gone = new();
+    private bool isOpen;
+
+    /// <summary>The time that a host which is short of CPU adds to each message.</summary>
+    internal Func<TimeSpan> Slowness { get; init; } = static () => TimeSpan.Zero;
+
+    /// <inheritdoc cref="DispatcherLink.AcceptedAt"/>
+    internal long AcceptedAt { get; private set; } = long.MinValue;
 
     public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
     {
+        if (!isOpen && !isCut())
+        {
+            AcceptedAt = time.GetTimestamp();
+            await Task.Delay(Slowness() * HandshakeMessages, time, stop);
+            isOpen = true;
+        }
+
         await CrossAsync(stop);
         await foreach (var message in manager.SessionAsync(request, stop))
         {
@@ -26,7 +43,7 @@ IDisposable
     }
 
     public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop) =>
-        CallAsync(ends => manager.HeartbeatAsync(request, ends), TimeSpan.FromSeconds(2), stop);
+        CallAsync(ends => manager.HeartbeatAsync(request, ends), TimeSpan.FromSeconds(30), stop);
 
     public Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop) =>
         CallAsync(ends => manager.ReportAsync(report, ends), TimeSpan.FromSeconds(30), stop);
@@ -58,7 +75,7 @@ IDisposable
 
     private async Task CrossAsync(CancellationToken stop)
     {
-        await Task.Delay(TimeSpan.FromMicroseconds(100 + random.Below(2000)), time, stop);
+        await Task.Delay(Slowness() + TimeSpan.FromMicroseconds(100 + random.Below(2000)), time, stop);
         if (!isCut())
             return;
 
