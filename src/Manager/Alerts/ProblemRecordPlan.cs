@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 
@@ -26,7 +27,7 @@ internal static class ProblemRecordPlan
         var past = report.Past.ToDictionary(problem => problem.Key, StringComparer.Ordinal);
         var removed = records.Values
             .Where(record => record.SilencedUntil is { } until ? until <= report.At
-                : !(past.TryGetValue(record.Key, out var problem) && record.IsAbout(problem)))
+                : !(past.TryGetValue(record.Key, out var problem) && record.IsAbout(problem)) && !MayBeFoundAgain(report.State, record))
             .Select(record => record with { Problem = null }).ToList();
 
         // A failed run or a rollback needs no record: the service's status has it.
@@ -53,6 +54,15 @@ internal static class ProblemRecordPlan
             Events = events.ConvertAll(problem => AlertText.From(problem, problem.Since ?? report.At) with { IsEvent = true }),
         };
     }
+
+    /// <summary>
+    /// A volume's event is found only for a day, so a clock that is ahead hides it until that clock is corrected. Its acknowledgement
+    /// therefore stays as long as its evidence, unless new events need the space.
+    /// </summary>
+    private static bool MayBeFoundAgain(ClusterState state, ProblemRecord record) =>
+        record is { IsAcknowledged: true, Problem: { Kind: ProblemSubject.Volume, Type.IsEvent: true, Since: { } since } past }
+        && state.ProblemRecords.Count < ProblemRecord.MaxCount / 2 && state.Volumes.TryGetValue(past.SubjectId, out var volume)
+        && VolumeProblems.List(state, volume, since).Exists(found => found.Key == record.Key);
 
     private static bool IsNewFailover(ProblemReport report, ClusterProblem problem) =>
         problem.Type == ProblemTypes.NodeFailedOver && report.State.ProblemRecords.GetValueOrDefault(problem.Key)?.IsAbout(problem) != true;

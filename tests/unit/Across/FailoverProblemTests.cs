@@ -40,7 +40,26 @@ public sealed class FailoverProblemTests
 
         Report(new() { Name = "", Id = "", Epoch = 0, FormerCopies = [] });
         scene.Obey(10);
+        Assert.Equal(["VolumeWritesLost"], scene.Scene.State.ProblemRecords.Values.Select(record => record.Problem!.Code));
+
+        var state = scene.Scene.State;
+        var moved = VolumeEdits.BeginEpoch(state, state.Volumes["data"], Lost, new() { Kind = VolumeOriginKind.Move });
+        scene.Evaluate(state with { Volumes = state.Volumes.SetItem("data", moved) });
         Assert.Empty(scene.Scene.State.ProblemRecords.Keys);
+    }
+
+    [Fact]
+    public async Task An_acknowledgement_outlasts_a_clock_that_was_a_year_ahead()
+    {
+        FailOver();
+        ComeBack();
+        Assert.Equal(204, (await scene.SendAsync("POST", "/orch/problems/ack", "{'Code':'NodeFailedOver','Subject':'host-1'}")).Status);
+        scene.Scene.Advance(365 * 86_400);
+        scene.Evaluate();
+        scene.Scene.Advance(-365 * 86_400);
+        scene.ChangeLeader();
+        scene.Evaluate();
+        Assert.Equal(["notice VolumeDiverged"], All);
     }
 
     [Fact]

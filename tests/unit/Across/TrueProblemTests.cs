@@ -34,7 +34,7 @@ public sealed class TrueProblemTests
         scene.Obey();
         Assert.Empty(AllCodes(scene).Intersect(["VolumeWritesLost", "NodeFailedOver"]));
         Assert.Single(scene.Sent.SelectMany(sent => sent.Firing.Concat(sent.Resolved)), alert => alert.Code == "NodeFailedOver");
-        Assert.Equal(["VolumeDiverged"], scene.Scene.State.ProblemRecords.Values.Select(record => record.Problem!.Code));
+        Assert.Equal(["VolumeDiverged", "VolumeWritesLost"], scene.Scene.State.ProblemRecords.Values.Select(one => one.Problem!.Code));
     }
 
     [Fact]
