@@ -107,7 +107,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         if (options.Gossip is not null || options.Connect is not null)
             gossip = new(options.NodeId, cluster, () => managers!.View, options.Gossip ?? StartGossip,
                 new(options.Time, options.Logs.CreateLogger<GossipLoop>()) { Jitter = () => options.Random.Fraction() });
-        managers = new(options.NodeId, new(self.Value), cluster, raft) { Statuses = MemberStatuses };
+        managers = new(options.NodeId, new(self.Value), cluster, raft) { Statuses = MemberStatuses, Conditions = options.Conditions };
         cluster.SetReleaseSource(MemberStatuses);
         forwarding = new(cluster, self, raft, new ControlLink(peers.Control), options.Time);
         var leader = new ControlCaller(() => [.. peers.All.OrderBy(IsAway)], peers.Control, options.Time);
@@ -124,7 +124,11 @@ public sealed partial class ManagerHost : IAsyncDisposable
         var canaries = new CanaryMonitor(For<Dispatcher>());
         var (requests, measurements) = (new RequestMonitor(For<Dispatcher>()), new MeasurementLoop(For<Dispatcher>()));
         var autoscale = new AutoscaleLoop(For<Dispatcher>(), () => dispatcher!.Sessions.Period);
-        dispatcher = new(cluster, new(LeaderAddress, ids, () => options.Random.Fraction()), options.Time, For<Dispatcher>().Log);
+        var dispatching = new DispatcherOptions(LeaderAddress, ids, () => options.Random.Fraction())
+        {
+            ListReachableManagers = () => managers.View.ListReachable(), HasValidCertificate = options.HasValidCertificate,
+        };
+        dispatcher = new(cluster, dispatching, options.Time, For<Dispatcher>().Log);
         dispatcher.HeartbeatReceived += canaries.Add;
         dispatcher.HeartbeatReceived += requests.Add;
         dispatcher.HeartbeatReceived += autoscale.Add;

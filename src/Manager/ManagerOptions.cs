@@ -67,6 +67,12 @@ public sealed record ManagerOptions
     /// <summary>Opens a connection to a manager; null if there are no others.</summary>
     public Func<ManagerPeer, RpcConnect>? Connect { get; init; }
 
+    /// <summary>Whether this node's certificate is valid by its own clock.</summary>
+    public Func<bool> HasValidCertificate { get; init; } = static () => true;
+
+    /// <summary>This node's present conditions, which may not have reached a leader.</summary>
+    public Func<IReadOnlyList<NodeCondition>> Conditions { get; init; } = static () => [];
+
     /// <summary>Gets this node a new certificate; called when the other managers no longer accept the present one.</summary>
     public Func<CancellationToken, Task> Renew { get; init; } = static _ => Task.CompletedTask;
 

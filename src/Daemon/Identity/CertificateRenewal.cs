@@ -35,7 +35,10 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     private volatile string? problem;
 
     /// <summary>The error of a due renewal that keeps failing; null while no renewal fails.</summary>
-    internal string? Problem => Expired ?? problem;
+    internal string? Problem => problem;
+
+    /// <summary>The message of <see cref="ConditionTypes.CertificateTimeInvalid"/>; null while the certificate is valid.</summary>
+    internal string? TimeProblem => ExpiredCertificate.DescribeClock(box.Current, time.GetUtcNow());
 
     /// <summary>The explanation and the remedy if the certificate in use has expired; else null.</summary>
     internal string? Expired => ExpiredCertificate.Describe(Role, box.Current.Validity.Ends, time.GetUtcNow());

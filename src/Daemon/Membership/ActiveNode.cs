@@ -56,6 +56,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time);
         Manager = new(parts, Identity, Managers, Engines, stop => renewal!.RenewAsync(stop))
         {
+            HasValidCertificate = () => Credentials.Current.IsValidAt(parts.Time.GetUtcNow()),
             Started = host =>
             {
                 if (ready)
@@ -107,6 +108,9 @@ internal sealed class ActiveNode : IAsyncDisposable
 
     /// <summary>The reason why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
     internal string? RenewalProblem => renewal.Problem;
+
+    /// <inheritdoc cref="CertificateRenewal.TimeProblem"/>
+    internal string? CertificateTimeProblem => renewal.TimeProblem;
 
     /// <summary>The explanation and the remedy if the node's certificate has expired; else null.</summary>
     internal string? ExpiredCertificate => renewal.Expired;

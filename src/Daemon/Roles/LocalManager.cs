@@ -34,6 +34,9 @@ internal sealed class LocalManager(
     private volatile ManagerHost? host;
     private volatile RunningManager? running;
 
+    /// <inheritdoc cref="ManagerOptions.HasValidCertificate"/>
+    internal required Func<bool> HasValidCertificate { get; init; }
+
     /// <summary>This node's images, which its agent and every manager use.</summary>
     internal NodeImages Images => field ??= new(
         parts.Worker.Images, () => managers.ImageSources,
@@ -230,6 +233,8 @@ internal sealed class LocalManager(
             OwnClient = parts.Options.OwnClient,
             Connect = peer => managers.Connect(peer),
             Renew = renew,
+            HasValidCertificate = HasValidCertificate,
+            Conditions = () => parts.Worker.Conditions.Current,
             StoredManagers = () => managers.Known,
             Release = Release.Version,
             Csi = parts.Worker.CsiController,

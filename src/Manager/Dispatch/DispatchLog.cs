@@ -24,4 +24,8 @@ internal static partial class DispatchLog
     [LoggerMessage(5, LogLevel.Warning,
         "Task {Task} is stopped although node {Node} may still send clients to it: the node has not confirmed that it no longer does")]
     public static partial void StoppedUnconfirmed(this ILogger log, TaskId task, NodeId node);
+
+    [LoggerMessage(7, LogLevel.Error,
+        "This manager's certificate is not valid by its own clock, so it marks no node as down: check the clocks of all hosts")]
+    public static partial void CertificateNotValid(this ILogger log);
 }

@@ -15,7 +15,14 @@ namespace Orchestrator.Manager.Dispatch;
 /// <param name="Leader">The leader's address, if this manager knows it. Agents that call another manager are sent there.</param>
 /// <param name="Ids">Makes the ids of sessions.</param>
 /// <param name="Jitter">Returns random numbers in [0, 1).</param>
-internal sealed record DispatcherOptions(Func<string?> Leader, IdSource Ids, Func<double> Jitter);
+internal sealed record DispatcherOptions(Func<string?> Leader, IdSource Ids, Func<double> Jitter)
+{
+    /// <summary>The managers that reply to this one in Raft, and itself.</summary>
+    internal Func<IReadOnlyList<NodeId>> ListReachableManagers { get; init; } = static () => [];
+
+    /// <inheritdoc cref="ManagerOptions.HasValidCertificate"/>
+    internal Func<bool> HasValidCertificate { get; init; } = static () => true;
+}
 
 /// <summary>
 /// The leader's side of the agents' sessions. It accepts calls while <see cref="RunAsync"/> runs, and refuses them otherwise.
@@ -49,7 +56,7 @@ internal sealed class Dispatcher : IDispatcher
         reports = new(cluster, sessions.NotLeading, time, log);
         volumeReports = new(cluster, sessions.NotLeading, time);
         leases = new(cluster, time);
-        watch = new(cluster, sessions, time, log);
+        watch = new(cluster, sessions, options, time, log);
     }
 
     /// <summary>Gets each heartbeat of a valid session, on the caller's thread.</summary>

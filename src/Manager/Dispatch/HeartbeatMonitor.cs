@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>Marks silent nodes as down.</summary>
-internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, TimeProvider time, ILogger log)
+internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, DispatcherOptions options, TimeProvider time, ILogger log)
 {
     /// <summary>
     /// If the monitor wakes this much too late, the nodes are not the cause: the machine did not run, or had no time for this process.
@@ -23,11 +23,16 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
         TimeSpan? awake = null;
         while (true)
         {
-            var now = sessions.Now;
-            var asleep = awake is { } planned && now - planned > Stall ? now - planned : TimeSpan.Zero;
-            if (asleep > TimeSpan.Zero)
+            if (sessions.Now - awake is { } asleep && asleep > Stall)
+            {
                 log.Stalled(asleep.TotalSeconds);
-            var late = sessions.TakeLate(now, asleep);
+                sessions.Extend(asleep);
+            }
+
+            if (!options.HasValidCertificate())
+                await AwaitValidCertificateAsync(stop);
+            var now = sessions.Now;
+            var late = sessions.TakeLate(now, options.ListReachableManagers());
             foreach (var node in late)
                 log.NodeDown(node);
             foreach (var some in late.Chunk(MaxNodesPerEntry))
@@ -48,6 +53,22 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
     }
 
     /// <summary>
+    /// A clock by which this manager's own certificate is not valid makes it refuse the nodes, so their silence says nothing about them.
+    /// </summary>
+    private async Task AwaitValidCertificateAsync(CancellationToken stop)
+    {
+        log.CertificateNotValid();
+        while (!options.HasValidCertificate())
+        {
+            var began = sessions.Now;
+            await Task.Delay(sessions.Period, time, stop);
+            sessions.Extend(sessions.Now - began);
+        }
+
+        sessions.Extend(NodeLoss.Timeout(cluster.Current)); // the clocks of the other hosts may be corrected a little later
+    }
+
+    /// <summary>
     /// Marks nodes that were lost at the same time, such as a whole rack, in one entry, so that their tasks are placed together.
     /// </summary>
     private async Task<bool> DownAsync(IReadOnlyList<NodeId> nodes, CancellationToken stop)
@@ -56,7 +77,7 @@ internal sealed class HeartbeatMonitor(Cluster cluster, SessionTable sessions, T
         var missed = sessions.Period * Heartbeats.MaxMissed;
         SetNodeState Down(NodeId node) => sessions.UnheardFor(node) switch
         {
-            null => new(node, NodeState.Down, NodeLoss.Silent, at - missed) { At = at },
+            null => new(node, NodeState.Down, NodeLoss.Silent, at - sessions.SilentFor(node)) { At = at },
             { } term => new(node, NodeState.Down, NodeLoss.Unheard, at - (term > missed ? term : missed)) { At = at },
         };
 

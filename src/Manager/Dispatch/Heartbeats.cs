@@ -37,6 +37,9 @@ internal sealed class Heartbeats
     /// <summary>The unheard nodes that are late, until the entry that marks them as down is applied.</summary>
     private readonly HashSet<NodeId> beingMarked = [];
 
+    /// <summary>The managers that only Raft keeps from being late, each with the deadline that it has missed.</summary>
+    private readonly Dictionary<NodeId, TimeSpan> overdue = [];
+
     private TimeSpan graceEnd;
     private TimeSpan extension;
 
@@ -81,6 +84,7 @@ internal sealed class Heartbeats
         unheard.Clear();
         unheard.UnionWith(awaited);
         beingMarked.Clear();
+        overdue.Clear();
         (graceEnd, extension) = (until, TimeSpan.Zero);
     }
 
@@ -91,10 +95,33 @@ internal sealed class Heartbeats
     internal void Heard(NodeId node, TimeSpan now, TimeSpan period)
     {
         unheard.Remove(node);
+        overdue.Remove(node);
         if (awaited.Remove(node) && now + period - extension > graceEnd)
             graceEnd = now + period - extension;
         Set(node, now + (period * MaxMissed));
     }
+
+    /// <summary>
+    /// A manager that has missed its deadline, and replies in Raft, is slow and not down. Before the deadline a reply changes nothing, so
+    /// a dead manager is late as soon as any node.
+    /// </summary>
+    /// <param name="limit">The time from the last heartbeat after which it is late all the same: its agent may have stopped.</param>
+    internal void HeardInRaft(NodeId node, TimeSpan now, TimeSpan period, TimeSpan limit)
+    {
+        if (!deadlines.TryGetValue(node, out var deadline) && !awaited.Contains(node))
+            return;
+        var missed = overdue.GetValueOrDefault(node, awaited.Contains(node) ? graceEnd : deadline);
+        if (missed + extension > now)
+            return;
+        overdue[node] = missed;
+        awaited.Remove(node);
+        var (renewed, last) = (now + (period * MaxMissed), missed + extension - (period * MaxMissed) + limit);
+        Set(node, renewed < last ? renewed : last);
+    }
+
+    /// <summary>The time by which replies in Raft have put off the node's deadline.</summary>
+    internal TimeSpan OverdueFor(NodeId node, TimeSpan now) =>
+        overdue.TryGetValue(node, out var missed) ? now - missed - extension : TimeSpan.Zero;
 
     internal bool IsUnheard(NodeId node) => unheard.Contains(node);
 
@@ -133,8 +160,8 @@ internal sealed class Heartbeats
         return late;
     }
 
-    /// <summary>Extends all deadlines by a time in which this manager did not run and could not receive heartbeats.</summary>
-    internal void Extend(TimeSpan asleep) => extension += asleep;
+    /// <summary>Extends all deadlines by a time in which this manager could not receive heartbeats.</summary>
+    internal void Extend(TimeSpan time) => extension += time;
 
     private void Set(NodeId node, TimeSpan deadline)
     {

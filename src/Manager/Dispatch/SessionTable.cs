@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
@@ -195,13 +196,21 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         }
     }
 
+    /// <inheritdoc cref="Heartbeats.Extend"/>
+    internal void Extend(TimeSpan by)
+    {
+        lock (guard)
+            heartbeats.Extend(by);
+    }
+
     /// <summary>Ends the sessions of the nodes that have been silent for too long, and returns these nodes.</summary>
-    /// <param name="asleep">The time in which this manager did not run and could not receive heartbeats.</param>
-    internal IReadOnlyList<NodeId> TakeLate(TimeSpan now, TimeSpan asleep)
+    /// <param name="inRaft">The managers that reply in Raft.</param>
+    internal IReadOnlyList<NodeId> TakeLate(TimeSpan now, IReadOnlyList<NodeId> inRaft)
     {
         lock (guard)
         {
-            heartbeats.Extend(asleep);
+            foreach (var manager in inRaft)
+                heartbeats.HeardInRaft(manager, now, Period, NodeLoss.Timeout(cluster.Current));
             var late = heartbeats.TakeLate(now);
             foreach (var node in late)
             {
@@ -211,6 +220,13 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
 
             return late;
         }
+    }
+
+    /// <summary>The time since the last heartbeat of a node that is late.</summary>
+    internal TimeSpan SilentFor(NodeId node)
+    {
+        lock (guard)
+            return (Period * Heartbeats.MaxMissed) + heartbeats.OverdueFor(node, Now);
     }
 
     /// <summary>The age of the term, if the node was up when it began and has had no session in it; otherwise null.</summary>

@@ -43,6 +43,9 @@ public sealed record ManagersView(NodeId Self, NodeId? Leader, ImmutableArray<Ma
     /// <summary>The managers' statuses according to gossip. They say more than Raft does, but Raft alone decides.</summary>
     internal ImmutableArray<MemberStatus> Statuses { get; init; } = MemberStatus.None;
 
+    /// <summary>This node's present conditions. Those that end its session never reach the state.</summary>
+    internal IReadOnlyList<NodeCondition> OwnConditions { get; init; } = [];
+
     /// <summary>Null if no manager has reported on the node.</summary>
     public MemberStatus? StatusOf(NodeId node) => Statuses.FirstOrDefault(s => s.Node == node);
 
@@ -56,6 +59,9 @@ public sealed record ManagersView(NodeId Self, NodeId? Leader, ImmutableArray<Ma
         .. Members.Where(member => member.Votes).Select(member => member.Node).OfType<NodeId>()
             .Where(node => node == Self || StatusOf(node) is { State: MemberState.Reachable }),
     ];
+
+    /// <summary>The leader, and the members from which it gets replies.</summary>
+    internal List<NodeId> ListReachable() => [.. Members.Where(member => member.Reachable).Select(member => member.Node).OfType<NodeId>()];
 
     internal Reachability ReachabilityOf(NodeId node) => Find(node) switch
     {

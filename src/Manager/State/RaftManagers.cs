@@ -11,6 +11,9 @@ internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluste
     /// <summary>The managers' statuses according to gossip.</summary>
     internal Func<ImmutableArray<MemberStatus>> Statuses { get; init; } = static () => MemberStatus.None;
 
+    /// <inheritdoc cref="ManagersView.OwnConditions"/>
+    internal Func<IReadOnlyList<NodeCondition>> Conditions { get; init; } = static () => [];
+
     public ManagersView View
     {
         get
@@ -32,7 +35,7 @@ internal sealed class RaftManagers(NodeId self, MemberKey number, Cluster cluste
                         new(p.Value), names.GetValueOrDefault(new(p.Value)), members.Voters.Contains(p), members.IsReachable(p))),
                 ])
             {
-                Statuses = Statuses(),
+                Statuses = Statuses(), OwnConditions = Conditions(),
             };
         }
     }

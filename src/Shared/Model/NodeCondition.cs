@@ -69,6 +69,9 @@ public static class ConditionTypes
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 
+    /// <summary>The node gets so little CPU time that its daemon is late again and again.</summary>
+    public const string CpuPressure = "CpuPressure";
+
     /// <summary>A second host has the node's identity. The leader raises it, with that host's address as the subject.</summary>
     public const string NodeCloned = "NodeCloned";
 
@@ -104,6 +107,9 @@ public static class ConditionTypes
 
     /// <summary>The node's certificate cannot be renewed, or the new certificates of its API cannot be used.</summary>
     public const string CertificateStale = "CertificateStale";
+
+    /// <summary>By the node's clock, its own certificate has expired or is not valid yet.</summary>
+    public const string CertificateTimeInvalid = "CertificateTimeInvalid";
 
     /// <summary>Scheduled backups fail.</summary>
     public const string BackupFailing = "BackupFailing";

@@ -36,6 +36,8 @@ public sealed class NodeCredentials
     /// <summary>The trusted roots. The one that issues certificates now comes first; during a rotation there are two.</summary>
     public X509Certificate2Collection Roots { get; }
 
+    public bool IsValidAt(DateTimeOffset now) => now >= new DateTimeOffset(Certificate.NotBefore) && now < Validity.Ends;
+
     /// <summary>The times at which the certificate was issued and at which it expires.</summary>
     public (DateTimeOffset Begins, DateTimeOffset Ends) Validity =>
         (Self.Issued ?? new DateTimeOffset(Certificate.NotBefore), new DateTimeOffset(Certificate.NotAfter));

@@ -64,6 +64,15 @@ internal sealed class LivenessLab
     /// <summary>By the number of the node.</summary>
     internal Dictionary<int, StopSequence> Stops { get; } = [];
 
+    /// <summary>The time that a node which is short of CPU adds to each message of its agent, by its number.</summary>
+    internal Dictionary<int, TimeSpan> Slowness { get; } = [];
+
+    /// <summary>The managers that count as replying in Raft. <see cref="SharedLog"/> has no replies.</summary>
+    internal List<NodeId> InRaft { get; } = [];
+
+    /// <summary>The leader's certificate is valid by its clock.</summary>
+    internal bool HasValidCertificate { get; set; } = true;
+
     /// <summary>As the managers that are not cut off have it.</summary>
     internal ClusterState State => Managers.First(m => !m.Seat.IsCut).Seat.Cluster.Current;
 
@@ -222,7 +231,11 @@ internal sealed class LivenessLab
         var cluster = new Cluster((ulong)number);
         var replica = log.Join(new(MemberNumber.For(Id(number), null).Value), cluster);
         cluster.ProposeThrough(replica);
-        var dispatcher = new Dispatcher(cluster, new(() => AddressOf(replica), ids, Jitter), world.Time, NullLogger.Instance);
+        var options = new DispatcherOptions(() => AddressOf(replica), ids, Jitter)
+        {
+            ListReachableManagers = () => InRaft, HasValidCertificate = () => HasValidCertificate,
+        };
+        var dispatcher = new Dispatcher(cluster, options, world.Time, NullLogger.Instance);
         var leader = new LeaderContext(cluster, world.Time, NullLogger.Instance);
         var (canaries, autoscale) = (new CanaryMonitor(leader), new AutoscaleLoop(leader, () => dispatcher.Sessions.Period));
         dispatcher.HeartbeatReceived += canaries.Add;
@@ -252,8 +265,11 @@ internal sealed class LivenessLab
             {
                 var manager = int.Parse(peer.Address.Split(':')[0].Split('.')[3], System.Globalization.CultureInfo.InvariantCulture);
                 var wire = new SimulatedConnection(Managers[manager - 1].Dispatcher, () =>
-                    cuts.Contains((number, manager)), world.Time, new(random.Next()));
-                return new(wire, wire);
+                    cuts.Contains((number, manager)), world.Time, new(random.Next()))
+                {
+                    Slowness = () => Slowness.GetValueOrDefault(number),
+                };
+                return new(wire, wire) { AcceptedAt = () => wire.AcceptedAt };
             },
             Jitter = Jitter,
             Time = world.Time,

@@ -104,4 +104,36 @@ public sealed class HeartbeatTests
         heartbeats.Expect(new("a"), Second * 100);
         Assert.Equal([new NodeId("a")], heartbeats.TakeLate(Second * 4));
     }
+
+    [Fact]
+    public void Replies_in_raft_before_the_deadline_do_not_delay_the_loss_of_a_dead_manager()
+    {
+        heartbeats.Heard(new("a"), Second, Second);
+        heartbeats.HeardInRaft(new("a"), Second * 3, Second, limit: Second * 30);
+        Assert.Equal([new NodeId("a")], heartbeats.TakeLate(Second * 4));
+        heartbeats.HeardInRaft(new("a"), Second * 5, Second, limit: Second * 30);
+        Assert.Null(heartbeats.Next);
+    }
+
+    [Fact]
+    public void An_overdue_manager_is_late_three_periods_after_its_last_reply_in_raft()
+    {
+        heartbeats.Heard(new("a"), Second, Second);
+        heartbeats.HeardInRaft(new("a"), Second * 4, Second, limit: Second * 30);
+        heartbeats.HeardInRaft(new("a"), Second * 6, Second, limit: Second * 30);
+        Assert.Empty(heartbeats.TakeLate(Second * 8.9));
+        Assert.Equal([new NodeId("a")], heartbeats.TakeLate(Second * 9));
+        Assert.Equal(Second * 5, heartbeats.OverdueFor(new("a"), Second * 9));
+    }
+
+    [Fact]
+    public void A_manager_that_a_new_leader_hears_only_in_raft_has_had_no_session_in_the_term()
+    {
+        heartbeats.Begin([new("a"), new("b")], Second * 6);
+        heartbeats.HeardInRaft(new("a"), Second * 6, Second, limit: Second * 30);
+        Assert.Equal([new NodeId("b")], heartbeats.TakeLate(Second * 6));
+        Assert.Equal((true, false), (heartbeats.IsUnheard(new("a")), heartbeats.IsBeingMarkedUnheard(new("a"))));
+        Assert.Equal([new NodeId("a")], heartbeats.TakeLate(Second * 9));
+        Assert.True(heartbeats.IsBeingMarkedUnheard(new("a")));
+    }
 }

@@ -55,9 +55,10 @@ public sealed class SessionTableTests : IDisposable
         sessions.Begin(term.Token);
         using var session = Open();
         clock.Advance(sessions.Period * 4);
-        Assert.Empty(sessions.TakeLate(sessions.Now, asleep: sessions.Period * 2));
+        sessions.Extend(sessions.Period * 2);
+        Assert.Empty(sessions.TakeLate(sessions.Now, inRaft: []));
         clock.Advance(sessions.Period);
-        Assert.Equal([Node.Id], sessions.TakeLate(sessions.Now, asleep: TimeSpan.Zero));
+        Assert.Equal([Node.Id], sessions.TakeLate(sessions.Now, inRaft: []));
         Assert.True(session.Ended.IsCancellationRequested);
     }
 
