@@ -3,6 +3,7 @@ using Orchestrator.Daemon.Membership;
 using Orchestrator.Linux;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
+using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -19,18 +20,12 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
     private readonly Lock guard = new();
     private int regressions;
 
-    internal async Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop)
-    {
-        var work = new LoopWork("conditions", time, log);
-        while (true)
-        {
-            work.Try("checking the daemon's parts", CheckParts);
-            work.Try("checking the disks", CheckDisks);
-            work.Try("checking for unreadable records", CheckRecords);
-            CheckRegressions(time.GetUtcNow());
-            await Task.Delay(PollInterval, time, stop);
-        }
-    }
+    /// <summary>The CPU has a loop of its own, because a check of a hung disk blocks.</summary>
+    internal Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop) => Task.WhenAll(
+        new LoopWork("CPU", time, log).UntilDoneAsync(
+            "checking the CPU",
+            () => new CpuMonitor(new CpuWaitReader(CgroupLayout.Discover(), "/proc").Read, conditions, time).RunAsync(stop), stop),
+        PollAsync(time, log, stop));
 
     /// <summary>The warnings of <c>info</c>: this node's conditions and, on a manager, those of the other nodes.</summary>
     internal IReadOnlyList<string> Warnings(ApiRequest request)
@@ -46,6 +41,19 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
         ];
     }
 
+    private async Task PollAsync(TimeProvider time, ILogger log, CancellationToken stop)
+    {
+        var work = new LoopWork("conditions", time, log);
+        while (true)
+        {
+            work.Try("checking the daemon's parts", CheckParts);
+            work.Try("checking the disks", CheckDisks);
+            work.Try("checking for unreadable records", CheckRecords);
+            work.Try("checking for a return to a snapshot", () => CheckRegressions(time.GetUtcNow()));
+            await Task.Delay(PollInterval, time, stop);
+        }
+    }
+
     private void CheckParts()
     {
         lock (guard)
@@ -56,6 +64,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
                 member?.Manager.UnavailableReason is { } reason ? [("", reason)] : member?.Manager.Host?.Problems() ?? []);
             conditions.SetAll(ConditionTypes.NotificationFailing, member?.Manager.Host?.FailingReceivers ?? []);
             conditions.Set(ConditionTypes.CertificateStale, "node", member?.RenewalProblem);
+            conditions.Set(ConditionTypes.CertificateTimeInvalid, "", member?.CertificateTimeProblem);
             conditions.Set(
                 ConditionTypes.RegistryDown, "",
                 member?.Registry.Problem is { } closed ? $"the cluster's registry cannot be used at this node: {closed}" : null);

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Api;
@@ -95,6 +96,12 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
 
     /// <summary>Returns 503 when the cluster has no leader: the request itself was right.</summary>
     internal ApiException? Translate(Exception failure) => failure is ClusterUnavailableException unavailable
-        ? new ApiException(503, node.ExpiredCertificate ?? unavailable.Message, inner: unavailable)
+        ? new ApiException(503, node.ExpiredCertificate ?? WithOwnCause(unavailable.Message), inner: unavailable)
         : null;
+
+    /// <summary>The other managers may all run, so a new cluster would give their newest entries up for nothing.</summary>
+    private string WithOwnCause(string message) =>
+        node.Conditions.FirstOrDefault(own => own.Type is ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid) is { } cause
+            ? message.Replace(LeaderForwarder.NewClusterAdvice, $"The cause may be here: {cause.Message}.", StringComparison.Ordinal)
+            : message;
 }

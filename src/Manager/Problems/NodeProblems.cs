@@ -29,7 +29,7 @@ internal static class NodeProblems
         foreach (var node in nodes)
         {
             if (FindAbsence(node, view, now) is { } absence)
-                problems.Add(absence);
+                problems.Add(SilenceCauses.AddToAbsence(absence, state, view, node, now));
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
                 .Select(condition => WithDiskUsers(node, From(ProblemSubject.For(node), condition)))
                 .Select(problem => WithPromotion(state, node, problem));
@@ -40,6 +40,7 @@ internal static class NodeProblems
                 problems.AddRange(conditions);
         }
 
+        problems.AddRange([.. ListOwn(state, view).Where(own => !problems.Exists(stored => stored.Key == own.Key))]);
         BlameLeadersClock(state, view, problems);
         return problems;
     }
@@ -69,9 +70,19 @@ internal static class NodeProblems
     }
 
     /// <param name="manager">One of those that this manager reaches.</param>
-    internal static ClusterProblem DescribeNoLeader(ClusterState state, ManagersView view, NodeId manager) => NoLeader.On(
-        new(ProblemSubject.Cluster, "", VolumeReasons.Hostname(state, manager)), ("part", manager.Value),
-        ("reachable", view.Connected().Count), ("managers", view.Voters));
+    internal static ClusterProblem DescribeNoLeader(ClusterState state, ManagersView view, NodeId manager)
+    {
+        var problem = NoLeader.On(
+            new(ProblemSubject.Cluster, "", VolumeReasons.Hostname(state, manager)), ("part", manager.Value),
+            ("reachable", view.Connected().Count), ("managers", view.Voters));
+        return SilenceCauses.AddToNoLeader(problem, state, view);
+    }
+
+    /// <summary>This manager's conditions that its node may have no session to report, although the cluster has a leader.</summary>
+    private static IEnumerable<ClusterProblem> ListOwn(ClusterState state, ManagersView view) => view.OwnConditions
+        .Where(condition => condition.Type is ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid
+            or ConditionTypes.CertificateStale or ConditionTypes.ManagerUnreachable)
+        .Select(condition => From(new(ProblemSubject.Node, view.Self.Value, VolumeReasons.Hostname(state, view.Self)), condition));
 
     private static ClusterProblem? FindAbsence(Node node, ManagersView view, DateTimeOffset now) => node switch
     {

@@ -17,7 +17,9 @@ internal static class ProblemEffects
             return problems;
         var causes = new ProblemCauses(state, problems, now);
         var roots = problems.ConvertAll(problem => problem.Severity == ProblemSeverity.Notice ? null : causes.FindRoot(problem));
-        var linked = problems.Zip(roots, (problem, root) => root is null ? problem : problem with { CausedBy = root.Key }).ToList();
+        var linked = problems.Zip(
+            roots, (problem, root) => root is null ? problem : SilenceCauses.AddToEffect(problem, root) with { CausedBy = root.Key })
+            .ToList();
         var critical = linked.Where(problem => problem is { Severity: ProblemSeverity.Critical, SilencedUntil: null, IsPast: false })
             .Where(problem => !problem.IsOfPreview)
             .Select(problem => problem.CausedBy).ToHashSet(StringComparer.Ordinal);

@@ -26,7 +26,12 @@ internal sealed record RpcAccessRule(RpcAccess Access, Func<PeerIdentity, RpcAcc
         // The certificate may have expired since the connection was opened. A node that renewed it in time makes its next calls over a new
         // connection.
         if (caller.Expires is { } end && Time.GetUtcNow() > end)
-            throw new RpcException(RpcStatus.Unauthenticated, $"the certificate of node {caller.NodeId} expired at {end.UtcDateTime:u}");
+        {
+            throw new RpcException(
+                RpcStatus.Unauthenticated,
+                $"the certificate of node {caller.NodeId} expired at {end.UtcDateTime:u} by the clock of the node that it calls");
+        }
+
         if (Access == RpcAccess.Manager && caller.Role != NodeRole.Manager)
             throw new RpcException(
                 RpcStatus.PermissionDenied, $"{path} is only for managers, but node {caller.NodeId} has a worker's certificate");

@@ -56,8 +56,8 @@ public static class CertificateTrust
 
         if (now >= new DateTimeOffset(certificate.NotAfter))
         {
-            return Refused(
-                $"the certificate of node {named.NodeId} expired at {Time(certificate.NotAfter)}: the node was away for longer than its certificate's life and has to join again");
+            return Refused($"the certificate of node {named.NodeId} expired at {Time(certificate.NotAfter)}: unless a host's clock is "
+                + "wrong, the node was away for longer than its certificate's life and has to join again");
         }
 
         if (now < new DateTimeOffset(certificate.NotBefore))

@@ -33,6 +33,10 @@ public sealed class ExpiredCertificateTests
         var refused = await first.OrchAsync("node", "ls");
         Assert.Contains("This node's certificate expired at ", refused.Error, StringComparison.Ordinal);
         Assert.Contains("orch swarm init --force-new-cluster", refused.Error, StringComparison.Ordinal);
+        var problems = await Shell.EventuallyAsync(
+            "the problem of the clock", () => first.OrchAsync("problems"),
+            r => r.Output.Contains("the host's clock shows", StringComparison.Ordinal));
+        Assert.DoesNotMatch("force-new-cluster|abandon|remove the node", problems.Output);
 
         (await first.OrchAsync("swarm", "init", "--force-new-cluster")).Succeeded();
         (await second.OrchAsync("swarm", "leave", "--force")).Succeeded();

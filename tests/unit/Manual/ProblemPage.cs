@@ -37,7 +37,7 @@ internal static partial class ProblemPage
         (string, object?)[] arguments =
         [
             .. Argument().Matches(texts).Select(match => match.Groups[1].Value).Where(name => name is not ("running" or "error" or "path"))
-                .Where(name => name is not ("title" or "tie"))
+                .Where(name => name is not ("title" or "tie" or "cpu" or "clock"))
                 .Concat(Options).Append("error").Select(name => (name, (object?)name.ToUpperInvariant())),
         ];
         var problem = type.On(new("", "", "NAME"), arguments).Rendered();

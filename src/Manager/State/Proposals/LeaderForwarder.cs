@@ -140,7 +140,11 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
 
     internal const string NoLeader =
         "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online. "
-        + "If the others are lost for good, run \"orch swarm init --force-new-cluster\" on a remaining manager: it continues alone, with the swarm's whole state.";
+        + NewClusterAdvice;
+
+    internal const string NewClusterAdvice =
+        "If the others are lost for good, run \"orch swarm init --force-new-cluster\" on a remaining manager: "
+        + "it continues alone, with the swarm's whole state.";
 
     internal const string Stopped = "This manager has stopped. Ask another manager.";
 

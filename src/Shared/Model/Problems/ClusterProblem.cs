@@ -84,8 +84,14 @@ public sealed record ClusterProblem
 
     [JsonIgnore] public ProblemType Type => ProblemTypes.Find(Code);
 
+    /// <summary>
+    /// A node is not heard, and the node that the argument <c>cpu</c> or <c>clock</c> names may be the reason. Nothing has to be given up
+    /// then, so the problem offers nothing that does.
+    /// </summary>
+    [JsonIgnore] public bool MayBeSlow => Argument("cpu") is not null || Argument("clock") is not null;
+
     /// <summary>The cause and the advice in one line, for fields and messages that have only text.</summary>
-    [JsonIgnore] public string Line => Type.Fill(Type.Advice, this) is { } advice
+    [JsonIgnore] public string Line => FillAdvice() is { } advice
         ? $"{Type.Fill(Type.Message, this)?.TrimEnd('.')}: {advice}"
         : Type.Fill(Type.Message, this) ?? "";
 
@@ -93,6 +99,7 @@ public sealed record ClusterProblem
     [JsonIgnore]
     public string EffectLine => (Type.Fill(Type.Advice, this), Type.FillCommand(this)) switch
     {
+        _ when MayBeSlow => Type.Fill(Type.Effect, this) ?? "",
         ({ } advice, { } command) when Type.KeepsAdvice => $"{Type.Fill(Type.Effect, this)}: {advice} ({command})",
         ({ } advice, null) when Type.KeepsAdvice => $"{Type.Fill(Type.Effect, this)}: {advice}",
         _ => Type.Fill(Type.Effect, this) ?? "",
@@ -111,15 +118,17 @@ public sealed record ClusterProblem
     public ClusterProblem Rendered()
     {
         var remedies = Type.Fill(Type.Remedies, this)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
-        var destructive = Array.FindAll(remedies, ProblemType.IsDestructive);
+        var destructive = MayBeSlow ? [] : Array.FindAll(remedies, ProblemType.IsDestructive);
         return this with
         {
-            Summary = Type.Fill(Type.Summary, this), Message = Type.Fill(Type.Message, this), Advice = Type.Fill(Type.Advice, this),
+            Summary = Type.Fill(Type.Summary, this), Message = Type.Fill(Type.Message, this), Advice = FillAdvice(),
             Command = Type.FillCommand(this),
             Remedies = [.. remedies.Where(remedy => !ProblemType.IsDestructive(remedy)), .. destructive],
             DestructiveRemedies = destructive.Length > 0 ? destructive : null,
         };
     }
+
+    private string? FillAdvice() => Type.Fill(MayBeSlow ? ProblemTypes.SlowAdvice : Type.Advice, this);
 }
 
 [JsonNames]

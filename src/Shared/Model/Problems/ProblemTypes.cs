@@ -6,6 +6,13 @@ namespace Orchestrator.Shared.Model.Problems;
 /// <summary>The table of problems. A row's name is its code, which scripts read: a released code stays.</summary>
 public static partial class ProblemTypes
 {
+    /// <summary>Replaces the advice of a problem that <see cref="ClusterProblem.MayBeSlow"/>.</summary>
+    internal const string SlowAdvice = "[cpu?give node {cpu} more CPU, or reduce its load. ][clock?check the clocks of all hosts. ]"
+        + "A host that still runs then comes back by itself, with its data";
+
+    private const string SlowCause =
+        "[cpu?; node {cpu} is short of CPU][clock?; node {clock} has a wrong clock or an expired certificate]";
+
     private const string DeployAgain = "if that was not intended, deploy the stack with all of its files, or roll it back";
 
     /// <summary>For the settings that a rollback keeps.</summary>
@@ -23,7 +30,7 @@ public static partial class ProblemTypes
     private static TimeSpan ElectionTime => TimeSpan.FromSeconds(15);
 
     public static ProblemType NoLeader { get; } = Add(new(
-        Critical, "manager {name} finds no leader", "it reaches {reachable} of {managers} managers")
+        Critical, "manager {name} finds no leader", "it reaches {reachable} of {managers} managers" + SlowCause)
     {
         Advice = "without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other managers, or "
             + "continue without them with \"orch swarm init --force-new-cluster\"",
@@ -68,7 +75,7 @@ public static partial class ProblemTypes
     public static ProblemType NodeDown { get; } = Add(new(
         Warning, "node {name} is [down?down][down!unreachable][recovered?, and its services run on other nodes]",
         "[stopped?it was stopped on purpose at {stopped}, and ][down?the node is down: the managers no longer hear from it][disconnected?the node has lost its connection to the managers]"
-        + "[unknown?the node has not connected to the leader yet][ready?the other managers do not reach this manager]")
+        + "[unknown?the node has not connected to the leader yet][ready?the other managers do not reach this manager]" + SlowCause)
     {
         Advice = "[down?start the host or its daemon, or remove the node if it is gone permanently][down!check its daemon and the network]",
         Command = "orch node ps {name}", Remedies = "[down?removeNode] node", Aspect = "", Delay = ElectionTime,
@@ -112,10 +119,17 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.BackupFailing, "cannot back up the cluster", "[part?backUpCluster]", needs: Resources.Disk),
         Condition(ConditionTypes.BehindNat, "is behind NAT, and other nodes cannot reach it"),
         Condition(ConditionTypes.CdiSpecInvalid, "has a CDI file that cannot be used"),
-        Condition(ConditionTypes.CertificateStale, "cannot renew or use its certificate", needs: Resources.Disk),
+        Condition(ConditionTypes.CertificateStale, "cannot renew or use its certificate", needs: Resources.Disk | Resources.Certificate),
+        Add(
+            new(Critical, "node {name} has a wrong clock or an expired certificate", "{error}")
+            {
+                Remedies = "node", Breaks = Resources.Certificate | Resources.Copy,
+            },
+            ConditionTypes.CertificateTimeInvalid),
         Condition(ConditionTypes.CleanupBlocked, "cannot free disk space", needs: Resources.Disk | Resources.DiskReserve),
         Condition(ConditionTypes.ClockSkew, "has a wrong clock"),
         Condition(ConditionTypes.ContainerFillsDisk, "has a container that fills its disk"),
+        Condition(ConditionTypes.CpuPressure, "is short of CPU"),
         Condition(ConditionTypes.CsiPluginDown, "has a CSI plugin that does not respond"),
         Add(
             new(Critical, "node {name} has a failed disk", "{error}")
@@ -138,7 +152,7 @@ public static partial class ProblemTypes
         Condition(
             ConditionTypes.ManagerDegraded, "has a degraded manager", breaks: Resources.Manager,
             needs: Resources.Disk | Resources.DiskSpace),
-        Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
+        Condition(ConditionTypes.ManagerUnreachable, "reaches no manager", needs: Resources.Certificate),
         Condition(ConditionTypes.MemoryPressure, "is low on memory", breaks: Resources.Memory, needs: Resources.Memory),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain", Resources.Network),
         Condition(ConditionTypes.NodeCloned, "has a clone"),

@@ -84,6 +84,9 @@ public enum Resources
     /// <summary>One instant of a group of volumes, of which a node keeps a copy for each volume.</summary>
     SnapshotTime = 1 << 24,
 
+    /// <summary>A node's certificate that is valid by its clock.</summary>
+    Certificate = 1 << 25,
+
     /// <summary>All that goes with a node.</summary>
     Node = Host | Copy | Manager | SpareNode,
 

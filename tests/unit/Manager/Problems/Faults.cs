@@ -90,6 +90,11 @@ internal static class Faults
             scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskPressure, Subject = "/data", Message = "the disk is full" });
             return () => scene.Register(2);
         }),
+        ["stolen CPU"] = new(["CpuPressure host-2"], null, scene =>
+        {
+            scene.Register(2, new NodeCondition { Type = ConditionTypes.CpuPressure, Message = "the daemon is late" });
+            return () => scene.Register(2);
+        }),
         ["a hung disk"] = new(["DiskFailed host-2"], null, scene =>
         {
             scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskFailed, Subject = "data-root", Message = "the disk hangs" });
