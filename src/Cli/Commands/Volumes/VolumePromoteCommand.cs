@@ -39,15 +39,27 @@ internal static class VolumePromoteCommand
         await call.WarnAsync(disks.Warnings);
         var found = disks.Rows
             .Where(row => nodes.Exists(node => node.NodeId == row.NodeId) && row.Volume.Name == (request.Copy ?? row.Volume.Name)).ToList();
+        var isOfStandby = request.Copy is null && found.Exists(row => record?.Volume.Standbys.Contains(row.NodeId) == true);
+        var lacksStandbyCopy = isOfStandby && !found.Exists(IsInternal);
         return found switch
         {
             [] when nodes.Count > 0 => throw new CommandException(
                 $"volume {volume} has no such copy on {request.Node ?? "any node that responds"}: \"orch volume ls --all\" lists them"),
-            [{ Role: "orphaned" } only] when VolumeCopyNames.ParseInternal(only.Volume.Name) is null =>
+
+            // The record may expect a standby copy on a node that has only kept ones.
+            [{ Role: "orphaned" or "diverged" or "move-source" } only] when !IsInternal(only) || IsReplicaOf(record, only) =>
                 new() { Node = only.NodeId.Value, Copy = only.Volume.Name },
+            [_, _, ..] when lacksStandbyCopy => throw new CommandException(
+                $"node {request.Node} has no standby copy of volume {volume}. Name one of its copies with --from: "
+                + string.Join(", ", found.Select(row => $"{request.Node}:{row.Volume.Name}"))),
             _ => request,
         };
     }
+
+    private static bool IsInternal(VolumeRow row) => VolumeCopyNames.ParseInternal(row.Volume.Name) is not null;
+
+    private static bool IsReplicaOf(VolumeOverview? record, VolumeRow row) =>
+        record is not null && row.Volume.Name == VolumeCopyNames.Internal(record.Volume.Name, VolumeCopyNames.Replica);
 
     private static VolumePromoteRequest Parse(string? from) => from?.Split(':') switch
     {

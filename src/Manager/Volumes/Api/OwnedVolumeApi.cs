@@ -153,7 +153,8 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
             var host = VolumeReasons.Hostname(state, node);
             throw new ApiException(409, $"volume {name} cannot be promoted: " + (volume.TakesWrites(state)
                 ? $"its node is up, and has newer data. \"orch volume move {name} {host}\" loses no write"
-                : $"node {host} is not its standby"));
+                : $"node {host} is not its standby. A copy that it still has becomes a diverged copy within minutes: "
+                    + "\"orch volume ls --all\" then shows the name to promote"));
         }
     }
 

@@ -15,7 +15,7 @@ internal static class FormerCopyPlan
     private static readonly TimeSpan DeletionInterval = TimeSpan.FromMinutes(10);
 
     /// <summary>While a replica waits, no operator can promote it, and its node cannot become a standby again.</summary>
-    private static readonly TimeSpan MaxReplicaWait = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxReplicaWait = TimeSpan.FromMinutes(2);
 
     /// <summary>The step for the replica of a node that is neither a standby nor a move's target.</summary>
     internal static VolumeStep DecideReplica(VolumeFacts facts)

@@ -145,11 +145,11 @@ public sealed class VolumeStepPlanTests
     }
 
     [Fact]
-    public void An_unconfirmed_replica_waits_for_the_next_attempt_and_is_kept_after_ten_minutes()
+    public void An_unconfirmed_replica_waits_for_the_next_attempt_and_is_kept_after_two_minutes()
     {
-        Assert.Equal(new(VolumeStepKind.Wait) { WakeAfter = TimeSpan.FromSeconds(30) }, Decide(minutes: 9, retrySeconds: 30));
-        Assert.Equal(Other, Decide(minutes: 9, retrySeconds: 0).Redundant!.Holder);
-        Assert.Equal(VolumeStepKind.KeepReplica, Decide(minutes: 10, retrySeconds: 30).Action);
+        Assert.Equal(new(VolumeStepKind.Wait) { WakeAfter = TimeSpan.FromSeconds(30) }, Decide(minutes: 1, retrySeconds: 30));
+        Assert.Equal(Other, Decide(minutes: 1, retrySeconds: 0).Redundant!.Holder);
+        Assert.Equal(VolumeStepKind.KeepReplica, Decide(minutes: 2, retrySeconds: 30).Action);
 
         static VolumeStep Decide(int minutes, int retrySeconds)
         {
