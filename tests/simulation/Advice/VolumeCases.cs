@@ -16,6 +16,13 @@ internal static class VolumeCases
     internal static IEnumerable<AdviceCase> OfLostNodes =>
     [
         new(new(VolumeNodeLost, "abandon"), lab => LoseAsync(lab, "data: follow")),
+        new(new(VolumeNodeLost, "promote") { Shows = "app_data is promoted" }, async lab =>
+        {
+            await DeployAsync(lab, "data: follow");
+            await lab.RunAsync($"volume move {Volume} host3");
+            await lab.PassAsync(10);
+            lab.Primary.PowerOff();
+        }),
         Shows(TaskVolumeUnavailable, "app_data is on node host2, which is down", lab => LoseAsync(lab, "data: follow")),
         new(new(VolumeFailoverBlocked, "promote"), lab => LoseAsync(lab, "copies: 1, failover: manual")),
         Ends(VolumeCopyDamaged, async lab =>

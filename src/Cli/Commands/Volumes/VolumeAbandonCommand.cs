@@ -49,6 +49,12 @@ internal static class VolumeAbandonCommand
         if (volume.Users.Count > 0)
             lines.Add($"{VolumeText.Users(overview)} will start on an EMPTY volume.");
         lines.Add($"If {node} comes back, it keeps that data as a volume with another name.");
+        if (volume.FormerCopies.LastOrDefault(copy => copy.KeptAs is { } kept && kept != volume.Name) is { } older)
+        {
+            var from = ShellQuoting.Quote($"{overview.NameOf(older.Node)}:{older.KeptAs}");
+            lines.Add($"To continue from an older copy instead: orch volume promote {ShellQuoting.Quote(volume.Name)} --from {from}");
+        }
+
         if (volume.Policy.Backup is not null && volume.Status.Backup?.SnapshotTime is { } instant)
         {
             var name = ShellQuoting.Quote(volume.Name);

@@ -66,11 +66,14 @@ internal static class VolumeReasons
         var hasCopy = FailoverRules.Candidates(state, volume).Any();
         var blocker = hasCopy ? FailoverRules.FindBlocker(state, volume, now: default) : null;
         var tie = blocker is null ? null : FindTie(state, volume);
+        var older = volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.KeptAs != volume.Name)
+            .Where(copy => state.Nodes.GetValueOrDefault(copy.Node) is { Status.State: NodeState.Ready }).MaxBy(copy => copy.Epoch);
         return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
             ("disk", volume.LeaseRevokedAt is not null && volume.IsOnFailedDisk(state)),
             ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
-            ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", tie?.Name), ("path", tie?.NodePath));
+            ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", tie?.Name), ("path", tie?.NodePath),
+            ("copy", older?.KeptAs), ("holder", older is null ? null : Hostname(state, older.Node)));
     }
 
     /// <summary>The error of a restore may name the repository.</summary>

@@ -17,13 +17,16 @@ public static partial class ProblemTypes
         + "discard the data with \"orch volume abandon {name}\"";
 
     private const string Promote = "fail over without the last writes with \"orch volume promote {name}\"";
+    private const string PromoteKept =
+        "[copy?continue from an older copy with \"orch volume promote {name} --from {holder}:{copy}\", or ]";
+
     private const string LeavePath = "discard the files in {path} with \"orch volume abandon {tie}\"";
     private const string Upgrade = "upgrade node {node} to release 0.11.0 or later";
     private const string LastBackup = "[last?the last one is from {last}][last!it has none]";
     private const string Inspect = "orch volume inspect {name}";
 
     public static ProblemType VolumeNodeLost { get; } =
-        Unavailable(OnLostNode, $"{BringBack}, or {GiveUp}", "[backup?restore] [rejoin?move] abandon");
+        Unavailable(OnLostNode, $"{BringBack}, or {PromoteKept}{GiveUp}", "[backup?restore] [rejoin?move] abandon");
 
     public static ProblemType VolumeFailoverBlocked { get; } = Unavailable(
         OnLostNode + ", and no standby copy takes over: {reason}",
