@@ -60,14 +60,14 @@ internal static class GrowthPlan
     {
         var growth = ListGrowth(recent, now).GroupBy(consumer => consumer.Name, StringComparer.Ordinal)
             .Select(same => new Consumer(same.Key, same.Key, same.Sum(consumer => consumer.Size))).ToList();
-        if (growth.MaxBy(consumer => consumer.Size) is not { } largest)
+        if (growth.MaxBy(consumer => consumer.Size) is not { } max)
             return null;
         var fall = recent.Free - now.Free;
         var takenByUnlisted = fall - growth.Sum(consumer => consumer.Size);
-        var explainsFall = largest.Size * Parts >= fall && largest.Size > takenByUnlisted;
-        var sinceStart = ListGrowth(start, now).Where(consumer => consumer.Name == largest.Name).Sum(consumer => consumer.Size);
+        var explainsFall = max.Size * Parts >= fall && max.Size > takenByUnlisted;
+        var sinceStart = ListGrowth(start, now).Where(consumer => consumer.Name == max.Name).Sum(consumer => consumer.Size);
         var explainsApproach = sinceStart * Parts >= Math.Min(start.Free - now.Free, 2 * reserve);
-        return explainsFall && explainsApproach ? largest.Name : null;
+        return explainsFall && explainsApproach ? max.Name : null;
     }
 
     /// <summary>The sample from which on the last two reserves were taken, as far as that has happened lately.</summary>

@@ -72,7 +72,7 @@ public sealed class PauseLoop(WorkerHost host, string dataRoot, TimeProvider tim
     private async Task ResumeAsync(CancellationToken stop)
     {
         var reported = Running.Where(one => one.State.PausedForDisk || causes.Contains(one.Id)).Select(DiskWriter.From).ToList();
-        var resumed = reported.FindAll(writer => host.Settings.Cleanup is null || disks.TrueForAll(disk => disk.HasRoomFor(writer)));
+        var resumed = reported.FindAll(writer => host.Settings.Cleanup is null || disks.TrueForAll(disk => disk.MayResume(writer)));
         foreach (var writer in resumed.Where(writer => writer.WasPausedForDisk))
         {
             await UnlessEndedAsync(host.Containers.ResumeForDiskAsync(writer.Id, stop));

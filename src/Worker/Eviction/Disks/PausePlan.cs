@@ -29,7 +29,7 @@ internal static class PausePlan
         disk.IsBelowFloor ? writers.Where(writer => writer.Subject == growth.Cause).MaxBy(writer => writer.Usage.Bytes) : null;
 
     /// <summary>Whether the disk has enough room to resume the writer. The distance from its limit keeps it from flapping.</summary>
-    internal static bool HasRoom(DiskWriter writer, DiskAmount disk) => disk.Free >= NeededBy(writer, disk);
+    internal static bool MayResume(DiskWriter writer, DiskAmount disk) => disk.Free >= NeededBy(writer, disk);
 
     /// <summary>The condition's message. It has no size that moves, because each new text is an entry in the cluster's log.</summary>
     internal static string Explain(DiskWriter writer, DiskAmount bytes)

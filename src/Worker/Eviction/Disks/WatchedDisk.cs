@@ -50,7 +50,7 @@ internal sealed class WatchedDisk(string path)
         }
     }
 
-    internal bool HasRoomFor(DiskWriter writer) => PausePlan.HasRoom(writer, Capacity.Bytes) && PausePlan.HasRoom(writer, Capacity.Inodes);
+    internal bool MayResume(DiskWriter writer) => PausePlan.MayResume(writer, Capacity.Bytes) && PausePlan.MayResume(writer, Capacity.Inodes);
 
     private static bool HasMovedSince(GrowthHistory history, DiskAmount amount) =>
         history.Samples is not [.., var last] || GrowthPlan.HasMoved(last.Free, amount.Free, amount.Floor);

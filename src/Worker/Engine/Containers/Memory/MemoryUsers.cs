@@ -49,8 +49,8 @@ internal sealed class MemoryUsers(ContainerServices services, ContainerIndex ind
     /// </summary>
     internal async Task EvictAsync(MemoryUser victim, CancellationToken stop)
     {
-        if (victim.ConsolePids is [var largest, ..])
-            PidFd.Kill(largest, Signals.Kill);
+        if (victim.ConsolePids is [var pid, ..])
+            PidFd.Kill(pid, Signals.Kill);
         else if (services.RunningSteps.TryGetValue(victim.Id, out var step))
             await step.EvictAsync(stop);
         else if (index.TryGet(victim.Id) is { } supervisor)

@@ -26,8 +26,8 @@ public sealed class PausePlanTests
         Fill("web", leaving: 0, step);
         Assert.Equal(["web"], paused);
         Assert.InRange(free, 15, 60);
-        Assert.False(PausePlan.HasRoom(writers["web"], new(2000, 99, 100)));
-        Assert.True(PausePlan.HasRoom(writers["web"], new(2000, 100, 100)));
+        Assert.False(PausePlan.MayResume(writers["web"], new(2000, 99, 100)));
+        Assert.True(PausePlan.MayResume(writers["web"], new(2000, 100, 100)));
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class PausePlanTests
         Fill("seed", leaving: 0, step: 1);
         Assert.Equal(["seed"], paused);
         Assert.InRange(free, 85, 99);
-        Assert.False(PausePlan.HasRoom(writers["seed"], new(2000, 110, 100)));
+        Assert.False(PausePlan.MayResume(writers["seed"], new(2000, 110, 100)));
     }
 
     [Theory]
