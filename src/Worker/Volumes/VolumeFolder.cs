@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Disks;
 
 namespace Orchestrator.Worker.Volumes;
 
@@ -12,7 +13,7 @@ internal sealed class VolumeFolder(string root, string name)
 {
     internal const string NewPrefix = ".new-";
     internal const string GonePrefix = ".gone-";
-    private const string RecordName = "volume.json";
+    private const string RecordName = "volume.json", SpareName = RecordName + ".new";
     private const UnixFileMode FolderMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.OtherExecute;
 
@@ -64,7 +65,7 @@ internal sealed class VolumeFolder(string root, string name)
     /// <summary>Frees the name of a volume whose data has vanished. A folder with anything besides the record stays.</summary>
     internal void DeleteIfOnlyRecord()
     {
-        if (Directory.Exists(Folder) && Directory.EnumerateFileSystemEntries(Folder).All(path => Path.GetFileName(path) == RecordName))
+        if (Directory.Exists(Folder) && FileTree.Names(Folder).All(entry => entry is RecordName or SpareName))
             Delete();
     }
 
@@ -89,13 +90,8 @@ internal sealed class VolumeFolder(string root, string name)
     }
 
     /// <summary>Replaces the record, or makes a volume of a foreign folder.</summary>
-    internal void Save(StoredVolume volume)
-    {
-        var record = Path.Combine(Folder, RecordName);
-        Write(volume, record + ".new");
-        File.Move(record + ".new", record, overwrite: true);
-        FileOps.SyncDirectory(Folder);
-    }
+    internal void Save(StoredVolume volume) =>
+        RecordFile.Replace(Path.Combine(Folder, RecordName), Path.Combine(Folder, SpareName), VolumeJson.StoredVolume.Write(volume));
 
     private static void Write(StoredVolume volume, string record)
     {

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Disks;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
@@ -64,7 +63,7 @@ internal sealed record CompletedMove(ulong Epoch, ulong Number, long TotalBytes)
 /// </summary>
 internal sealed class VolumeStateFile(string root, string name, RecordReserve? reserve = null)
 {
-    /// <summary>Ends the name of a file that is being written. No volume's name has it.</summary>
+    /// <summary>Ends the name of the spare file. No volume's name has it.</summary>
     private const string Suffix = "~";
 
     private readonly Lock guard = new();
@@ -95,8 +94,7 @@ internal sealed class VolumeStateFile(string root, string name, RecordReserve? r
                 FileOps.SyncDirectory(Path.GetDirectoryName(root)!);
             }
 
-            AtomicFile.Replace(path, VolumeAgentJson.Write(next), suffix: Suffix);
-            FileOps.SyncDirectory(root);
+            RecordFile.Replace(path, path + Suffix, VolumeAgentJson.Write(next));
             current = next;
         }
     }
@@ -105,8 +103,8 @@ internal sealed class VolumeStateFile(string root, string name, RecordReserve? r
     {
         lock (guard)
         {
-            if (File.Exists(path))
-                File.Delete(path);
+            if (Directory.Exists(root))
+                Array.ForEach([path + Suffix, path], File.Delete);
             current = new();
         }
     }
