@@ -42,9 +42,9 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal bool HasDownload => Directory.Exists(FillingPath);
 
-    private string ReplicaPath => Path.Combine(root, "replica");
+    internal string WorkPath => Path.Combine(root, "work");
 
-    private string WorkPath => Path.Combine(root, "work");
+    private string ReplicaPath => Path.Combine(root, "replica");
 
     private string BasePath => Path.Combine(WorkPath, "snapshot");
 

@@ -32,7 +32,10 @@ public sealed record CopyRequest(string VolumeId, ulong Epoch, ulong Sequence, C
     /// <summary>Null: the sender's own freeze.</summary>
     public SharedFreeze? Freeze { get; init; }
 
-    /// <summary>For a final copy: a time at which the writers had ended, which becomes its instant. Null: the present.</summary>
+    /// <summary>For a snapshot from a disk that takes no writes: the caller keeps the writers frozen, and nothing is stored here.</summary>
+    public bool IsLast { get; init; }
+
+    /// <summary>For a final or a last copy: its instant, a time at which the writers had stopped. Null: the present.</summary>
     public DateTimeOffset? StoppedAt { get; init; }
 }
 

@@ -45,7 +45,7 @@ public sealed class VolumeSender
     /// </summary>
     /// <param name="progress">Called on the copy's thread, and never during a freeze.</param>
     public Task<CopyResult> SendAsync(Stream duplex, CopyRequest request, Action<CopyProgress>? progress, CancellationToken cancel) =>
-        BlockingWork.Start(() => SendSession.Run(volume, (duplex, duplex), request, progress, cancel), cancel);
+        BlockingWork.Start(() => SendSession.Run(SourceFor(request), (duplex, duplex), request, progress, cancel), cancel);
 
     /// <summary>
     /// Makes a folder with one instant: of reflinks, or else a replica that stays in the work folder, so that the next snapshot writes only
@@ -105,6 +105,9 @@ public sealed class VolumeSender
             snapshotLock.Reader.TryRead(out _);
         }
     }
+
+    private SourceVolume SourceFor(CopyRequest request) =>
+        request.IsLast || (request.Kind == CopyKind.Final && HasFullDisk) ? volume.AsReadOnly() : volume;
 
     private void DeleteClones()
     {

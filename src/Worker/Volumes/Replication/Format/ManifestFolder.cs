@@ -15,6 +15,9 @@ internal sealed class ManifestFolder(string folder, long key)
     /// <summary>Stamps and outlines are never synced, so only a folder that lasts for one boot may read them.</summary>
     internal bool OutlastsBoot { get; init; }
 
+    /// <summary>Nothing in the folder changes. A fetched manifest stays in memory, and that of a pass has only its digest.</summary>
+    internal bool IsReadOnly { get; init; }
+
     internal string PathOf(string name) => Path.Combine(folder, $"{key:x16}-{name}");
 
     /// <summary>Null if the manifest is missing or damaged.</summary>
@@ -47,7 +50,7 @@ internal sealed class ManifestFolder(string folder, long key)
     /// <summary>Deletes the replica's other manifests.</summary>
     internal void Retain(UInt128? digest)
     {
-        foreach (var path in Directory.GetFiles(folder, $"{key:x16}-*"))
+        foreach (var path in IsReadOnly ? [] : Directory.GetFiles(folder, $"{key:x16}-*"))
         {
             if (digest is not { } kept || !path.StartsWith(PathOf(kept), StringComparison.Ordinal))
                 File.Delete(path);

@@ -23,8 +23,8 @@ internal sealed class ManifestWriter : IDisposable
     internal ManifestWriter(ManifestFolder folder)
     {
         (this.folder, path, digest) = (folder, folder.PathOf(Guid.NewGuid().ToString("N")), new(folder.Key));
-        file = Create(path);
-        entries = new((bytes, _) => Import(bytes.Span));
+        file = folder.IsReadOnly ? CurrentProcess.MemoryFile("manifest") : Create(path);
+        entries = folder.IsReadOnly ? new((bytes, _) => digest.Append(bytes.Span)) : new((bytes, _) => Import(bytes.Span));
     }
 
     internal long Key => folder.Key;
@@ -43,6 +43,8 @@ internal sealed class ManifestWriter : IDisposable
         EndFile();
         entry.Write(entries);
         isInFile = entry.Kind == FileKind.Regular;
+        if (folder.IsReadOnly)
+            return;
         stamp?.Write(stamps ??= ChunkWriter.ToFile(stampFile = Create(path + ManifestFolder.StampSuffix)));
 
         // Only a sender knows inodes, and only a sender scans in a freeze.
@@ -93,7 +95,9 @@ internal sealed class ManifestWriter : IDisposable
         if (outline is not null)
             TreeEntry.WriteEnd(outline);
         outline?.Flush();
-        return folder.Add(path, digest.GetCurrentHashAsUInt128());
+        return folder.IsReadOnly
+            ? new(KernelFile.Open(FileOps.PathOf(file), KernelFile.ReadOnly), stamps: null, outline: null, digest.GetCurrentHashAsUInt128())
+            : folder.Add(path, digest.GetCurrentHashAsUInt128());
     }
 
     public void Dispose()
@@ -101,6 +105,8 @@ internal sealed class ManifestWriter : IDisposable
         file.Dispose();
         stampFile?.Dispose();
         outlineFile?.Dispose();
+        if (folder.IsReadOnly)
+            return; // a frozen file system also holds up the deletion of a file that does not exist
         File.Delete(path);
         File.Delete(path + ManifestFolder.OutlineSuffix);
         File.Delete(path + ManifestFolder.StampSuffix);

@@ -42,10 +42,10 @@ internal sealed class PassSender(
     internal DateTimeOffset Send(CopyKind kind, bool isRecent)
     {
         var instant = Request.StoppedAt ?? volume.Time.GetUtcNow();
-        if (kind == CopyKind.Snapshot)
+        if (kind == CopyKind.Final || Request.IsLast)
+            SendStill();
+        else if (kind == CopyKind.Snapshot)
             instant = SendSnapshot(isRecent);
-        else if (kind == CopyKind.Final)
-            SendFinal();
         else
             SendLive(ScanMode.Live);
         EndPass(instant);
@@ -116,7 +116,7 @@ internal sealed class PassSender(
             writes.RunPass(Request, volume.Limits.CheckInterval, logs => SendScan(mode, logs));
     }
 
-    private void SendFinal()
+    private void SendStill()
     {
         using var logs = writes?.Consult();
         SendScan(ScanMode.Still, logs);
@@ -213,7 +213,7 @@ internal sealed class PassSender(
 
     private void SendDiff(Func<TreeDiff, TreeManifest> run)
     {
-        using var diff = new TreeDiff(manifest, manifests, new ChangeCodec(output), volume.Work) { Progress = Progress };
+        using var diff = new TreeDiff(manifest, manifests, new ChangeCodec(output), volume.Scratch) { Progress = Progress };
         var next = run(diff);
         manifest.Dispose();
         (manifest, Bytes) = (next, diff.Bytes);

@@ -87,7 +87,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     /// <summary>Refuses a first copy that cannot fit, before any data is sent.</summary>
     private long Measure(ReplicaOffer offer)
     {
-        var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Work, stop.Token);
+        var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Scratch, stop.Token);
         if (bytes - offer.Bytes > offer.AvailableBytes)
         {
             throw new ReplicationException(
@@ -110,7 +110,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     {
         try
         {
-            var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Work, cancel);
+            var (bytes, inodes) = TreeWalker.Measure(volume.Data, volume.Scratch, cancel);
             return new(reason.Message, reason) { Needs = FindNeeds(bytes, inodes) };
         }
         catch (Exception e) when (ReplicationException.CanExplain(e))

@@ -21,6 +21,12 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
 
     internal string Work => work;
 
+    /// <summary>A copy is one pass over data whose writers have stopped, and writes nothing to this disk.</summary>
+    internal bool IsReadOnly { get; private init; }
+
+    /// <summary>The folder for a scan's files without a name: the names of a large directory, and a large table of hard links.</summary>
+    internal string Scratch => IsReadOnly ? "/dev/shm" : work;
+
     internal WriterFreeze Freeze => freeze;
 
     internal FreezeHistory History { get; } = new(time, limits);
@@ -38,15 +44,17 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
     /// <summary>The last freeze read and hashed the changed files, and ended in time.</summary>
     internal bool HasHashedInTime { get; set; }
 
-    internal bool HasFullDisk => new SpaceGuard(work).AvailableBytes < Limits.MaxMemorySpoolBytes;
+    internal bool HasFullDisk => new SpaceGuard(data).AvailableBytes < Limits.MaxMemorySpoolBytes;
 
     /// <summary>A file without a name for the changes of one instant, and the most that it may take.</summary>
     internal (SafeFileHandle File, long MaxBytes) CreateSpool() => HasFullDisk
         ? (CurrentProcess.MemoryFile("spool"), Math.Min(Limits.MaxSpoolBytes, Limits.MaxMemorySpoolBytes))
         : (UnnamedFile.Create(work), Math.Min(Limits.MaxSpoolBytes, new SpaceGuard(work).AvailableBytes));
 
+    internal SourceVolume AsReadOnly() => new(data, work, freeze, Time, Limits) { Writes = Writes, IsReadOnly = true };
+
     internal TreeScanner Scanner(ScanMode mode, ScanWrites? writes = null, string? root = null) =>
-        new(root ?? data, work, mode, Limits.Settling) { Writes = writes };
+        new(root ?? data, Scratch, mode, Limits.Settling) { Writes = writes };
 
     internal ReplicationException SpoolFull(long maxBytes) => new(
         $"the changes of one instant need more than {SpaceGuard.Describe(maxBytes)} in {work}: "
@@ -70,11 +78,14 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
     /// </summary>
     internal ManifestFolder OpenManifests(long key)
     {
+        var boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+        var folder = Path.Combine(work, ManifestsPrefix + boot);
+        if (IsReadOnly)
+            return new(folder, key) { IsReadOnly = true };
         lock (gate)
         {
             DirectoryStack.CreatePrivate(work);
-            var boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
-            var folder = DirectoryStack.CreatePrivate(Path.Combine(work, ManifestsPrefix + boot));
+            DirectoryStack.CreatePrivate(folder);
             var all = Directory.GetDirectories(work, ManifestsPrefix + "*");
             foreach (var other in all.Where(d => !d.EndsWith(boot, StringComparison.Ordinal)))
                 FileTree.Delete(other);
