@@ -27,6 +27,15 @@ public static unsafe partial class FileBlocks
         return done;
     }
 
+    /// <summary>Reads the start of a file from the device, and not from the page cache. Returns the number of bytes.</summary>
+    public static int ReadDirect(string path)
+    {
+        const int Bytes = 64 << 10; // a multiple of every page and sector
+        using var file = KernelFile.Open(path, KernelFile.ReadOnly | KernelFile.Direct);
+        using var aligned = new SharedPages(Bytes);
+        return Counted(pread(file, new Span<byte>(aligned.Start, Bytes), Bytes, 0), "read");
+    }
+
     public static void Write(SafeFileHandle file, ReadOnlySpan<byte> bytes, long offset)
     {
         for (var done = 0; done < bytes.Length;)

@@ -17,6 +17,9 @@ public static unsafe partial class KernelFile
 
     public static int Directory { get; } = ByArchitecture.Choose(x64: 0x10000, arm64: 0x4000);
 
+    /// <summary>O_DIRECT.</summary>
+    internal static int Direct { get; } = ByArchitecture.Choose(x64: 0x4000, arm64: 0x10000);
+
     /// <summary>open(2), always close-on-exec.</summary>
     public static SafeFileHandle Open(string path, int flags)
     {

@@ -3,6 +3,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker;
 
 namespace Orchestrator.Daemon.Conditions;
 
@@ -24,6 +25,9 @@ internal sealed class DiskMonitor(DiskProbe disk, NodeConditions conditions, Loo
     /// <summary>The wait for a check is counted in steps. A time in which this process did not run is one step, however long.</summary>
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
+    private readonly AsyncSignal hangChanged = new();
+    private volatile bool hangs;
+
     /// <summary>The start of the first check that has failed since the last one that has passed.</summary>
     private DateTimeOffset? failingSince;
     private string? reported;
@@ -35,9 +39,41 @@ internal sealed class DiskMonitor(DiskProbe disk, NodeConditions conditions, Loo
     /// <summary>Called when a check is slow. The result is disposed when the check has ended.</summary>
     internal Func<IDisposable?> OnStall { get; init; } = SpareThreads.Add;
 
-    internal async Task RunAsync(CancellationToken stop)
+    internal Func<Task<bool>> CanRead { get; init; } = disk.CanReadAsync;
+
+    /// <summary>Runs while the disk hangs but can be read, as a frozen file system can. Null: no volume depends on the disk.</summary>
+    internal Func<CancellationToken, Task>? WhileFrozen { get; init; }
+
+    internal static DiskMonitor For(DiskProbe disk, WorkerHost worker, LoopServices loop) => new(disk, worker.Conditions, loop)
+    {
+        WhileFrozen = disk.Uses == DiskUses.Journal ? null : worker.OwnedVolumes.SendLastCopiesAsync,
+    };
+
+    internal Task RunAsync(CancellationToken stop)
     {
         var work = new LoopWork("disks", loop.Time, loop.Log);
+        return Task.WhenAll(WatchAsync(work, stop), FollowHangsAsync(work, stop));
+    }
+
+    private async Task FollowHangsAsync(LoopWork work, CancellationToken stop)
+    {
+        while (WhileFrozen is { } job)
+        {
+            await hangChanged.UntilAsync(() => hangs, stop);
+            await work.TryAsync(
+                $"reading the disk of {disk.Folder}", () => hangChanged.RunWhileAsync(() => hangs, RunIfReadableAsync, stop), stop);
+            await hangChanged.UntilAsync(() => !hangs, stop);
+
+            async Task RunIfReadableAsync(CancellationToken ends)
+            {
+                if (await CanRead().WaitAsync(ends))
+                    await job(ends);
+            }
+        }
+    }
+
+    private async Task WatchAsync(LoopWork work, CancellationToken stop)
+    {
         var (untilWrite, awaited) = (0, 0);
         while (true)
         {
@@ -46,6 +82,7 @@ internal sealed class DiskMonitor(DiskProbe disk, NodeConditions conditions, Loo
             if (writes)
                 (untilWrite, awaited) = (ChecksPerWrite, 0);
             await work.TryAsync($"checking the disk of {disk.Folder}", () => CheckAsync(writes, stop), stop);
+            SetHangs(false); // after the report: a failover must not find a failed disk whose last copy was cancelled
             await Task.Delay(Interval, loop.Time, stop);
         }
     }
@@ -88,6 +125,7 @@ internal sealed class DiskMonitor(DiskProbe disk, NodeConditions conditions, Loo
         failingSince ??= began;
         Report(FormattableString.Invariant(
             $"the disk of {disk.Folder} hangs: a write has waited for more than {FailoverPolicy.DiskTimeout.TotalSeconds:0} s"));
+        SetHangs(true);
         await EndsAsync(check, Timeout.InfiniteTimeSpan, stop);
         return false;
     }
@@ -98,6 +136,12 @@ internal sealed class DiskMonitor(DiskProbe disk, NodeConditions conditions, Loo
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         stop.ThrowIfCancellationRequested();
         return check.IsCompleted;
+    }
+
+    private void SetHangs(bool value)
+    {
+        hangs = value;
+        hangChanged.NotifyAll();
     }
 
     private void Report(string? fault)

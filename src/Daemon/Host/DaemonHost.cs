@@ -230,7 +230,7 @@ public sealed class DaemonHost
         StartLoop("disk writers", new PauseLoop(worker, options.DataRoot, time, log).RunAsync);
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
         foreach (var disk in DiskProbe.List(options.DataRoot))
-            StartLoop($"disk of {disk.Folder}", new DiskMonitor(disk, worker.Conditions, new(time, log)).RunAsync);
+            StartLoop($"disk of {disk.Folder}", DiskMonitor.For(disk, worker, new(time, log)).RunAsync);
         parts.Add("leadership", node.TransferLeadershipAsync);
         return (Task.WhenAny(worker.Failed, node.Failed).Unwrap(), worker);
     }

@@ -43,9 +43,11 @@ internal sealed record DiskProbe(string Folder, string Uses)
     /// <param name="writes">False: the check asks only the file system, and costs the disk nothing.</param>
     /// <returns>The fault, as in <c>the disk of PATH is read-only</c>; null if there is none.</returns>
     /// <exception cref="LinuxException">The check has failed for another reason than the disk.</exception>
-    internal Task<string?> CheckAsync(bool writes) => Task.Factory.StartNew(
-        () => Check(writes), CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-        TaskScheduler.Default);
+    internal Task<string?> CheckAsync(bool writes) => OnOwnThreadAsync(() => Check(writes));
+
+    /// <summary>Reads the file's block from the device, and not from the page cache. It does not complete while the device hangs.</summary>
+    /// <exception cref="LinuxException">The read has failed.</exception>
+    internal Task<bool> CanReadAsync() => OnOwnThreadAsync(() => FileBlocks.ReadDirect(Path.Combine(Folder, FileName)) > 0);
 
     /// <summary>Null if the error is not that of a failed disk.</summary>
     internal static string? Describe(int errno) => errno switch
@@ -55,6 +57,10 @@ internal sealed record DiskProbe(string Folder, string Uses)
         Errno.EUCLEAN or Errno.EBADMSG => "has a damaged file system",
         _ => null,
     };
+
+    private static Task<T> OnOwnThreadAsync<T>(Func<T> work) => Task.Factory.StartNew(
+        work, CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+        TaskScheduler.Default);
 
     private static ulong? DeviceOf(string folder) => Directory.Exists(folder) ? FileOps.Status($"{folder}/.")?.Device : null;
 

@@ -10,8 +10,6 @@ public static unsafe class WriteProbe
     /// <summary>A multiple of every page and sector.</summary>
     private const int Step = 64 << 10;
 
-    private static int O_DIRECT { get; } = ByArchitecture.Choose(x64: 0x4000, arm64: 0x10000);
-
     /// <param name="file">An empty file.</param>
     /// <param name="drain">Returns the file's events since its last call.</param>
     /// <exception cref="IOException">An event is missing.</exception>
@@ -22,7 +20,7 @@ public static unsafe class WriteProbe
         if (!source.Covers(file))
             throw new IOException("the file system has no extents, or uses DAX");
 
-        using (var direct = KernelFile.Open(FileOps.PathOf(file), KernelFile.ReadWrite | O_DIRECT))
+        using (var direct = KernelFile.Open(FileOps.PathOf(file), KernelFile.ReadWrite | KernelFile.Direct))
         using (var aligned = new SharedPages(Step))
         {
             WriteKind[] kinds = source.ReportsDirectEnd ? [WriteKind.DirectBegin, WriteKind.DirectEnd] : [WriteKind.DirectBegin];

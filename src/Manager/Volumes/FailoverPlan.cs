@@ -16,6 +16,9 @@ internal static class FailoverPlan
     /// <summary>A lost leader has been silent for Raft's shortest timeout before the election. No lease depends on this.</summary>
     private static readonly TimeSpan MinElectionTime = TimeSpan.FromMilliseconds(640);
 
+    /// <summary>The longest wait for a last copy. A disk may die, or slow down, after it has been found readable.</summary>
+    private static readonly TimeSpan LastCopyTimeout = TimeSpan.FromMinutes(5);
+
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
     {
         var state = group.State;
@@ -41,16 +44,21 @@ internal static class FailoverPlan
 
     /// <summary>
     /// The time from which the primary's tasks do not write, as far as the leader can ensure that; null while they have not ended on a node
-    /// that is up. A new leader waits for a full lease, because the stored time is of another clock.
+    /// that is up. A new leader waits for a full lease, because the stored time is of another clock. A last copy delays that time.
     /// </summary>
     internal static DateTimeOffset? FencedAt(ClusterState state, OwnedVolume volume) =>
         volume switch
         {
             { Loss: not null } when IsUnheard(state, volume) => state.LeadsSince + LeasePlan.Wait(volume),
+            { Loss: { } loss } when AwaitsLastCopy(state, volume) => state.CountedFrom(loss.NoticedAt) + LastCopyTimeout,
             { Loss: { } loss } => state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume),
             { LeaseRevokedAt: not null } => null,
             _ => volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null : DateTimeOffset.MinValue,
         };
+
+    /// <summary>A node that is down keeps its last conditions.</summary>
+    private static bool AwaitsLastCopy(ClusterState state, OwnedVolume volume) => volume.IsOnFailedDisk(state)
+        && state.Nodes[volume.Primary].Status.Conditions.Any(c => c.Type == ConditionTypes.LastCopyPending && c.Subject == volume.Name);
 
     /// <summary>The primary has not reached this leader, so its last lease began before the election.</summary>
     private static bool IsUnheard(ClusterState state, OwnedVolume volume) =>

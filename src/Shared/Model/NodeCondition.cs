@@ -66,6 +66,9 @@ public static class ConditionTypes
     /// <summary>A disk of the node hangs, is read-only, or has I/O errors. The subject lists its <see cref="DiskUses"/>.</summary>
     public const string DiskFailed = "DiskFailed";
 
+    /// <summary>The node's disk is frozen, and the failover of the volume in the subject waits for a last copy.</summary>
+    public const string LastCopyPending = "LastCopyPending";
+
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 

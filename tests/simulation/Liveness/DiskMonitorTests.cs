@@ -11,7 +11,8 @@ public sealed class DiskMonitorTests
     private readonly NodeConditions conditions;
     private Func<bool, Task<string?>> check = _ => Task.FromResult<string?>(null);
     private bool isAwaited;
-    private int writes;
+    private Task<bool> read = Task.FromResult(true);
+    private int writes, frozenJobs;
 
     public DiskMonitorTests()
     {
@@ -19,6 +20,7 @@ public sealed class DiskMonitorTests
         var monitor = new DiskMonitor(new("/data", "data-root"), conditions, new(world.Time, NullLogger.Instance))
         {
             IsAwaited = () => isAwaited, OnStall = () => null,
+            CanRead = () => read, WhileFrozen = CountAsync,
             Check = isWrite =>
             {
                 writes += isWrite ? 1 : 0;
@@ -69,6 +71,31 @@ public sealed class DiskMonitorTests
         check = _ => Task.FromResult<string?>(null);
         RunFor(50);
         Assert.Empty(conditions.Current);
+    }
+
+    [Theory]
+    [InlineData(true, true, 1)]
+    [InlineData(true, false, 0)]
+    [InlineData(false, true, 0)]
+    public void Only_a_disk_that_hangs_and_can_be_read_counts_as_frozen(bool hangs, bool canRead, int jobs)
+    {
+        var write = new TaskCompletionSource<string?>();
+        check = _ => hangs ? write.Task : Task.FromResult<string?>("the disk is read-only");
+        read = canRead ? read : new TaskCompletionSource<bool>().Task;
+        RunFor(45);
+        Assert.Equal((1, jobs), (conditions.Current.Length, frozenJobs));
+        check = _ => Task.FromResult<string?>(null);
+        world.Post(_ => write.SetResult(null), null);
+        RunFor(6);
+        Assert.Equal((0, 0), (conditions.Current.Length, frozenJobs));
+    }
+
+    private async Task CountAsync(CancellationToken stop)
+    {
+        frozenJobs++;
+        await Task.Delay(Timeout.InfiniteTimeSpan, world.Time, stop)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        frozenJobs--;
     }
 
     private void RunFor(int seconds) => world.RunUntil(() => false, TimeSpan.FromSeconds(seconds));

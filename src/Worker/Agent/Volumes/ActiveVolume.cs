@@ -65,12 +65,30 @@ internal sealed class ActiveVolume(
             {
                 var (time, limits) = (volume.Services.Time, new CopyLimits());
                 return field ??= new(
-                    DataFolder, volume.Folder.CreateWork(),
+                    DataFolder, CreateWorkIfItFits(),
                     new(freezer.FreezeAsync, time, limits) { Durations = tracking.Freezes, Writes = tracking.Writes }, time, limits)
                 {
                     Spare = volume.Folder.Spare,
                 };
             }
+        }
+    }
+
+    /// <summary>It shares nothing with <see cref="Sender"/>, whose copies hold locks and write logs while they wait.</summary>
+    internal VolumeSender SenderOfLastCopy =>
+        new(DataFolder, volume.Folder.WorkPath, new(freezer.FreezeAsync, volume.Services.Time, new()), volume.Services.Time, new());
+
+    /// <summary>The containers that have mounted the volume may run.</summary>
+    internal bool HoldsLease => lease.IsHeld;
+
+    /// <summary>No other copy begins, because its call would end the last copy at the standby.</summary>
+    internal bool IsSendingLastCopy
+    {
+        get => Volatile.Read(ref field);
+        set
+        {
+            Volatile.Write(ref field, value);
+            volume.Changed.NotifyAll();
         }
     }
 
@@ -101,7 +119,7 @@ internal sealed class ActiveVolume(
     internal async Task<(CopyResult Result, GroupCopy Group)> CopyAsync(
         NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress, CancellationToken stop)
     {
-        // A move is the way off a full disk, and its sender writes a list of the files.
+        // A move is the way off a full disk, and its copies ahead write a list of the files.
         using var loan = Role.Record.Move?.Target == node ? volume.Services.Store.Reserve?.Lend() : null;
         while (true)
         {
@@ -115,9 +133,16 @@ internal sealed class ActiveVolume(
     /// <summary>Returns the stream for a copy, when the node is ready for it.</summary>
     internal async Task<Stream> ConnectAsync(NodeId node, CopyKind kind, GroupCommitRequest? commit, CancellationToken stop)
     {
-        var role = Role;
         if (kind == CopyKind.Snapshot)
-            await lease.PrepareCopyAsync(role, node, connect, stop);
+            await lease.PrepareCopyAsync(Role, node, connect, stop);
+        await volume.Changed.UntilAsync(() => !IsSendingLastCopy, stop);
+        return await OfferCopyAsync(node, commit, stop);
+    }
+
+    /// <summary>The part of <see cref="ConnectAsync"/> that needs neither the lease nor the disk.</summary>
+    internal async Task<Stream> OfferCopyAsync(NodeId node, GroupCommitRequest? commit, CancellationToken stop)
+    {
+        var role = Role;
         var request = History.RequestFor(node, role.Record) with { Commit = commit, IsStopping = IsStopping };
         try
         {
@@ -157,6 +182,18 @@ internal sealed class ActiveVolume(
             change(status.Standbys.FirstOrDefault(standby => standby.Node == node) ?? new() { Node = node }),
         ],
     });
+
+    private string CreateWorkIfItFits()
+    {
+        try
+        {
+            return volume.Folder.CreateWork();
+        }
+        catch (IOException e) when (ReplicationException.IsDiskFull(e))
+        {
+            return volume.Folder.WorkPath; // a final copy does without the folder, and any other copy creates it or fails
+        }
+    }
 
     private async Task CompareAsync(CancellationToken stop)
     {

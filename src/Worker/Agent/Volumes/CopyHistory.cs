@@ -25,6 +25,9 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
     /// <summary>By node id: the time of the first request since the node last accepted one.</summary>
     private readonly Dictionary<string, long> askedSince = new(StringComparer.Ordinal);
 
+    /// <summary>The entries since the daemon's start. The disk may not have taken them yet.</summary>
+    private IReadOnlyList<VolumeAncestor> recent = [];
+
     private ulong sequence = first.Sent.Aggregate(volume.State.Current.MaxSequence, (max, sent) => Math.Max(max, sent.Sequence));
 
     /// <summary>The request for a copy, with the proof of what the data descends from.</summary>
@@ -35,12 +38,13 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
         lock (guard)
         {
             askedSince.TryAdd(node.Value, volume.Services.Time.GetTimestamp());
+            var sent = recent.Aggregate(owner.Sent, AncestryPlan.WithSent);
             var unknown = record.Standbys.Where(other => other != node && !accepted.Contains(other));
             return new(volume.Name, record.Id, record.Epoch)
             {
-                LastSent = AncestryPlan.LastSent(owner.Sent, unrecorded, node),
+                LastSent = AncestryPlan.LastSent(sent, unrecorded, node),
                 GivesWay = !owner.IsReclaimed && volume.Services.Time.GetElapsedTime(askedSince[node.Value]) < MaxUnreached,
-                Ancestors = [.. owner.Ancestors, .. unknown.Select(other => AncestryPlan.LastSent(owner.Sent, unrecorded, other))],
+                Ancestors = [.. owner.Ancestors, .. unknown.Select(other => AncestryPlan.LastSent(sent, unrecorded, other))],
             };
         }
     }
@@ -64,9 +68,12 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
             return nodes.All(accepted.Contains);
     }
 
+    /// <summary>For a disk that takes no writes. After a crash the number may come again, which makes the standby refuse.</summary>
+    internal ulong NextUnreservedSequence() => Interlocked.Increment(ref sequence);
+
     internal ulong NextSequence()
     {
-        var next = Interlocked.Increment(ref sequence);
+        var next = NextUnreservedSequence();
         volume.State.Update(state => next > state.MaxSequence
             ? state with { MaxSequence = next + SequenceBlock, MaxUnrecordedSequence = state.MaxUnrecordedSequence ?? state.MaxSequence }
             : state);
@@ -76,12 +83,15 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
     /// <summary>
     /// Call it after the instant, so that a disk with this record has the instant's durable writes, and before the node can commit.
     /// </summary>
-    internal Task RecordAsync(NodeId node, ulong number, DateTimeOffset instant) => volume.Services.Store.AmendAsync(
-        volume.Name,
-        local => local.Owner is { } owner && (owner.Id, owner.Epoch) == (first.Id, first.Epoch)
-            ? local with
-            {
-                Owner = owner with { Sent = AncestryPlan.WithSent(owner.Sent, new(owner.Epoch, number, instant) { Node = node }) },
-            }
-            : throw new IOException("its data was replaced during the copy"));
+    internal Task RecordAsync(NodeId node, ulong number, DateTimeOffset instant)
+    {
+        var copy = new VolumeAncestor(first.Epoch, number, instant) { Node = node };
+        lock (guard)
+            recent = AncestryPlan.WithSent(recent, copy);
+        return volume.Services.Store.AmendAsync(
+            volume.Name,
+            local => local.Owner is { } owner && (owner.Id, owner.Epoch) == (first.Id, first.Epoch)
+                ? local with { Owner = owner with { Sent = AncestryPlan.WithSent(owner.Sent, copy) } }
+                : throw new IOException("its data was replaced during the copy"));
+    }
 }

@@ -30,7 +30,7 @@ internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
 {
     public Task<CopyResult> SendAsync(
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop) =>
-        volume.Sender.SendAsync(stream, request, progress, stop);
+        (request.IsLast ? volume.SenderOfLastCopy : volume.Sender).SendAsync(stream, request, progress, stop);
 
     public Task<bool> IsUnchangedAsync(ActiveVolume volume, CopyResult since, CancellationToken stop) =>
         volume.Sender.IsUnchangedAsync(since, stop);

@@ -27,6 +27,12 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(44, LogLevel.Information, "Node {Target} has the final copy of volume {Name}: {Bytes} more bytes in {Duration}")]
     public static partial void FinalCopySent(this ILogger log, string name, NodeId target, long bytes, TimeSpan duration);
 
+    [LoggerMessage(70, LogLevel.Information, "Node {Standby} has a last copy of volume {Name} and its group")]
+    public static partial void LastCopySent(this ILogger log, string name, NodeId standby);
+
+    [LoggerMessage(71, LogLevel.Warning, "The last copy of volume {Name} and its group to node {Standby} has failed: {Reason}")]
+    public static partial void LastCopyFailed(this ILogger log, string name, NodeId standby, string reason);
+
     [LoggerMessage(58, LogLevel.Information, "Writes to volume {Name} are not tracked, so copies read its changed files in full: {Reason}")]
     public static partial void WritesNotTracked(this ILogger log, string name, string reason);
 

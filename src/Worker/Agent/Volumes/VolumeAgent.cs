@@ -22,6 +22,10 @@ public sealed class VolumeAgent
     private readonly VolumeServices services;
     private readonly Lock guard = new();
     private readonly Wakeup assigned = new();
+
+    /// <summary>The disks of the data root and of the volumes may be frozen at the same time.</summary>
+    private readonly AsyncLock lastCopyLock = new();
+
     private volatile ImmutableSortedDictionary<string, VolumeRunner> runners =
         ImmutableSortedDictionary.Create<string, VolumeRunner>(StringComparer.Ordinal);
 
@@ -164,6 +168,17 @@ public sealed class VolumeAgent
         {
             services.Log.VolumeCallEnded(caller, e.Message); // the caller shows the failure, and calls again
         }
+    }
+
+    /// <summary>Gives each failover a last copy. Run it for as long as a disk takes no writes but can be read.</summary>
+    public async Task SendLastCopiesAsync(CancellationToken stop)
+    {
+        using var heldLock = await lastCopyLock.AcquireAsync(stop);
+        if (services.IsStopping)
+            return; // the shim may have no leases, and would freeze nothing
+        var groups = runners.Values.Select(runner => runner.Active).OfType<ActiveVolume>().Where(volume => volume.Role.NeedsLease)
+            .GroupBy(volume => services.Groups.GroupOf(volume.Context.Name));
+        await Task.WhenAll(groups.Select(group => new LastCopySender([.. group], services).RunAsync(stop)));
     }
 
     /// <summary>After the node has left its cluster: its volumes lose their owner, and its replicas become volumes.</summary>

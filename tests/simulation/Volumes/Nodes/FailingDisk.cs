@@ -8,20 +8,33 @@ internal sealed class FailingDisk
     private readonly AsyncSignal repaired = new();
     private bool hangs;
     private bool isReadOnly;
+    private bool isFrozen;
 
     internal bool Works => !hangs && !isReadOnly;
 
+    /// <summary>The time that a copy takes to read a frozen file system.</summary>
+    internal TimeSpan ReadTime { get; set; }
+
     internal void Hang() => hangs = true;
+
+    /// <summary>Writes hang, and reads work.</summary>
+    internal void Freeze() => (hangs, isFrozen) = (true, true);
 
     internal void TurnReadOnly() => isReadOnly = true;
 
     internal void Repair()
     {
-        (hangs, isReadOnly) = (false, false);
+        (hangs, isReadOnly, isFrozen) = (false, false, false);
         repaired.NotifyAll();
     }
 
     internal Task UntilAwakeAsync(CancellationToken stop) => hangs ? repaired.UntilAsync(() => !hangs, stop) : Task.CompletedTask;
+
+    internal async Task<bool> CanReadAsync(CancellationToken stop)
+    {
+        await repaired.UntilAsync(() => !hangs || isFrozen, stop);
+        return true;
+    }
 
     internal async Task WriteAsync(CancellationToken stop)
     {

@@ -14,8 +14,8 @@ internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) :
     public async Task<CopyResult> SendAsync(
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop)
     {
-        await disk.WriteAsync(stop);
-        var frozen = request.Kind == CopyKind.Snapshot ? await request.Freeze!(stop) : null;
+        await (request.IsLast ? Task.Delay(disk.ReadTime, time, stop) : disk.WriteAsync(stop));
+        var frozen = request is { Kind: CopyKind.Snapshot, IsLast: false } ? await request.Freeze!(stop) : null;
         var instant = frozen?.SnapshotTime ?? request.StoppedAt ?? time.GetUtcNow();
         var copy = new Copy(
             new(request.VolumeId, request.Epoch, request.Sequence, request.Kind, instant),

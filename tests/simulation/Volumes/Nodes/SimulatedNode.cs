@@ -100,6 +100,7 @@ internal sealed class SimulatedNode : IContainerAccess
         var monitor = new DiskMonitor(new(Id.Value, $"{DiskUses.DataRoot},{DiskUses.Volumes}"), conditions, new(lab.Time, log))
         {
             Check = _ => Device.CheckAsync(token), IsAwaited = () => false, OnStall = () => null,
+            CanRead = () => Device.CanReadAsync(token), WhileFrozen = agent.SendLastCopiesAsync,
         };
         var running = lab.AgentOf(Number, host, plain => plain with
         {

@@ -100,6 +100,13 @@ internal static class Faults
             scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskFailed, Subject = "data-root", Message = "the disk hangs" });
             return () => scene.Register(2);
         }),
+        ["a frozen disk"] = new(["DiskFailed host-2"], null, scene =>
+        {
+            scene.Register(
+                2, new NodeCondition { Type = ConditionTypes.DiskFailed, Subject = "data-root", Message = "the disk hangs" },
+                new NodeCondition { Type = ConditionTypes.LastCopyPending, Subject = "data", Message = "its disk can still be read" });
+            return () => scene.Register(2);
+        }),
         ["a port that is held on every node"] = new(["PortConflict host-1"], PortsBlocked, scene =>
         {
             scene.Create(Scene.Publishing(Scene.Spec("web"), Port));

@@ -40,6 +40,24 @@ public sealed class RevocationTests : FailoverScene
         Assert.Equal(Second, Volume.Primary);
     }
 
+    [Theory]
+    [InlineData("sent", 1)]
+    [InlineData("down", 60)]
+    [InlineData("never", 185)]
+    public void A_failover_waits_for_a_last_copy_but_not_for_ever(string end, int seconds)
+    {
+        Deploy();
+        Fail(First, lastCopyOf: "log");
+        Pass(120);
+        Assert.Equal((First, First), (Volume.Primary, Log.Primary));
+        if (end == "sent")
+            Fail(First, since: Scene.State.Nodes[First].Status.VolumeDiskFailedAt);
+        if (end == "down")
+            Scene.Do(new SetNodeState(First, NodeState.Down, "silent", Scene.Now) { At = Scene.Now, Rules = Rules });
+        Pass(seconds);
+        Assert.Equal((Second, Second), (Volume.Primary, Log.Primary));
+    }
+
     [Fact]
     public void A_longer_failover_after_counts_for_a_disk_too()
     {
@@ -175,11 +193,15 @@ public sealed class RevocationTests : FailoverScene
         Assert.Equal(task, Web.Single());
     }
 
-    private void Fail(NodeId node, string uses = AllUses, int rules = Rules, DateTimeOffset? since = null) =>
+    private void Fail(NodeId node, string uses = AllUses, int rules = Rules, DateTimeOffset? since = null, string? lastCopyOf = null) =>
         Scene.Do(new RegisterNode(node, Scene.State.Nodes[node].Description!, "")
         {
             At = Scene.Now, Rules = rules,
-            Conditions = [new() { Type = ConditionTypes.DiskFailed, Subject = uses, Since = since ?? Scene.Now }],
+            Conditions =
+            [
+                new() { Type = ConditionTypes.DiskFailed, Subject = uses, Since = since ?? Scene.Now },
+                .. lastCopyOf is null ? [] : new NodeCondition[] { new() { Type = ConditionTypes.LastCopyPending, Subject = lastCopyOf } },
+            ],
         });
 
     private void Pass(int seconds)
