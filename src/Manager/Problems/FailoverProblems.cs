@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -40,7 +41,7 @@ internal static class FailoverProblems
     internal static ClusterProblem? Narrow(ClusterProblem failover, List<ClusterProblem> own)
     {
         var losses = own.FindAll(problem => IsLoss(problem) && problem.Argument("former") == failover.SubjectId);
-        return losses.Count == 0 ? null : Summarize(failover.SubjectId, losses, own, [], []) with
+        return losses.Count == 0 ? null : Summarize(failover.SubjectId, losses, own, new([], [], [])) with
         {
             Since = losses.Max(loss => loss.Since), SilencedUntil = failover.SilencedUntil, CausedBy = failover.CausedBy,
         };
@@ -78,10 +79,16 @@ internal static class FailoverProblems
 
     private static ClusterProblem Describe(ClusterState state, NodeId node, List<ClusterProblem> losses, List<ClusterProblem> open)
     {
-        var services = ListServices(state, node, ListNewest(losses));
-        var serving = services.FindAll(service => service.ServiceStatus!.RunningTasks > 0);
+        var newest = ListNewest(losses);
+        var (services, until) = (ListServices(state, node, newest), newest.Max(loss => TimeOf(loss, "until")));
+        var running = services.FindAll(service => service.ServiceStatus!.RunningTasks > 0);
+
+        // A node with a failed disk is up, so its tasks count as running although they may hang.
+        var serving = running.FindAll(service => state.Tasks.OfService(service.Id)
+            .Any(task => task.Status.State == TaskState.Running && !(task.NodeId == node && task.RunningSince < until)));
+        var stranded = state.Nodes.GetValueOrDefault(node) is { DiskFailedAt: not null } ? running.Except(serving).ToList() : [];
         var unserved = services.FindAll(OutageProblems.HasNoServingTask);
-        var problem = Summarize(node.Value, losses, open, serving, unserved);
+        var problem = Summarize(node.Value, losses, open, new(serving, stranded, unserved));
 
         // Its record says that it was announced. Only a later loss changes its start, and is announced again.
         var announced = state.ProblemRecords.GetValueOrDefault(problem.Key)?.Problem?.Since;
@@ -92,9 +99,9 @@ internal static class FailoverProblems
         };
     }
 
-    private static ClusterProblem Summarize(
-        string node, List<ClusterProblem> losses, List<ClusterProblem> open, List<Service> serving, List<Service> unserved)
+    private static ClusterProblem Summarize(string node, List<ClusterProblem> losses, List<ClusterProblem> open, ServiceOutcomes services)
     {
+        var (serving, stranded, unserved) = services;
         var newest = ListNewest(losses);
         var earlier = losses.Except(newest).OrderByDescending(loss => loss.Argument("until"), StringComparer.Ordinal)
             .Select(loss => $"{loss.Subject} between {loss.Argument("from")} and {loss.Argument("until")}");
@@ -104,7 +111,9 @@ internal static class FailoverProblems
         return NodeFailedOver.On(
             new(ProblemSubject.Node, node, losses[0].Argument("node") ?? node),
             ("serving", Join(serving.Select(service => service.Spec.Name))),
-            ("unserved", Join(unserved.Select(service => service.Spec.Name))), ("recovered", serving.Count > 0 && unserved.Count == 0),
+            ("stranded", Join(stranded.Select(service => service.Spec.Name))),
+            ("unserved", Join(unserved.Select(service => service.Spec.Name))),
+            ("recovered", serving.Count > 0 && stranded.Count + unserved.Count == 0),
             ("from", newest.Min(loss => TimeOf(loss, "from"))), ("until", newest.Max(loss => TimeOf(loss, "until"))),
             ("volumes", Join(volumes)), ("many", volumes.Count > 1), ("earlier", OnlyCopyText.Join([.. earlier])),
             ("kept", Join(kept.Select(copy => copy.Argument("kept")).OfType<string>())),
@@ -139,4 +148,7 @@ internal static class FailoverProblems
         DateTimeOffset.Parse(loss.Arguments[argument], CultureInfo.InvariantCulture);
 
     private static string Join(IEnumerable<string> names) => OnlyCopyText.Join([.. names.Order(StringComparer.Ordinal)]);
+
+    /// <param name="Stranded">They have only tasks on the node's failed disk.</param>
+    private sealed record ServiceOutcomes(List<Service> Serving, List<Service> Stranded, List<Service> Unserved);
 }

@@ -96,6 +96,21 @@ public sealed class FailoverProblemTests
     }
 
     [Fact]
+    public void A_service_that_has_stayed_on_a_failed_disk_was_not_brought_back()
+    {
+        var spec = Scene.Spec("cache");
+        scene.Create(spec with { TaskTemplate = spec.TaskTemplate with { Placement = new() { Constraints = ["node.id==node-1"] } } });
+        scene.Obey(5);
+        scene.Register(1, new NodeCondition { Type = ConditionTypes.DiskFailed, Subject = DiskUses.DataRoot, Since = scene.Scene.Now });
+        List<ClusterProblem> losses = [Loss("data", "shop", 0)];
+        string Describe() => FailoverProblems.AddTo(scene.Scene.State, losses, scene.Scene.Now)[^1].Rendered().Message;
+
+        Assert.StartsWith("no replica of cache has left the failed disk; the writes", Describe(), StringComparison.Ordinal);
+        scene.Register(1);
+        Assert.StartsWith("the writes", Describe(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_requests_that_failed_during_it_make_it_critical_only_if_they_go_on_failing()
     {
         var began = scene.Scene.Now;

@@ -19,7 +19,7 @@ public static partial class ProblemTypes
     private const string DeployAllFiles = "if that was not intended, deploy the stack with all of its files";
 
     private const string FailoverOutcome = "[serving?the failover has brought back {serving}; ]"
-        + "[unserved?no replica of {unserved} is serving; ]"
+        + "[stranded?no replica of {stranded} has left the failed disk; ][unserved?no replica of {unserved} is serving; ]"
         + "the writes between {from} and {until} are missing in volume[many?s] {volumes}"
         + "[earlier?; earlier failovers of this node lost the writes of {earlier}]";
 
