@@ -86,10 +86,12 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
         var root = FileSystemUsage.Read(dataRoot);
         CheckDisk("the data root", dataRoot, root);
 
-        // The journal's folder may be a mount or a link to a disk of its own.
+        // The folders of the volumes and of the journal may be mounts, or links to disks of their own.
+        var volumes = Path.Combine(dataRoot, "volumes");
+        var fault = FindOwnDisk(volumes, root) is { } disk ? FindFull($"the volumes in {volumes}", disk) : null;
+        conditions.Set(ConditionTypes.DiskFull, volumes, fault);
         var journal = ManagerHost.JournalDirectory(dataRoot);
-        var own = Directory.Exists(journal) ? FileSystemUsage.Read(journal) : root;
-        if (own.Id != root.Id || own.Bytes != root.Bytes)
+        if (FindOwnDisk(journal, root) is { } own)
         {
             CheckDisk("the journal", journal, own);
             return;
@@ -105,9 +107,17 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
         conditions.Set(
             ConditionTypes.DiskPressure, path,
             DiskPressurePlan.Evaluate($"{what} {path}", (usage.Bytes, usage.AvailableBytes), (usage.Inodes, usage.AvailableInodes), before));
-        conditions.Set(
-            ConditionTypes.DiskFull, path, DiskPressurePlan.FindFull($"{what} {path}", usage.AvailableBytes, (usage.Inodes, usage.AvailableInodes)));
+        conditions.Set(ConditionTypes.DiskFull, path, FindFull($"{what} {path}", usage));
     }
+
+    private static FileSystemUsage? FindOwnDisk(string folder, FileSystemUsage root)
+    {
+        var own = Directory.Exists(folder) ? FileSystemUsage.Read(folder) : root;
+        return own.Id != root.Id || own.Bytes != root.Bytes ? own : null;
+    }
+
+    private static string? FindFull(string location, FileSystemUsage usage) =>
+        DiskPressurePlan.FindFull(location, usage.AvailableBytes, (usage.Inodes, usage.AvailableInodes));
 
     private void CheckRegressions(DateTimeOffset now)
     {

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
@@ -32,7 +33,7 @@ internal static class NodeProblems
                 problems.Add(SilenceCauses.AddToAbsence(absence, state, view, node, now));
             var conditions = node.Status.Conditions.Where(condition => !PortProblems.IsAboutToEnd(state, node, condition))
                 .Select(condition => WithDiskUsers(node, From(ProblemSubject.For(node), condition)))
-                .Select(problem => WithPromotion(state, node, problem));
+                .Select(problem => WithMove(state, node, WithPromotion(state, node, problem)));
             if (node.Status.State == NodeState.Down)
                 unknown.UnionWith(conditions.Select(problem => problem.Key)
                     .Where(key => !key.StartsWith(ProblemSubject.Cluster, StringComparison.Ordinal)));
@@ -127,6 +128,25 @@ internal static class NodeProblems
             return problem;
         var arguments = problem.Arguments.ToDictionary(StringComparer.Ordinal);
         arguments["volume"] = waiting.Name;
+        return problem with { Arguments = arguments };
+    }
+
+    /// <summary>Names a volume on a full disk that can move to its standby, and first one whose task is down.</summary>
+    private static ClusterProblem WithMove(ClusterState state, Node node, ClusterProblem problem)
+    {
+        if (problem.Code != ConditionTypes.DiskFull || FullDiskRules.FullSince(node) is null)
+            return problem;
+        var moves = from name in state.VolumeIndex.OnNode(node.Id)
+                    let volume = state.Volumes[name]
+                    where volume.Primary == node.Id && volume is { Move: null, Policy.Copies: > 0, Users.Count: > 0 }
+                    let members = new VolumeGroup(state, volume)
+                    from standby in FullDiskRules.Targets(members).Take(1)
+                    orderby members.Wanted.All(task => task.IsServing && task.EarlierFailures is null)
+                    select (Volume: name, Standby: standby.Id);
+        if (moves.Take(1).ToList() is not [var move])
+            return problem;
+        var arguments = problem.Arguments.ToDictionary(StringComparer.Ordinal);
+        (arguments["volume"], arguments["standby"]) = (move.Volume, VolumeReasons.Hostname(state, move.Standby));
         return problem with { Arguments = arguments };
     }
 

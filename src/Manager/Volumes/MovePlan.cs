@@ -27,10 +27,10 @@ internal static class MovePlan
         }
 
         if (moving.Count == 0)
-            return Begin(group);
+            return Begin(group).OrElse(() => FullDiskPlan.Plan(group, now));
         var move = moving.Select(volume => volume.Move!).OrderByDescending(m => m.IsRequested).First();
-        return Align(group, move).OrElse(() => Finish(group, moving, move)).OrElse(() => MoveTargetPlan.Plan(group, moving, move, now))
-            .OrElse(() => Advance(group, moving));
+        return Align(group, move).OrElse(() => Finish(group, moving, move, now))
+            .OrElse(() => MoveTargetPlan.Plan(group, moving, move, now)).OrElse(() => Advance(group, moving));
     }
 
     /// <summary>Moves the volumes that follow their tasks if they are on several nodes, or if the tasks cannot stay on theirs.</summary>
@@ -69,16 +69,17 @@ internal static class MovePlan
         volume is { IsActive: true, Reset: null } && !volume.IsOnOlderNode(group.State);
 
     /// <summary>While the target is down the source keeps the epoch, so that the tasks can go back.</summary>
-    private static VolumeDecision Finish(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move) =>
+    private static VolumeDecision Finish(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move, DateTimeOffset now) =>
         moving.TrueForAll(volume => volume is { Move.IsFinal: true, Progress.IsComplete: true })
         && group.State.Nodes.GetValueOrDefault(move.Target) is { Status.State: NodeState.Ready }
-            ? VolumeDecision.Edit(moving.Select(volume => Arrive(group.State, volume, move.Target)))
+            ? VolumeDecision.Edit(moving.Select(volume => Arrive(group.State, volume, move.Target, now)))
             : VolumeDecision.Nothing;
 
     /// <summary>A source that shuts down swaps roles with its standby: it is back soon, and another node would need a full copy.</summary>
-    private static OwnedVolume Arrive(ClusterState state, OwnedVolume volume, NodeId target)
+    private static OwnedVolume Arrive(ClusterState state, OwnedVolume volume, NodeId target, DateTimeOffset now)
     {
-        var next = VolumeEdits.BeginEpoch(state, volume, target, new() { Kind = VolumeOriginKind.Move });
+        var fullDisk = volume.Move is { LeavesFullDisk: true, IsRequested: false } ? new FullDiskMove(volume.Primary, now) : null;
+        var next = VolumeEdits.BeginEpoch(state, volume, target, new() { Kind = VolumeOriginKind.Move, FullDisk = fullDisk });
         return volume.Standbys.Contains(target) && state.Nodes.GetValueOrDefault(volume.Primary) is { Status.ShutdownAt: not null }
             ? next with { Standbys = [.. next.Standbys, volume.Primary] }
             : next;

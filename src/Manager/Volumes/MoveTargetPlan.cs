@@ -29,8 +29,9 @@ internal static class MoveTargetPlan
         var primaries = group.Volumes.Where(volume => volume.PinsTasks(state)).Select(volume => volume.Primary).Distinct().ToList();
         var canStay = primaries is [var only] && choice.CanKeep(only);
         var target = state.Nodes.GetValueOrDefault(move.Target);
+        var isNeeded = move.LeavesFullDisk ? FullDiskPlan.IsStillNeeded(group, move) : !canStay;
         if (target is null || (move.IsRequested && !group.IsAllowedOn(target))
-            || (!move.IsRequested && !move.IsStopping && (canStay || group.Templates.Count == 0)))
+            || (!move.IsRequested && !move.IsStopping && (!isNeeded || group.Templates.Count == 0)))
             return VolumeDecision.Edit(moving.Select(VolumeEdits.Cancel));
 
         if (Hurry(group, moving, move, choice) is [_, ..] hurried)
@@ -55,7 +56,7 @@ internal static class MoveTargetPlan
         var due = state.CountedFrom(since) + (move.IsStopping ? StoppedFailureTimeout : FailureTimeout);
         if (due > now && (!isUnfit || move.IsRequested))
             return VolumeDecision.WaitFor(VolumeWaits.Capacity, due);
-        if (!move.IsRequested && FindOther(choice, move, primaries) is { } other)
+        if (move is { IsRequested: false, LeavesFullDisk: false } && FindOther(choice, move, primaries) is { } other)
         {
             var next = new VolumeMove { Number = 0, Target = other,
                 FailedTargets = [.. move.FailedTargets.Where(n => n != other), move.Target] };

@@ -143,7 +143,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     private bool SuitsShutdown(NodeId target) =>
         !group.Volumes.Any(volume => volume.PrimaryIfUp(State) is { Status.ShutdownAt: not null })
         || (group.Volumes.All(volume => volume.Primary == target || volume.IsReplaceable || volume.CopyOn(target) is not null)
-            && group.Live.All(task => LocalVolumes.Names(task.Spec).Count() == TaskVolumes.Used(State, task).Count()));
+            && group.HasAllLocalVolumes);
 
     private bool MayReceive(Node node) => MayKeepCopies(node) && group.FindPathElsewhere(node) is null;
 

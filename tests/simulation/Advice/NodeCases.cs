@@ -28,6 +28,11 @@ internal static class NodeCases
         }),
         Shows(Find(ConditionTypes.DiskFailed), "app_db.1 .*host2", FailDiskAsync),
         new(new(Find(ConditionTypes.DiskFailed), "promote") { Shows = "app_data is promoted" }, FailDiskAsync),
+        new(new(Find(ConditionTypes.DiskFull), "move") { Shows = "host3" }, async lab =>
+        {
+            await VolumeCases.DeployAsync(lab, "copies: 1, failover: manual");
+            lab.Raise("host2", ConditionTypes.DiskFull, "/data");
+        }),
         Ends(RegistryNotStrict, lab =>
         {
             lab.Apply(new SetRegistry(new()) { At = lab.Now }); // as a release before 0.12.0 enabled it

@@ -1,4 +1,6 @@
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 using static Orchestrator.Tests.Simulation.Advice.AdviceCase;
 using static Orchestrator.Tests.Simulation.Advice.AdviceLab;
@@ -54,6 +56,13 @@ internal static class VolumeCases
         {
             await StallAsync(lab, error: null);
             await lab.RunAsync("node update --availability drain host2");
+        }),
+        Ends(VolumeLeftFullDisk, async lab =>
+        {
+            await DeployAsync(lab, "copies: 1");
+            var move = new VolumeMove { Number = 0, Target = new("host3"), LeavesFullDisk = true };
+            lab.Raise("host2", ConditionTypes.DiskFull, "/data");
+            lab.Apply(new EditVolumes([VolumeEdits.BeginMove(lab.State.Volumes[Volume], move)], "moved") { At = lab.Now });
         }),
         Shows(VolumeStalled, "\"IsStalled\": true", lab => StallAsync(lab, error: null)),
         new(new(VolumeStalled, "move"), lab => StallAsync(lab, error: null)),

@@ -82,7 +82,7 @@ internal static class FailoverRules
     }
 
     /// <summary>The image of a writer of which the standby has failed to get every version. A reader may wait for its image.</summary>
-    private static string? FindMissingImage(ClusterState state, OwnedVolume volume, NodeId standby) => (
+    internal static string? FindMissingImage(ClusterState state, OwnedVolume volume, NodeId standby) => (
         from use in ImageNames.For(state, volume)
         where !PathMounts.IsImageName(use.Image)
         group use.Image by use.Service.Id into versions

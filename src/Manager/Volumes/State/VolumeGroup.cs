@@ -70,6 +70,9 @@ internal sealed class VolumeGroup
     internal IEnumerable<OwnedVolume> Ties =>
         Volumes.Where(volume => volume is { NodePath: not null, Reset: null } && !volume.MayRejoin(State));
 
+    /// <summary>Its tasks mount no other volume, which would stay on their node.</summary>
+    internal bool HasAllLocalVolumes => Live.All(task => LocalVolumes.Names(task.Spec).Count() == TaskVolumes.Used(State, task).Count());
+
     private bool WantsUpdates { get; init; }
 
     private IEnumerable<IEnumerable<ServiceTask>> Slots => Live.GroupBy(task => (task.ServiceId, task.Slot));

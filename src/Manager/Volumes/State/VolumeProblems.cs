@@ -87,6 +87,13 @@ internal static class VolumeProblems
             }
         }
 
+        if (volume.Origin.FullDisk is { } left)
+        {
+            yield return VolumeLeftFullDisk.On(
+                Subject(volume), ("part", left.At.ToUnixTimeMilliseconds()), ("node", Hostname(state, left.Node)),
+                ("target", Hostname(state, volume.Primary))) with { Since = left.At };
+        }
+
         if (volume.Restore is { FailedAt: { } failedAt } restore)
             yield return VolumeRestoreFailed.On(Subject(volume), ("error", restore.Error)) with { Since = failedAt, IsConfidential = true };
         if (volume.Status.Repair is { At: var at } repair)

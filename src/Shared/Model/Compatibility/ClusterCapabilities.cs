@@ -191,6 +191,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["ForwardAuth.PreserveHost"],
     });
 
+    /// <summary>An older primary needs free space for a move, and an older leader would cancel the move.</summary>
+    public static ClusterCapability FullDiskMoves { get; } = Add(new("a move off a full disk", new(0, 15, 0), AllNodes)
+    {
+        StoredProperties = ["Move.LeavesFullDisk", "Origin.FullDisk"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

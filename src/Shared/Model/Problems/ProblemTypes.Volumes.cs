@@ -85,6 +85,11 @@ public static partial class ProblemTypes
         Critical, "may have damaged data", "volume {name} failed over to a standby copy that is damaged, at least in {damage}",
         "check the data and the disk of node {node}, or restore a backup with \"orch volume restore {name}\"");
 
+    public static ProblemType VolumeLeftFullDisk { get; } = Event(
+        Warning, "has left a full disk",
+        "volume {name} was moved from node {node} to node {target}, because its task kept failing on a full disk. No write was lost",
+        "free some space on node {node}, and acknowledge this problem");
+
     public static ProblemType VolumeCopyRepaired { get; } = Event(
         Warning, "had a damaged copy", "the copy of volume {name} on node {node} was damaged, and was repaired at {at}",
         "check that node's disk and memory");

@@ -18,6 +18,9 @@ public static partial class ProblemTypes
     /// <summary>For the settings that a rollback keeps.</summary>
     private const string DeployAllFiles = "if that was not intended, deploy the stack with all of its files";
 
+    private const string MoveToStandby =
+        "[volume?. \"orch volume move {volume} {standby}\" takes that volume and its tasks to the standby, and loses no write]";
+
     private const string FailoverOutcome = "[serving?the failover has brought back {serving}; ]"
         + "[stranded?no replica of {stranded} has left the failed disk; ][unserved?no replica of {unserved} is serving; ]"
         + "the writes between {from} and {until} are missing in volume[many?s] {volumes}"
@@ -141,7 +144,7 @@ public static partial class ProblemTypes
                 Breaks = Resources.Node | Resources.Disk,
             },
             ConditionTypes.DiskFailed),
-        Disk(ConditionTypes.DiskFull, "has a full disk", Resources.DiskSpace | Resources.Copy, Resources.None),
+        Disk(ConditionTypes.DiskFull, "has a full disk", Resources.DiskSpace | Resources.Copy, Resources.None, MoveToStandby),
         Disk(ConditionTypes.DiskPressure, "is running out of disk space", Resources.DiskReserve, Resources.DiskSpace),
         Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain", Resources.Network),
         Condition(ConditionTypes.ExportFailing, "cannot export metrics or logs"),
@@ -313,8 +316,8 @@ public static partial class ProblemTypes
         },
         type);
 
-    private static ProblemType Disk(string type, string effect, Resources breaks, Resources needs) => Add(
-        new(Warning, $"node {{name}} {effect}", "{error}")
+    private static ProblemType Disk(string type, string effect, Resources breaks, Resources needs, string remedy = "") => Add(
+        new(Warning, $"node {{name}} {effect}", "{error}" + remedy)
         {
             Advice = "[users?{users}]",
             Command = "orch system df --cluster", Remedies = "images node",

@@ -145,7 +145,13 @@ public sealed record VolumeOrigin
 
     /// <summary>That node has found its data equal to the copy that has taken over.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool LostNothing { get; init; }
+
+    /// <summary>For a move with <see cref="VolumeMove.LeavesFullDisk"/>.</summary>
+    public FullDiskMove? FullDisk { get; init; }
 }
+
+/// <summary>The source of a move off a full disk, and the leader's time at which the move ended.</summary>
+public sealed record FullDiskMove(NodeId Node, DateTimeOffset At);
 
 /// <summary>The change of a volume's primary while both nodes are up.</summary>
 public sealed record VolumeMove
@@ -163,6 +169,9 @@ public sealed record VolumeMove
 
     /// <summary>An operator chose the target. Else the leader may choose another one.</summary>
     public bool IsRequested { get; init; }
+
+    /// <summary>The leader has begun it, because a task kept failing on the primary's full disk. It gets no other target.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool LeavesFullDisk { get; init; }
 
     /// <summary>The copy has caught up and the replacements are prepared, so the tasks on the primary stop.</summary>
     public bool IsStopping { get; init; }
