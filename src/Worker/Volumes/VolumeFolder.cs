@@ -66,7 +66,7 @@ internal sealed class VolumeFolder(string root, string name)
     internal void DeleteIfOnlyRecord()
     {
         if (Directory.Exists(Folder) && FileTree.Names(Folder).All(entry => entry is RecordName or SpareName))
-            Delete();
+            Delete(new NoWrites(name));
     }
 
     /// <summary>Whether the folder was copied here from another host, or from Docker: it has data, and no record.</summary>
@@ -134,8 +134,9 @@ internal sealed class VolumeFolder(string root, string name)
         File.Exists(Path.Combine(MountRecords, user)) ? File.ReadAllText(Path.Combine(MountRecords, user)) : null;
 
     /// <summary>Renames the folder away, then deletes it.</summary>
-    internal void Delete()
+    internal void Delete(DeletionProof proof)
     {
+        proof.AssertIsFor(name);
         var grave = Path.Combine(root, GonePrefix + name);
         if (Directory.Exists(grave))
             FileTree.Delete(grave);

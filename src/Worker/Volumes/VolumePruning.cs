@@ -21,7 +21,7 @@ internal static class VolumePruning
         {
             var size = await store.SizeAsync(name, stop);
             var isListed = !PlacementVolumes.HasLabel(store.Find(name)?.Volume.Labels);
-            if (IsHeld(store, name, isClaimed) || !await store.RemoveUnusedAsync(name, stop))
+            if (IsHeld(store, name, isClaimed) || !await store.RemoveUnusedAsync(new RemovalOrder(name), stop))
                 continue;
             if (isListed)
                 removed.Add(name);

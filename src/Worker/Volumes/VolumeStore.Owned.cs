@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Orchestrator.Runtime.Disks;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
@@ -151,7 +150,16 @@ public sealed partial class VolumeStore
     {
         if (entry is not { Volume: { IsDirectory: true } volume, Mounted.Count: 0 } || !entry.Folder.IsEmpty)
             return false;
-        await DeleteAsync(entry, volume);
+        await DeleteAsync(entry, volume, new NoWrites(name));
+        return true;
+    }, CancellationToken.None);
+
+    /// <summary>Deletes a kept copy that no task has written, unless a container uses it. Returns whether it did.</summary>
+    internal Task<bool> DiscardUnwrittenAsync(NoWrites proof) => DoAsync(proof.Name, async entry =>
+    {
+        if (entry is not { Volume: { Kept: not null } volume, Mounted.Count: 0, Users.Count: 0 })
+            return false;
+        await DeleteAsync(entry, volume, proof);
         return true;
     }, CancellationToken.None);
 
@@ -165,15 +173,14 @@ public sealed partial class VolumeStore
             return false;
         if (await check(volume, stop) is not { } confirmation)
             return false;
-        Invariant.Assert(confirmation.Copy == name, "a confirmation is for one copy");
         stop.ThrowIfCancellationRequested();
-        await DeleteAsync(entry, volume);
+        await DeleteAsync(entry, volume, confirmation);
         return true;
     }, stop);
 
-    private async Task DeleteAsync(VolumeEntry entry, StoredVolume volume)
+    private async Task DeleteAsync(VolumeEntry entry, StoredVolume volume, DeletionProof proof)
     {
-        await local.RemoveAsync(entry);
+        await DriverOf(volume).RemoveAsync(entry, proof);
         Set(entry, null);
         Publish("destroy", volume);
     }
@@ -218,13 +225,22 @@ public sealed partial class VolumeStore
         return volume;
     }
 
-    /// <summary>Removes a volume for an operator. Runs within one of the volume's operations.</summary>
-    private async Task RemoveGuardedAsync(VolumeEntry entry, StoredVolume volume)
+    /// <summary>
+    /// Removes the volume unless containers use it, and returns those containers. Runs within one of the volume's operations.
+    /// </summary>
+    private async Task<IReadOnlyList<string>> RemoveAsync(VolumeEntry entry, RemovalOrder order)
     {
+        lock (guard)
+        {
+            if (entry.Users.Count > 0)
+                return [.. entry.Users.Order(StringComparer.Ordinal)];
+        }
+
+        var volume = entry.Volume!;
         Guards.GetValueOrDefault(volume.Name)?.Removing(volume);
-        await DriverOf(volume).RemoveAsync(entry);
-        Set(entry, null);
+        await DeleteAsync(entry, volume, order);
         Guards.GetValueOrDefault(volume.Kept?.Volume ?? volume.Name)?.Changed();
+        return [];
     }
 
     private void Save(VolumeEntry entry, StoredVolume volume)

@@ -187,12 +187,12 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     internal static void Unpin(string pin) => VolumePins.Unpin(pin);
 
     /// <exception cref="VolumeException">The volume does not exist, or a container uses it.</exception>
-    internal Task RemoveAsync(string name, CancellationToken stop) => DoAsync(name, async entry =>
+    internal Task RemoveAsync(RemovalOrder order, CancellationToken stop) => DoAsync(order.Name, async entry =>
     {
-        if (entry.Volume is null && !await AdoptAsync(entry, name))
-            throw VolumeException.NotFound(name);
-        if (await RemoveAsync(entry) is { Count: > 0 } users)
-            throw new VolumeException(VolumeFault.Conflict, $"remove {name}: volume is in use - [{string.Join(", ", users)}]");
+        if (entry.Volume is null && !await AdoptAsync(entry, order.Name))
+            throw VolumeException.NotFound(order.Name);
+        if (await RemoveAsync(entry, order) is { Count: > 0 } users)
+            throw new VolumeException(VolumeFault.Conflict, $"remove {order.Name}: volume is in use - [{string.Join(", ", users)}]");
         return true;
     }, stop);
 
@@ -206,8 +206,13 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     }, stop);
 
     /// <summary>Removes the volume if it exists and no container uses it. Returns whether it was removed.</summary>
-    internal Task<bool> RemoveUnusedAsync(string name, CancellationToken stop) =>
-        DoAsync(name, async entry => entry.Volume is not null && (await RemoveAsync(entry)).Count == 0, stop);
+    internal Task<bool> RemoveUnusedAsync(RemovalOrder order, CancellationToken stop) =>
+        DoAsync(order.Name, async entry => entry.Volume is not null && (await RemoveAsync(entry, order)).Count == 0, stop);
+
+    /// <summary>The same for an anonymous volume that goes with its container. That order does not cover the cluster's data.</summary>
+    internal Task<bool> RemoveUnusedAsync(string anonymous, CancellationToken stop) => DoAsync(
+        anonymous, async entry => entry.Volume is { Owner: null, Kept: null } && (await RemoveAsync(entry, new(anonymous))).Count == 0,
+        stop);
 
     /// <summary>Every volume that this host knows, by name: without those that only a plugin knows.</summary>
     internal IReadOnlyList<VolumeView> List()
@@ -291,9 +296,10 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
         return true;
     }
 
+    /// <summary>The data of a plugin's volume is not in its folder.</summary>
     private void Forget(VolumeEntry entry, StoredVolume volume)
     {
-        VolumeException.Guard($"remove volume {volume.Name}", entry.Folder.Delete);
+        VolumeException.Guard($"remove volume {volume.Name}", () => entry.Folder.Delete(new NoWrites(volume.Name)));
         lock (guard)
             entry.Volume = null;
         Publish("destroy", volume);
@@ -304,23 +310,6 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
         volume = await DriverOf(volume).CreateAsync(entry.Folder, volume);
         lock (guard)
             entry.Volume = volume;
-    }
-
-    /// <summary>
-    /// Removes the volume unless containers use it, and returns those containers. Runs within one of the volume's operations.
-    /// </summary>
-    private async Task<IReadOnlyList<string>> RemoveAsync(VolumeEntry entry)
-    {
-        lock (guard)
-        {
-            if (entry.Users.Count > 0)
-                return [.. entry.Users.Order(StringComparer.Ordinal)];
-        }
-
-        var volume = entry.Volume!;
-        await RemoveGuardedAsync(entry, volume);
-        Publish("destroy", volume);
-        return [];
     }
 
     /// <summary>Runs within one of the volume's operations.</summary>

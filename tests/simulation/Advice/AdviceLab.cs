@@ -14,6 +14,7 @@ using Orchestrator.Tests.Simulation.Histories;
 using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Tests.Simulation.Advice;
 
@@ -157,7 +158,7 @@ internal sealed class AdviceLab : IAsyncDisposable
 
     private async Task RemoveVolumeAsync(ApiRequest request)
     {
-        await HostOf(request.Argument("node")).Store.RemoveUnusedAsync(request.Argument("name"), request.Stop);
+        await HostOf(request.Argument("node")).Store.RemoveUnusedAsync(new RemovalOrder(request.Argument("name")), request.Stop);
         await request.ReplyAsync(204);
     }
 

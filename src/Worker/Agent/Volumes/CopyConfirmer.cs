@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Volumes;
-using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 

@@ -22,8 +22,8 @@ internal static class FormerCopyPlan
     {
         if (facts is { ReplicaHasFiles: true, Role.OrderToKeep: not null })
             return new(VolumeStepKind.KeepReplica);
-        if (facts is { Replica: null } and ({ ReplicaHasFiles: false } or { Role: null }))
-            return new(VolumeStepKind.DeleteIncompleteReplica);
+        if (facts is { Replica: null, ReplicaHasFiles: false })
+            return new(VolumeStepKind.DeleteEmptyReplica);
         if (facts.Role is not { } role || FindOrderToDelete(role, facts.Replica) is not { } order)
             return new(VolumeStepKind.KeepReplica);
 

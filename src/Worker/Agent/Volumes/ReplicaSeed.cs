@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -30,7 +31,7 @@ internal static class ReplicaSeed
             {
                 if (Directory.Exists(folder.Data)) // else a crash came between these two steps
                     replica.Adopt(folder.Data, new(request.Id, epoch, final.Sequence, CopyKind.Snapshot, final.SnapshotTime));
-                folder.Delete();
+                folder.Delete(new NoWrites(source.Volume.Name)); // its files are the replica now
             }), stop);
         }
 

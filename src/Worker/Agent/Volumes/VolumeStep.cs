@@ -63,8 +63,8 @@ internal enum VolumeStepKind
     /// <summary>Delete the replica, if its holder confirms.</summary>
     DeleteReplica,
 
-    /// <summary>Delete a replica that has no files, or only a part of a copy of a volume that no longer concerns the node.</summary>
-    DeleteIncompleteReplica,
+    /// <summary>Delete a replica that has no files.</summary>
+    DeleteEmptyReplica,
 
     /// <summary>Change the mark of a kept copy.</summary>
     MarkKept,

@@ -103,8 +103,8 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 if (await volume.Confirmer.ConfirmAsync(facts.Role!, step.Redundant!, stop) is { } confirmation)
                     folder.DeleteReplica(confirmation);
                 break;
-            case VolumeStepKind.DeleteIncompleteReplica:
-                folder.DeleteIncompleteReplica();
+            case VolumeStepKind.DeleteEmptyReplica:
+                folder.DeleteEmptyReplica();
                 break;
             case VolumeStepKind.MarkKept:
                 await store.AmendAsync(
@@ -137,9 +137,8 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         }
 
         var kept = await store.RetireAsync(copy);
-        if (isUnwritten)
-            await store.RemoveUnusedAsync(kept, stop);
-        else
+        var isDeleted = isUnwritten && await store.DiscardUnwrittenAsync(new NoWrites(kept));
+        if (!isDeleted)
             services.Log.CopyKept(volume.Name, kept);
     }
 

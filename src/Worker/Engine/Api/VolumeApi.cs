@@ -102,7 +102,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
         if (request.Deployer is not null)
             throw new ApiException(403, $"only an admin can delete volume {request.Argument("name")}");
         if (parts.Volumes.InternalCopies.Find(request.Argument("name")) is { } copy)
-            await parts.Volumes.InternalCopies.RemoveAsync(copy);
+            await parts.Volumes.InternalCopies.RemoveAsync(new RemovalOrder(copy.Name));
         else
             await RemoveVolumeAsync(request);
         await request.ReplyAsync(204);
@@ -115,7 +115,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
             var name = request.Argument("name");
             if (parts.Volumes.Find(name) is not null || parts.ClusterVolumes() is not { } cluster
                 || !await cluster.TryRemoveAsync(name, request))
-                await parts.Volumes.RemoveAsync(name, request.Stop);
+                await parts.Volumes.RemoveAsync(new RemovalOrder(name), request.Stop);
         }
         catch (VolumeException e) when (e.Fault != VolumeFault.Conflict && request.Flag("force"))
         {

@@ -7,7 +7,7 @@ internal interface IVolumeDriver
     Task<StoredVolume> CreateAsync(VolumeFolder folder, StoredVolume volume);
 
     /// <summary>Deletes the volume with its data.</summary>
-    Task RemoveAsync(VolumeEntry entry);
+    Task RemoveAsync(VolumeEntry entry, DeletionProof proof);
 
     /// <summary>Mounts the volume for a user, unless it is mounted for this user already. Returns the directory to bind.</summary>
     /// <param name="fill">Copies the image's content into a directory that is empty; null: nothing is copied.</param>

@@ -12,7 +12,7 @@ internal sealed class LocalDriver : IVolumeDriver
         return Task.FromResult(volume);
     }
 
-    public Task RemoveAsync(VolumeEntry entry)
+    public Task RemoveAsync(VolumeEntry entry, DeletionProof proof)
     {
         // Unmount first: deleting through a mount would delete the files on the volume's device.
         VolumeException.Guard($"remove volume {entry.Volume!.Name}", () =>
@@ -22,7 +22,7 @@ internal sealed class LocalDriver : IVolumeDriver
             if (Mounts.Below(entry.Folder.Data) is [var point, ..])
                 throw new VolumeException(
                     VolumeFault.Conflict, $"remove {entry.Volume.Name}: orch did not mount {point}: unmount it first");
-            entry.Folder.Delete();
+            entry.Folder.Delete(proof);
         });
         return Task.CompletedTask;
     }

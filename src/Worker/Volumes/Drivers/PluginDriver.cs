@@ -51,7 +51,7 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
         }
     }
 
-    public async Task RemoveAsync(VolumeEntry entry)
+    public async Task RemoveAsync(VolumeEntry entry, DeletionProof proof)
     {
         var name = entry.Volume!.Name;
         await EndMountsAsync(entry);
@@ -61,7 +61,7 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
             await plugin.RemoveAsync(name);
             return true;
         });
-        VolumeException.Guard($"remove volume {name}", entry.Folder.Delete);
+        VolumeException.Guard($"remove volume {name}", () => entry.Folder.Delete(proof));
     }
 
     public async Task<string> MountAsync(VolumeEntry entry, string user, Func<string, bool>? fill)

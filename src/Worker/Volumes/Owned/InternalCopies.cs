@@ -25,8 +25,9 @@ internal sealed class InternalCopies(VolumeStore store, string root)
             : null;
 
     /// <exception cref="VolumeException">The copy is in use, or gone.</exception>
-    internal async Task RemoveAsync(InternalCopy copy)
+    internal async Task RemoveAsync(RemovalOrder order)
     {
+        var copy = Find(order.Name) ?? throw VolumeException.NotFound(order.Name);
         var grave = Path.Combine(root, VolumeFolder.GonePrefix + VolumeStore.GenerateName());
         var released = new TaskCompletionSource();
         try

@@ -126,14 +126,13 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal void DeleteReplica(CopyConfirmation confirmation)
     {
-        Invariant.Assert(confirmation.Copy == VolumeCopyNames.Internal(name, VolumeCopyNames.Replica), "a confirmation is for one copy");
+        confirmation.AssertIsFor(VolumeCopyNames.Internal(name, VolumeCopyNames.Replica));
         DeleteReplicaFolder();
     }
 
-    /// <summary>Deletes a replica whose first copy has never ended.</summary>
-    internal void DeleteIncompleteReplica()
+    internal void DeleteEmptyReplica()
     {
-        Invariant.Assert(Replica.Mark is null, "a complete copy is deleted only with a confirmation");
+        Invariant.Assert(!Replica.HasFiles, "a replica with files is deleted only with a confirmation");
         DeleteReplicaFolder();
     }
 

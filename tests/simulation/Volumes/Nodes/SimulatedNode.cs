@@ -69,7 +69,7 @@ internal sealed class SimulatedNode : IContainerAccess
 
     internal string DataOf(string volume) => daemon.Store.MountpointOf(volume);
 
-    internal Task RemoveVolumeAsync(string name) => daemon.Store.RemoveUnusedAsync(name, CancellationToken.None);
+    internal Task RemoveVolumeAsync(string name) => daemon.Store.RemoveUnusedAsync(new RemovalOrder(name), CancellationToken.None);
 
     internal async Task ServeAsync(NodeId caller, Stream stream)
     {

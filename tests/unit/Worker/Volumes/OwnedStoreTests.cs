@@ -164,6 +164,35 @@ public sealed class OwnedStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task The_removal_of_a_container_takes_neither_an_owned_volume_nor_a_kept_copy_with_it()
+    {
+        await FillAsync("old");
+        var kept = await store.RetireAsync(Diverged);
+        await FillAsync("row");
+        await store.ClaimAsync(new() { Name = "data" }, new("id", 2));
+
+        Assert.False(await store.RemoveUnusedAsync("data", None));
+        Assert.False(await store.RemoveUnusedAsync(kept, None));
+
+        Assert.Equal(("row", "old"), (Read("data"), Read(kept)));
+        Assert.True(await store.RemoveUnusedAsync(new RemovalOrder(kept), None));
+    }
+
+    [Fact]
+    public async Task An_unwritten_copy_goes_only_after_it_is_retired_and_while_no_container_uses_it()
+    {
+        await FillAsync("deployed");
+        Assert.False(await store.DiscardUnwrittenAsync(new("data")));
+        var kept = await store.RetireAsync(Diverged);
+        await store.HoldAsync(new() { Name = kept }, "reader", None);
+        Assert.False(await store.DiscardUnwrittenAsync(new(kept)));
+        await store.ReleaseAsync([kept], "reader");
+
+        Assert.True(await store.DiscardUnwrittenAsync(new(kept)));
+        Assert.Empty(store.List());
+    }
+
+    [Fact]
     public async Task Only_confirmed_sources_give_way_and_no_more_than_needed()
     {
         foreach (var copy in new[] { Diverged, Source, Source with { Epoch = 2 }, Source with { Epoch = 3 } })
@@ -189,10 +218,10 @@ public sealed class OwnedStoreTests : IDisposable
         Assert.Equal([("data@replica", true), ("data@backup-base", true)], copies.List().Select(copy => (copy.Name, copy.IsInUse)));
         Assert.Null(copies.Find("../.owned/data@replica"));
         store.Guards["data"] = new Guard();
-        await copies.RemoveAsync(copies.Find("data@backup-base")!);
-        await Assert.ThrowsAsync<VolumeException>(() => copies.RemoveAsync(copies.Find("data@replica")!));
+        await copies.RemoveAsync(new("data@backup-base"));
+        await Assert.ThrowsAsync<VolumeException>(() => copies.RemoveAsync(new("data@replica")));
         store.Guards.Clear();
-        await copies.RemoveAsync(Assert.Single(copies.List()));
+        await copies.RemoveAsync(new(Assert.Single(copies.List()).Name));
         Assert.Empty(copies.List());
     }
 

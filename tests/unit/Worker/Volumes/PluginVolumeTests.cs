@@ -52,7 +52,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
         await store.UnmountAsync("data", "c1", null);
         await store.UnmountAsync("data", "c2", null);
         await store.ReleaseAsync(["data"], "c1");
-        await store.RemoveAsync("data", None);
+        await store.RemoveAsync(new("data"), None);
 
         Assert.Equal(["Create data", "Mount data c1", "Mount data c2", "Unmount data c1", "Unmount data c2", "Remove data"], plugin.Done);
         Assert.Equal(["create data nas", "mount data nas", "mount data nas", "destroy data nas"], events);
@@ -155,7 +155,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
         Assert.False(await store.HoldAsync(new VolumeCreateRequest { Name = "theirs" }, "c1", None));
         Assert.Equal("nas", store.Find("theirs")!.Volume.Driver);
         await store.ReleaseAsync(["theirs"], "c1");
-        await store.RemoveAsync("theirs", None);
+        await store.RemoveAsync(new("theirs"), None);
         Assert.Equal(["Remove theirs"], plugin.Done);
     }
 
@@ -163,7 +163,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
     public async Task A_plugin_s_name_that_leads_out_of_the_volumes_is_not_taken_over()
     {
         Directory.CreateDirectory(Path.Combine(root, "other"));
-        var refused = await Assert.ThrowsAsync<VolumeException>(() => Start().RemoveAsync("../other", None));
+        var refused = await Assert.ThrowsAsync<VolumeException>(() => Start().RemoveAsync(new("../other"), None));
         Assert.Equal(VolumeFault.NotFound, refused.Fault);
         Assert.Empty(plugin.Done);
     }
@@ -196,7 +196,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
         var store = Start();
 
         await store.CreateAsync(Named("data"), None);
-        await store.RemoveAsync("data", None);
+        await store.RemoveAsync(new("data"), None);
 
         Assert.Equal(["Create data", "Remove data"], plugin.Done);
     }
@@ -220,7 +220,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
         await store.CreateAsync(new() { Name = "data" }, None);
         Directory.Delete(Path.Combine(root, "volumes", "data"), recursive: true);
 
-        await store.RemoveAsync("data", None);
+        await store.RemoveAsync(new("data"), None);
 
         Assert.Null(store.Find("data"));
     }

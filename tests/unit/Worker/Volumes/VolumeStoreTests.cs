@@ -38,13 +38,13 @@ public sealed class VolumeStoreTests : IDisposable
         var store = Start();
         await store.HoldAsync(Named("data"), "c1", None);
         await store.HoldAsync(Named("data"), "c2", None);
-        var refused = await Assert.ThrowsAsync<VolumeException>(() => store.RemoveAsync("data", None));
+        var refused = await Assert.ThrowsAsync<VolumeException>(() => store.RemoveAsync(new("data"), None));
         Assert.Equal((VolumeFault.Conflict, "remove data: volume is in use - [c1, c2]"), (refused.Fault, refused.Message));
         await store.ReleaseAsync(["data"], "c1");
         Assert.False(await store.RemoveUnusedAsync("data", None));
         await store.ReleaseAsync(["data"], "c2");
-        await store.RemoveAsync("data", None);
-        Assert.Equal(VolumeFault.NotFound, (await Assert.ThrowsAsync<VolumeException>(() => store.RemoveAsync("data", None))).Fault);
+        await store.RemoveAsync(new("data"), None);
+        Assert.Equal(VolumeFault.NotFound, (await Assert.ThrowsAsync<VolumeException>(() => store.RemoveAsync(new("data"), None))).Fault);
         Assert.Equal(["create data", "destroy data"], events);
         Assert.Empty(Directory.EnumerateFileSystemEntries(root));
     }
@@ -71,7 +71,7 @@ public sealed class VolumeStoreTests : IDisposable
         Directory.CreateDirectory(Path.Combine(root, "copied", "_data"));
         Directory.CreateDirectory(Path.Combine(root, "no-volume"));
         Assert.Equal(["copied"], Start().List().Select(v => v.Volume.Name));
-        await Start().RemoveAsync("copied", None);
+        await Start().RemoveAsync(new("copied"), None);
         Assert.Equal([Path.Combine(root, "no-volume")], Directory.GetDirectories(root));
     }
 

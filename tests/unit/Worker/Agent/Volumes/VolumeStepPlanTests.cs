@@ -136,12 +136,22 @@ public sealed class VolumeStepPlanTests
 
     [Theory]
     [InlineData(FormerCopyKind.Diverged, true, nameof(VolumeStepKind.KeepReplica))]
-    [InlineData(FormerCopyKind.Diverged, false, nameof(VolumeStepKind.DeleteIncompleteReplica))]
+    [InlineData(FormerCopyKind.Diverged, false, nameof(VolumeStepKind.DeleteEmptyReplica))]
     [InlineData(FormerCopyKind.Replica, true, nameof(VolumeStepKind.DeleteReplica))]
     public void A_part_of_a_copy_is_kept_if_it_may_be_all_that_is_left(FormerCopyKind order, bool hasFiles, string step)
     {
         var facts = Facts(Former(order) with { Status = new() { ActiveEpoch = 3 } });
         Assert.Equal(step, $"{VolumeStepPlan.Next(facts with { HasReplica = true, ReplicaHasFiles = hasFiles }).Action}");
+    }
+
+    /// <summary>A complete copy loses its mark too, when the disk has damaged its last update.</summary>
+    [Theory]
+    [InlineData(true, nameof(VolumeStepKind.KeepReplica))]
+    [InlineData(false, nameof(VolumeStepKind.DeleteEmptyReplica))]
+    public void A_replica_without_a_mark_keeps_its_files_when_its_record_vanishes(bool hasFiles, string step)
+    {
+        var facts = Facts(Former(FormerCopyKind.Replica)) with { Role = null, HasReplica = true, ReplicaHasFiles = hasFiles };
+        Assert.Equal(step, $"{VolumeStepPlan.Next(facts).Action}");
     }
 
     [Fact]
