@@ -354,6 +354,9 @@ public sealed partial class ManagerHost : IAsyncDisposable
             Again("key rotation", keys.RotateAsync), Again("key protection", keys.ProtectAsync),
             Again("admission", options.Connect is null ? IdleAsync : admission.RunAsync),
             Again("gossip", gossip is null ? IdleAsync : gossip.RunAsync), Again("loss of the leader", leaderLoss.RunAsync),
+            Again("sizes of diverged copies", stop => options.MeasureVolume is { } measure
+                ? Finder.DivergedCopies.RunAsync(cluster, measure, options.Time, stop)
+                : IdleAsync(stop)),
         ];
         (string Name, Task Run) Again(string name, Func<CancellationToken, Task> run) =>
             (name, work.UntilDoneAsync(name, () => run(ending.Token), ending.Token));

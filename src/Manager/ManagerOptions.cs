@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -95,6 +96,9 @@ public sealed record ManagerOptions
 
     /// <summary>Null: the nodes have no disks (the simulation).</summary>
     public INodeVolumes? NodeVolumes { get; init; }
+
+    /// <inheritdoc cref="NodeVolumes"/>
+    public MeasureVolume? MeasureVolume { get; init; }
 
     public LookUpDigest LookUpDigest { get; init; } = OutdatedFinder.LookUpNothingAsync;
 

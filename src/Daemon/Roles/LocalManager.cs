@@ -240,6 +240,7 @@ internal sealed class LocalManager(
             Csi = parts.Worker.CsiController,
             Images = (state, node, kept) => node == own.NodeId ? Images : NodeImagesRpc.Client(() => nodes.Open(() => state, node), kept),
             NodeVolumes = volumes,
+            MeasureVolume = volumes.MeasureAsync,
             LookUpDigest = parts.Worker.Images.LookUpDigestAsync,
             Logs = parts.Logs,
             Time = parts.Time,

@@ -46,6 +46,8 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
     private long lastAt;
     private string? passwordSharer;
 
+    internal DivergedCopyList DivergedCopies { get; } = new();
+
     private ServiceProblems Services => field ??= new(deadlines);
 
     /// <param name="maxAge">The last report is reused up to this age, so that all watchers share one evaluation.</param>
@@ -109,6 +111,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 : Array.Empty<ClusterProblem>(),
             .. volumes.Evaluate(
                 state.Volumes, onChangedNodes.Concat(deadlines.ListOpen(state)), volume => deadlines.ListProblems(state, volume, now)),
+            .. DivergedCopyProblems.List(state, DivergedCopies.Read(state)),
             .. deploys.Evaluate(state.Deploys, [], deploy => DeployProblems.List(state, deploy, now)),
             .. state.Lifetimes.Values.SelectMany(ExpiryProblems.List),
             .. Services.List(state, now, unknown),

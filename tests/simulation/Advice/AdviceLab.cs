@@ -76,6 +76,9 @@ internal sealed class AdviceLab : IAsyncDisposable
 
     internal void CheckRequests() => shared.ChecksRequests = true;
 
+    /// <summary>Lets commands list the nodes' volumes. The list lacks the standby copies, which are not on a simulated disk.</summary>
+    internal void ServeDisks() => daemon.Router.Map("GET", "/orch/storage", Permission.Basic, ListDisksAsync);
+
     internal void EachTurn(Action loop) => shared.EachTurn += loop;
 
     /// <summary>The command must succeed.</summary>
@@ -155,6 +158,14 @@ internal sealed class AdviceLab : IAsyncDisposable
         new VolumeFileApi(HostOf(request.Query("node")).Store).Map(router);
         return router.DispatchAsync(request.Http);
     }
+
+    private Task ListDisksAsync(ApiRequest request) => request.ReplyAsync<IReadOnlyList<NodeStorage>>(
+    [
+        .. Cluster.Hosts.Where(host => host.IsOn).Select(host => new NodeStorage
+        {
+            NodeId = host.Id, Hostname = host.Id.Value, Usage = new() { Volumes = [.. host.Store.List().Select(VolumeApi.Show)] },
+        }),
+    ]);
 
     private async Task RemoveVolumeAsync(ApiRequest request)
     {

@@ -48,6 +48,11 @@ internal static class VolumeCases
         Ends(VolumeWritesLost, FailOverAsync),
         new(new(VolumeDiverged, "promote") { Shows = "app_data is promoted" }, DivergeAsync),
         new(new(VolumeDiverged, "rm"), DivergeAsync),
+        new(new(DivergedCopiesKept, "prune"), lab =>
+        {
+            lab.ServeDisks();
+            return DivergeAsync(lab);
+        }),
     ];
 
     internal static IEnumerable<AdviceCase> OfMoves =>

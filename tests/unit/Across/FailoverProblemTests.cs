@@ -25,17 +25,17 @@ public sealed class FailoverProblemTests
     {
         FailOver();
         ComeBack();
-        Assert.Equal(["effect VolumeDiverged", "effect VolumeWritesLost", "warning NodeFailedOver"], All);
+        Assert.Equal(["effect VolumeDiverged", "effect VolumeWritesLost", "notice DivergedCopiesKept", "warning NodeFailedOver"], All);
         await using var engine = await scene.ServeAsync();
         var listed = (await engine.RunAsync("problems")).Out;
         Assert.Contains("the failover has brought back web; the writes between ", listed, StringComparison.Ordinal);
 
-        Assert.Equal(0, (await engine.RunAsync(listed.Split("$ orch ")[1].Trim().Split(' '))).Code);
+        Assert.Equal(0, (await engine.RunAsync(listed.Split("$ orch ")[1].Split('\n')[0].Split(' '))).Code);
         scene.Scene.Advance(30 * 86_400);
         scene.ChangeLeader();
         scene.Obey();
         Assert.Equal(0, (await engine.RunAsync("problems")).Code);
-        Assert.Equal(["notice VolumeDiverged"], All);
+        Assert.Equal(["notice DivergedCopiesKept", "notice VolumeDiverged"], All);
         Assert.Equal(2, scene.Sent.Count);
 
         Report(new() { Name = "", Id = "", Epoch = 0, FormerCopies = [] });
@@ -149,7 +149,7 @@ public sealed class FailoverProblemTests
         Report(new() { Name = "", Id = "", Epoch = 0, HasEqualCopy = true }, scene.Scene.State.Volumes["data"].Standbys[0]);
         Assert.Equal(["NodeFailedOver"], scene.Codes);
         Report(new() { Name = "", Id = "", Epoch = 0, HasEqualCopy = true });
-        Assert.Empty(All);
+        Assert.Equal(["notice DivergedCopiesKept"], All); // until the node has deleted the copy
     }
 
     [Theory]

@@ -116,13 +116,21 @@ internal static class VolumeCommands
         var all = Flags.Switch("--all", "Remove all unused volumes, not just anonymous ones", "-a");
         var (filter, force) = (Flags.List("--filter", "Provide filter values (e.g. \"label=<key>=<value>\")", "filter"),
             Flags.Switch("--force", "Do not prompt for confirmation", "-f"));
-        return new Command("prune", "Remove unused local volumes").WithAction(shell, [all, filter, force], async (call, stop) =>
+        var diverged = Flags.Text("--diverged", "Remove the diverged copies of this stack on all nodes instead (on a manager)", "STACK");
+        return new Command("prune", "Remove unused local volumes").WithAction(shell, [all, diverged, filter, force], async (call, stop) =>
         {
+            var filters = Flags.Filters(call.Get(filter));
+            if (call.Get(diverged) is { } owner)
+            {
+                return call.Get(all) || filters.Count > 0
+                    ? throw new CommandException("conflicting options: --diverged cannot be used with --all or --filter")
+                    : await DivergedCopyPruning.RunAsync(call, owner, call.Get(force), stop);
+            }
+
             var what = call.Get(all) ? "all local volumes" : "anonymous local volumes";
             if (!call.Get(force)
                 && !await Confirmation.ConfirmAsync(call, $"WARNING! This will remove {what} not used by at least one container.", stop))
                 return 0;
-            var filters = Flags.Filters(call.Get(filter));
             if (call.Get(all))
                 filters["all"] = ["true"];
             var pruned = await Pruning.VolumesAsync(call, filters, stop);

@@ -181,6 +181,15 @@ public static partial class ProblemTypes
         IsAcceptable = true, Breaks = Resources.SnapshotTime, Needs = Resources.Writes | Resources.Copy | Resources.SnapshotTime,
     });
 
+    public static ProblemType DivergedCopiesKept { get; } = Add(new(
+        Notice, "[stack?stack][stack!volume] {name} has diverged copies that take disk space",
+        "[stack?stack][stack!volume] {name} has {count} diverged [many?copies][many!copy] on {nodes}[size?, with a size of {size}]")
+    {
+        Advice = "a diverged copy may contain writes that no other copy has. Copy what you need, then remove all with "
+            + "\"orch volume prune --diverged {name}\"",
+        Remedies = "volumes",
+    });
+
     public static ProblemType VolumeLeftBehind { get; } = Add(new(
         Critical, "volume {name} is missing data",
         "a task started on an empty or older volume {name}: the data on node {primary} is missing what was written on node {node}")

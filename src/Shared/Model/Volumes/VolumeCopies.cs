@@ -10,6 +10,14 @@ public static class VolumeCopies
 
     public static DateTimeOffset? NewestStandbyTime(this OwnedVolume volume) => volume.StandbyTimes().Max(i => (DateTimeOffset?)i);
 
+    /// <summary>The diverged copies that their nodes keep as volumes with other names. A placement volume has no data to keep.</summary>
+    public static IEnumerable<FormerCopy> DivergedCopies(this OwnedVolume volume) => volume.IsPlacement
+        ? []
+        : volume.FormerCopies.Where(copy => copy is { Kind: FormerCopyKind.Diverged, KeptAs: { } name } && name != volume.Name);
+
+    /// <summary>Null if the volume is in no stack.</summary>
+    public static string? StackName(this OwnedVolume volume) => volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+
     /// <summary>The record with the stops that a standby knows in place of its earlier ones; the same object if nothing changes.</summary>
     public static OwnedVolume WithKnownStops(this OwnedVolume volume, NodeId standby, IReadOnlyList<NodeId> stopped)
     {
