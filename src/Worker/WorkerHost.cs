@@ -273,7 +273,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 TaskCounters = Containers.Usage.ReadTaskCounters, Incidents = Incidents, FreeResources = ReadFreeResources,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
-                Conditions = Conditions,
+                Conditions = Conditions, ImageRepairs = new(images.Repair, Conditions, options.Time),
                 Jitter = Jitter,
             },
             attached, new(options.Time, log));

@@ -66,6 +66,9 @@ internal sealed record AgentOptions
     /// <summary>Null: the node keeps no history (the simulation).</summary>
     public Tasks.TaskIncidents? Incidents { get; init; }
 
+    /// <summary>Null: the node has no image store (the simulation).</summary>
+    public Execution.ImageRepairLoop? ImageRepairs { get; init; }
+
     /// <summary>Null: the node makes no planned stop (most simulations).</summary>
     public StopSequence? Stop { get; init; }
 

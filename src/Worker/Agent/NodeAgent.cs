@@ -75,6 +75,8 @@ internal sealed class NodeAgent(
         Start("sampling the load", load.RunAsync);
         Start("repairing endpoints", endpoints.RunAsync);
         Start("repairing tunnels", tunnels.RunAsync);
+        if (options.ImageRepairs is { } repairs)
+            Start("repairing images", token => repairs.RunAsync(task => payloads.LoginOf(task), token));
         if (options.ClusterVolumes is { } csi)
             Start("releasing cluster volumes", token => csi.RunAsync(dispatcher, options.Node, token));
         if (attached is not null)

@@ -7,6 +7,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;
+using Orchestrator.Worker.Images.Repair;
 
 namespace Orchestrator.Worker.Images;
 
@@ -18,6 +19,8 @@ public sealed class NodeImages(
     : INodeImages
 {
     private static readonly TimeSpan AccessCheckTimeout = TimeSpan.FromSeconds(10);
+
+    internal ImageRepair Repair => new(store, managers, locate);
 
     /// <summary>The images without a tag that were pulled by a digest. The copies that this node holds are among them.</summary>
     public static IReadOnlyCollection<string> ListCopies(ImageStore images) =>

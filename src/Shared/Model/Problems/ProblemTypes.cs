@@ -152,6 +152,7 @@ public static partial class ProblemTypes
         Condition(
             ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain", Resources.Network | Resources.Firewall,
             Resources.Firewall),
+        Condition(ConditionTypes.ImageDamaged, "has a damaged image", needs: Resources.Disk),
         Condition(ConditionTypes.LastCopyPending, "sends a last copy of volume {part} before a failover", needs: Resources.Disk),
         Condition(
             ConditionTypes.ManagerDegraded, "has a degraded manager", breaks: Resources.Manager,

@@ -371,6 +371,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private ValueTask<bool> ReportAsync(ServiceTaskStatus next, CancellationToken stop)
     {
         services.Options.Incidents?.Count(assignment.Task, status, next);
+        services.Options.ImageRepairs?.Observe(assignment.Task, next);
         status = next.CleanStart == status.CleanStart ? next : next with { CleanStart = status.CleanStart };
         // The other states last milliseconds and can be read from the container again. Its hooks and a wrong port cannot.
         if (next.State is TaskState.Ready or TaskState.Running || next.State.IsTerminal() || Hooks.PostStart.Count > 0

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
@@ -19,6 +20,7 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
 
     private readonly string blobs = Path.Combine(root, "blobs", "sha256");
     private readonly string ingest = Path.Combine(root, "ingest");
+    private readonly ConcurrentDictionary<string, bool> damaged = new(StringComparer.Ordinal);
     private int next;
 
     internal string Root { get; } = root;
@@ -42,7 +44,17 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
     internal string PathOf(string digest) => Path.Combine(Root, "blobs", Digests.PathOf(digest));
 
     /// <summary>Asks for the file first, because it is deleted only after the layer has appeared.</summary>
-    internal bool Has(string digest) => File.Exists(PathOf(digest)) || layers?.HasTar(digest) == true;
+    internal bool Has(string digest) => !IsDamaged(digest) && (File.Exists(PathOf(digest)) || layers?.HasTar(digest) == true);
+
+    /// <summary>
+    /// The blob counts as missing until a download, a load or a build stores it again. Its bytes stay, and the mark ends with the daemon:
+    /// the catalog would drop an image with a missing blob at the next start.
+    /// </summary>
+    internal void MarkDamaged(string digest) => damaged[digest] = true;
+
+    internal void MarkSound(string digest) => damaged.TryRemove(digest, out _);
+
+    private bool IsDamaged(string digest) => damaged.ContainsKey(digest);
 
     /// <exception cref="ImageException">The content is missing.</exception>
     internal long SizeOf(string digest)
@@ -54,7 +66,7 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
     /// <summary>Deletes the file of a blob that its unpacked layer provides. The store still has the blob.</summary>
     internal void DeleteIfUnpacked(string digest)
     {
-        if (layers?.HasTar(digest) != true || !File.Exists(PathOf(digest)))
+        if (IsDamaged(digest) || layers?.HasTar(digest) != true || !File.Exists(PathOf(digest)))
             return;
         layers.Sync();
         File.Delete(PathOf(digest));
@@ -217,6 +229,10 @@ internal sealed class BlobStore(string root, Pins pins, SpaceRequests? space = n
         FileOps.Sync(file, path);
         File.Move(path, target, overwrite: true);
         FileOps.SyncDirectory(Path.GetDirectoryName(target)!);
+        if (!IsDamaged(digest))
+            return;
+        layers?.DeleteSplit(digest); // or the damaged files would take the place of this sound one
+        MarkSound(digest);
     }
 
     /// <summary>All content that has a file, by any algorithm.</summary>

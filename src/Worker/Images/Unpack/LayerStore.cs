@@ -72,6 +72,13 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
         }
     }
 
+    /// <summary>The layer no longer provides its tar. Call it only when the blob's file is durable.</summary>
+    internal void DeleteSplit(string digest)
+    {
+        if (HasTar(digest))
+            File.Delete(Path.Combine(FolderOf(digest), SplitName));
+    }
+
     /// <summary>Makes the names of all layers durable, also of one that is being added.</summary>
     internal void Sync() => FileOps.SyncDirectory(root);
 
@@ -134,7 +141,18 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
 
     /// <summary>Adds a layer, unless the store has it by then.</summary>
     /// <param name="fill">Unpacks all entries, and returns their diff ID, which the caller has pinned.</param>
-    internal void Add(Func<LayerUnpacker, string> fill)
+    internal void Add(Func<LayerUnpacker, string> fill) => AddOrMerge(fill, merge: null);
+
+    /// <summary>Unpacks a layer beside its folder, and takes from that what the folder lacks.</summary>
+    /// <param name="merge">Gets the new folder and the layer's. It must move the split after the files, as ordinal order does.</param>
+    /// <exception cref="ImageException">The blob's uncompressed content does not match the diff ID. Nothing has changed.</exception>
+    internal void UnpackAgain(string diffId, Func<Stream> openBlob, Action<string, string> merge)
+    {
+        AddOrMerge(unpacker => Fill(unpacker, diffId, openBlob), merge);
+        FileOps.SyncFileSystem(root);
+    }
+
+    private void AddOrMerge(Func<LayerUnpacker, string> fill, Action<string, string>? merge)
     {
         var temporary = Temporary();
         try
@@ -154,6 +172,8 @@ internal sealed class LayerStore(string root, Pins pins, SpaceRequests? space = 
                     Directory.Move(temporary, FolderOf(diffId));
             }
 
+            if (Directory.Exists(temporary))
+                merge?.Invoke(temporary, FolderOf(diffId));
             Sync();
         }
         finally

@@ -22,14 +22,17 @@ internal sealed class TestNode : IAsyncDisposable
     private readonly Task running;
     private readonly Func<ITaskExecutor, ITaskExecutor> wrap;
     private readonly TimeSpan minDrain;
+    private readonly ImageRepairLoop? repairs;
 
     /// <param name="before">The daemon before this one ran here.</param>
     /// <param name="wrap">Wraps the agent's executor.</param>
     /// <param name="minDrain">The minimum time that a task stays after it gets no more traffic.</param>
     /// <param name="listenTimeout">The time that a program may take until it listens.</param>
+    /// <param name="repairs">Gets the failures of the node's tasks.</param>
     internal TestNode(FakeHost? before = null, Func<ITaskExecutor, ITaskExecutor>? wrap = null, TimeSpan? minDrain = null,
-        TimeSpan? listenTimeout = null)
+        TimeSpan? listenTimeout = null, ImageRepairLoop? repairs = null)
     {
+        this.repairs = repairs;
         this.minDrain = minDrain ?? TimeSpan.FromMilliseconds(20);
         this.wrap = wrap ?? (executor => executor);
         this.listenTimeout = listenTimeout ?? TimeSpan.FromHours(1);
@@ -134,6 +137,7 @@ internal sealed class TestNode : IAsyncDisposable
                 Jitter = () => 0.5,
                 BusyDrainTimeout = TimeSpan.FromHours(1),
                 MinDrainDelay = minDrain,
+                ImageRepairs = repairs,
                 IdleListenTimeout = listenTimeout,
                 MustListenTimeout = listenTimeout * 5,
                 Retry = new Backoff { First = TimeSpan.FromMilliseconds(5), Max = TimeSpan.FromMilliseconds(50) },
