@@ -16,12 +16,12 @@ public static class FreedSpace
 
     public static bool IsDelayed(string path) => MagicOf(path) is FileSystemMagic.Btrfs or FileSystemMagic.Zfs;
 
-    /// <summary>Returns at once on other file systems.</summary>
+    /// <summary>It blocks on Btrfs, and returns at once on other file systems.</summary>
     public static async Task WaitAsync(string path, TimeProvider time, CancellationToken stop)
     {
         var magic = MagicOf(path);
         if (magic == FileSystemMagic.Btrfs)
-            await Task.Run(() => FileOps.SyncFileSystem(path), stop).ConfigureAwait(false);
+            FileOps.SyncFileSystem(path);
         for (var round = 0; magic == FileSystemMagic.Zfs && round < MaxZfsRounds; round++)
         {
             var before = FileSystemUsage.Read(path).AvailableBytes;

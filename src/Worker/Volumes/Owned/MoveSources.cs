@@ -31,6 +31,7 @@ internal sealed class MoveSources(VolumeStore store, string root, SpaceRequests?
                 continue;
             log.SourceFreed(source.Volume.Name);
             store.Guards.GetValueOrDefault(source.Volume.Kept!.Volume)?.Changed();
+            await FreedSpace.WaitAsync(root, TimeProvider.System, stop);
             if (isEnough(FileSystemUsage.Read(root)))
                 return;
         }
