@@ -44,7 +44,7 @@ public sealed class FailedDiskTests
         finally
         {
             await ends.CancelAsync();
-            await filling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await filling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 

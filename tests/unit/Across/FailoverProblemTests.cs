@@ -103,7 +103,7 @@ public sealed class FailoverProblemTests
         scene.Obey(5);
         scene.Register(1, new NodeCondition { Type = ConditionTypes.DiskFailed, Subject = DiskUses.DataRoot, Since = scene.Scene.Now });
         List<ClusterProblem> losses = [Loss("data", "shop", 0)];
-        string Describe() => FailoverProblems.AddTo(scene.Scene.State, losses, scene.Scene.Now)[^1].Rendered().Message;
+        string? Describe() => FailoverProblems.AddTo(scene.Scene.State, losses, scene.Scene.Now)[^1].Rendered().Message;
 
         Assert.StartsWith("no replica of cache has left the failed disk; the writes", Describe(), StringComparison.Ordinal);
         scene.Register(1);

@@ -6,7 +6,6 @@ using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
