@@ -59,7 +59,7 @@ public sealed class FailoverProblemTests
         scene.Scene.Advance(-365 * 86_400);
         scene.ChangeLeader();
         scene.Evaluate();
-        Assert.Equal(["notice VolumeDiverged"], All);
+        Assert.Equal(["notice DivergedCopiesKept", "notice VolumeDiverged"], All);
     }
 
     [Fact]

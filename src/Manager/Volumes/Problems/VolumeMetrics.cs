@@ -15,7 +15,10 @@ internal static class VolumeMetrics
         var volumes = state.Volumes.Values.Where(volume => !StackLifetime.IsOfPreview(state, volume.Options?.Labels)).ToList();
         if (volumes.Count == 0)
             return;
-        var problems = report.Problems.Where(problem => problem.Kind == ProblemSubject.Volume).ToLookup(problem => problem.Subject);
+
+        // Each diverged copy is counted by its own problem.
+        var problems = report.Problems.Where(problem => problem.Kind == ProblemSubject.Volume)
+            .Where(problem => problem.Type != ProblemTypes.DivergedCopiesKept).ToLookup(problem => problem.Subject);
         Add("size_bytes", "The size of a volume, as its node last reported it", v => v.Status.SizeBytes);
         Add("problems", "The problems of a volume", v => problems[v.Name].Count());
         Add("moving", "Whether a volume is being moved to another node", v => v.Move is null ? 0 : 1);
