@@ -15,6 +15,9 @@ public sealed class ShortageTests
         var database = (await manager.EventuallyAsync(DatabaseTask, " Running ")).Split(' ')[0];
         await manager.EventuallyAsync("service logs db", "full");
 
+        // In its first seconds, a program's arrival may itself explain a shortage.
+        await manager.EventuallyAsync("exec db.1 cat /proc/1/oom_score_adj", "^0$");
+
         // Each worker is smaller than the database, and the shell ends with 0 without them.
         await small.WithInput("FROM busybox\nRUN for i in 1 2 3 4; do dd if=/dev/zero bs=90M count=1 | sleep 5 & done; wait\n")
             .RefusedAsync("build -q -", "this node ran out of memory, and a build gives way");

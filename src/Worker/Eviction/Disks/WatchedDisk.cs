@@ -50,7 +50,8 @@ internal sealed class WatchedDisk(string path)
         }
     }
 
-    internal bool MayResume(DiskWriter writer) => PausePlan.MayResume(writer, Capacity.Bytes) && PausePlan.MayResume(writer, Capacity.Inodes);
+    internal bool MayResume(DiskWriter writer) =>
+        PausePlan.MayResume(writer, Capacity.Bytes) && PausePlan.MayResume(writer, Capacity.Inodes);
 
     private static bool HasMovedSince(GrowthHistory history, DiskAmount amount) =>
         history.Samples is not [.., var last] || GrowthPlan.HasMoved(last.Free, amount.Free, amount.Floor);
