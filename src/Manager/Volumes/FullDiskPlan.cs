@@ -9,14 +9,11 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
 
-/// <summary>Begins a move to a standby when a task that writes the volumes has kept failing since their disk filled.</summary>
+/// <summary>Begins a move to a standby when a task that writes the volumes keeps failing on their full disk.</summary>
 internal static class FullDiskPlan
 {
     /// <summary>A peak, or the clean-up, ends a full disk sooner.</summary>
     private static readonly TimeSpan Delay = LongWaits.FromSeconds(45);
-
-    /// <summary>A task meets a full disk before the node's next check does, and the two times are of different clocks.</summary>
-    private static readonly TimeSpan NoticeDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>If the next disk fills sooner, the cause has moved with the task.</summary>
     private static readonly TimeSpan MinInterval = TimeSpan.FromHours(24);
@@ -50,13 +47,12 @@ internal static class FullDiskPlan
         FullDiskRules.Targets(group).Any(node => node.Id == move.Target)
         && FullDiskRules.ShortSince(group.State.Nodes[group.Volumes[0].Primary]) is not null;
 
-    /// <summary>Null if the task serves, or if the disk does not explain the failures of its slot.</summary>
+    /// <summary>Null if the task serves, or if its version has never had free space.</summary>
     private static DateTimeOffset? FailingSince(ClusterState state, ServiceTask task, Node primary)
     {
         if (task is not { JobIteration: null, EarlierFailures: { Count: >= MinFailures } failures } || task.IsServing)
             return null;
-        var hasFailedBefore = failures.Since < FullDiskRules.ShortSince(primary) - NoticeDelay;
         var isUntriedVersion = state.Services.GetValueOrDefault(task.ServiceId)?.UpdateStatus?.StartedAt > FullDiskRules.FullSince(primary);
-        return hasFailedBefore || isUntriedVersion ? null : failures.Since;
+        return isUntriedVersion ? null : failures.Since;
     }
 }

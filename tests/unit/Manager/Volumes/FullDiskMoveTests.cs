@@ -47,13 +47,18 @@ public sealed class FullDiskMoveTests : FailoverScene
     }
 
     [Fact]
-    public void A_task_that_failed_before_the_disk_filled_stays()
+    public void A_crash_before_the_disk_filled_does_not_prevent_the_move()
     {
         Deploy();
         failing.Add(First);
-        Pass(30);
+        Pass(1);
+        failing.Clear();
+        Pass(70);
         Fill(First);
-        AssertStays();
+        Pass(44);
+        Assert.Null(Volume.Move);
+        Pass(8);
+        Assert.Equal(Second, Volume.Move?.Target);
     }
 
     [Fact]
