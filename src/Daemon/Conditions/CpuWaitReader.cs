@@ -21,8 +21,8 @@ internal sealed class CpuWaitReader(CgroupLayout layout, string proc)
 
     internal CpuWaits Read()
     {
-        var stalls = ReadStalls(layout.Unified, "cpu.pressure") ?? ReadStalls(proc, "pressure/cpu") ?? 0;
-        return new(ReadStolen(), ReadThrottled(), TimeSpan.FromMicroseconds(stalls));
+        var ofRootGroup = layout.Unified is { } root ? StallTime.ReadPressure($"{root}/cpu.pressure") : null;
+        return new(ReadStolen(), ReadThrottled(), ofRootGroup ?? StallTime.ReadPressure($"{proc}/pressure/cpu") ?? TimeSpan.Zero);
     }
 
     private TimeSpan ReadStolen()
@@ -40,20 +40,5 @@ internal sealed class CpuWaitReader(CgroupLayout layout, string proc)
         var stat = KernelFile.ReadStart($"{root}/cpu.stat", buffer);
         return TimeSpan.FromMicroseconds(
             CgroupStatParser.Value(stat, "throttled_usec"u8) ?? (CgroupStatParser.Value(stat, "throttled_time"u8) / 1000) ?? 0);
-    }
-
-    /// <summary>The microseconds in the line <c>some avg10=0.00 avg60=0.00 avg300=0.00 total=17599</c> (psi.rst).</summary>
-    private long? ReadStalls(string? directory, string file)
-    {
-        try
-        {
-            var text = directory is null ? [] : KernelFile.ReadStart($"{directory}/{file}", buffer);
-            var start = text.IndexOf("total="u8);
-            return start >= 0 && Utf8Parser.TryParse(text[(start + "total=".Length)..], out long total, out _) ? total : null;
-        }
-        catch (LinuxException disabled) when (disabled.Errno == Errno.EOPNOTSUPP)
-        {
-            return null; // the kernel has PSI, and was booted without it
-        }
     }
 }

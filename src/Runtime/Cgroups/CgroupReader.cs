@@ -87,9 +87,9 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
     /// <summary>The time for which the group's processes have waited for memory so far.</summary>
     public TimeSpan ReadMemoryStall()
     {
-        if (layout.Unified is { } unified && MemoryStall.ReadPressure($"{unified}{path}/memory.pressure") is { } stall)
+        if (layout.Unified is { } unified && StallTime.ReadPressure($"{unified}{path}/memory.pressure") is { } stall)
             return stall;
-        return MemoryStall.FromFaults(layout.LegacyMount("memory") is { } legacy
+        return StallTime.FromMajorFaults(layout.LegacyMount("memory") is { } legacy
             ? Value(legacy, "memory.stat", "total_pgmajfault"u8)
             : Value(layout.Unified, "memory.stat", "pgmajfault"u8));
     }

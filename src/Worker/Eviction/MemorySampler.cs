@@ -15,9 +15,9 @@ internal sealed class MemorySampler(CgroupLayout layout, string proc)
     internal TimeSpan ReadStall()
     {
         var pressure = layout.Unified is { } root
-            ? MemoryStall.ReadPressure($"{root}/memory.pressure") ?? MemoryStall.ReadPressure($"{proc}/pressure/memory")
+            ? StallTime.ReadPressure($"{root}/memory.pressure") ?? StallTime.ReadPressure($"{proc}/pressure/memory")
             : null;
-        return pressure ?? MemoryStall.FromFaults(Read(proc, "vmstat", "pgmajfault"u8));
+        return pressure ?? StallTime.FromMajorFaults(Read(proc, "vmstat", "pgmajfault"u8));
     }
 
     internal long ReadFreeSwap()

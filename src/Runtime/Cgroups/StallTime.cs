@@ -3,8 +3,8 @@ using Orchestrator.Linux;
 
 namespace Orchestrator.Runtime.Cgroups;
 
-/// <summary>Reads the time for which processes have waited for memory so far.</summary>
-public static class MemoryStall
+/// <summary>Reads the time for which processes have waited for memory or a CPU so far.</summary>
+public static class StallTime
 {
     /// <summary>The assumed wait for a page that has to be read from the disk.</summary>
     private const int MicrosecondsPerFault = 500;
@@ -26,6 +26,6 @@ public static class MemoryStall
         }
     }
 
-    /// <summary>The estimate for a kernel without PSI.</summary>
-    public static TimeSpan FromFaults(long? majorFaults) => TimeSpan.FromMicroseconds((majorFaults ?? 0) * MicrosecondsPerFault);
+    /// <summary>Estimates the wait for memory on a kernel without PSI.</summary>
+    public static TimeSpan FromMajorFaults(long? majorFaults) => TimeSpan.FromMicroseconds((majorFaults ?? 0) * MicrosecondsPerFault);
 }
