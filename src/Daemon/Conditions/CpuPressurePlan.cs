@@ -59,7 +59,7 @@ internal static class CpuPressurePlan
 
 /// <summary>The result of <see cref="CpuPressurePlan"/>.</summary>
 /// <param name="Recent">For each of the last intervals, the shortage in which the daemon was late.</param>
-/// <param name="Message">That of the condition; null while there is none.</param>
+/// <param name="Message">The condition's message. Null while the node has no condition.</param>
 internal sealed record CpuHistory(ImmutableArray<CpuShortage> Recent, string? Message)
 {
     internal static readonly CpuHistory Empty = new([], null);

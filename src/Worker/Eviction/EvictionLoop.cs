@@ -23,7 +23,7 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
     private MemoryGrowth growth = new();
     private MemoryPressureState pressure = new();
 
-    /// <summary>The time at which the scores of new programs are looked at; null if there are none.</summary>
+    /// <summary>The loop lowers the scores of new programs at this time. Null while no program is new.</summary>
     private TimeSpan? arrivalsDueAt;
 
     internal async Task RunAsync(CancellationToken stop)

@@ -17,7 +17,7 @@ internal sealed record GrowthHistory
     /// <summary>The consumers that are larger than in the previous sample.</summary>
     internal IReadOnlyList<Consumer> Growing { get; init; } = [];
 
-    /// <summary>The name of the growing consumers that explain the fall of the free amount; null if there are none.</summary>
+    /// <summary>The name of the consumers whose growth explains the shortage. Null if no growth explains it.</summary>
     internal string? Cause { get; init; }
 }
 

@@ -22,17 +22,28 @@ internal static class FullDiskRules
     {
         var (state, primary) = (group.State, group.Volumes[0].Primary);
         var copied = group.Volumes.Where(volume => volume.Policy.Copies > 0 && !volume.IsReplaceable).ToList();
-        var canLeave = group.Volumes.All(v => v.Primary == primary && v.Reset is null && v.Follows(state) && v.TakesWrites(state));
-        if (copied.Count == 0 || !canLeave || !group.HasAllLocalVolumes)
+        var canAllLeave = group.Volumes.All(volume => CanLeave(state, volume, primary)) && group.HasAllLocalVolumes;
+        if (copied.Count == 0 || !canAllLeave)
             return [];
         return FailoverRules.Candidates(state, copied[0])
-            .Where(node => NodeFit.TakesVolumes(node) && group.IsAllowedOn(node) && ShortSince(node) is null)
+            .Where(NodeFit.TakesVolumes)
+            .Where(node => group.IsAllowedOn(node))
+            .Where(node => ShortSince(node) is null)
             .Where(node => copied.TrueForAll(volume => IsFit(state, volume, node.Id)));
     }
 
+    private static bool CanLeave(ClusterState state, OwnedVolume volume, NodeId primary)
+    {
+        var isInPlace = volume.Primary == primary && volume.Reset is null;
+        return isInPlace && volume.Follows(state) && volume.TakesWrites(state);
+    }
+
     /// <summary>The copy's age does not count: the move sends the rest.</summary>
-    private static bool IsFit(ClusterState state, OwnedVolume volume, NodeId standby) => volume.CopyOn(standby) is { Needs: null }
-        && !volume.UnfitStandbys.Contains(standby) && FailoverRules.FindMissingImage(state, volume, standby) is null;
+    private static bool IsFit(ClusterState state, OwnedVolume volume, NodeId standby)
+    {
+        var hasUsableCopy = volume.CopyOn(standby) is { Needs: null } && !volume.UnfitStandbys.Contains(standby);
+        return hasUsableCopy && FailoverRules.FindMissingImage(state, volume, standby) is null;
+    }
 
     private static DateTimeOffset? Since(Node node, params string[] types) => node.Status.Conditions
         .Where(condition => types.Contains(condition.Type) && !condition.Subject.EndsWith(JournalFolder, StringComparison.Ordinal))

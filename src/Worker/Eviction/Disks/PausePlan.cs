@@ -24,7 +24,7 @@ internal static class PausePlan
         ];
     }
 
-    /// <summary>The writer whose growth explains why the disk is below its floor; null if there is none.</summary>
+    /// <summary>Finds the writer that has brought the disk below its floor. Null if no writer has.</summary>
     internal static DiskWriter? FindCause(IReadOnlyList<DiskWriter> writers, GrowthHistory growth, DiskAmount disk) =>
         disk.IsBelowFloor ? writers.Where(writer => writer.Subject == growth.Cause).MaxBy(writer => writer.Usage.Bytes) : null;
 

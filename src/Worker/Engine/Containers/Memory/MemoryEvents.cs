@@ -15,7 +15,7 @@ internal sealed class MemoryEvents
     /// <summary>A program has started since the last <see cref="ClearArrivals"/>, and still has the score of its start.</summary>
     internal bool HasArrivals => hasArrivals;
 
-    /// <summary>The name of the users whose growth explains the shortage; null if there are none. The loop sets it.</summary>
+    /// <summary>The suspect's <see cref="MemoryUser.Name"/>. The loop sets it to null if no program explains the shortage.</summary>
     internal string? Suspect { get => suspect; set => suspect = value; }
 
     /// <summary>Reports a kill by the kernel for which the node's memory is to blame.</summary>

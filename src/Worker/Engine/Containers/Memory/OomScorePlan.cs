@@ -33,7 +33,7 @@ internal static class OomScorePlan
     internal static HostConfig WithScore(HostConfig host, int score) => host.OomScoreAdj == 0 ? host with { OomScoreAdj = score } : host;
 
     /// <summary>Null if the user keeps the score of its start.</summary>
-    /// <param name="suspect">The name of the users whose growth explains the shortage; null if there are none.</param>
+    /// <param name="suspect">See <see cref="MemoryEvents.Suspect"/>.</param>
     internal static int? Choose(MemoryUser user, string? suspect)
     {
         if (user.IsDisposable || user.HasOwnScore)
