@@ -19,18 +19,17 @@ internal static class SilenceCauses
             return absence;
         var listener = view.Leader ?? view.Self;
         var isLongSilent = now - node.Status.SilentSince > MaxSlowSilence;
-        return With(
-            absence, isLongSilent ? null : Find(state, view, ConditionTypes.CpuPressure, node.Id, listener),
+        return absence.WithSlowCause(
+            isLongSilent ? null : Find(state, view, ConditionTypes.CpuPressure, node.Id, listener),
             Find(state, view, ConditionTypes.CertificateTimeInvalid, node.Id, listener));
     }
 
-    internal static ClusterProblem AddToNoLeader(ClusterProblem problem, ClusterState state, ManagersView view) => With(
-        problem, Find(state, view, ConditionTypes.CpuPressure, view.Self),
-        Find(state, view, ConditionTypes.CertificateTimeInvalid, view.Self));
+    internal static ClusterProblem AddToNoLeader(ClusterProblem problem, ClusterState state, ManagersView view) => problem.WithSlowCause(
+        Find(state, view, ConditionTypes.CpuPressure, view.Self), Find(state, view, ConditionTypes.CertificateTimeInvalid, view.Self));
 
     /// <summary>The advice that an effect keeps beside its cause is for a node that is gone.</summary>
     internal static ClusterProblem AddToEffect(ClusterProblem effect, ClusterProblem cause) =>
-        effect.Type.KeepsAdvice ? With(effect, cause.Argument("cpu"), cause.Argument("clock")) : effect;
+        effect.Type.KeepsAdvice ? effect.WithSlowCause(cause.Argument("cpu"), cause.Argument("clock")) : effect;
 
     /// <summary>The name of the first of the nodes that has the condition; null if none has.</summary>
     private static string? Find(ClusterState state, ManagersView view, string type, params NodeId[] nodes) =>
@@ -39,16 +38,4 @@ internal static class SilenceCauses
 
     private static IReadOnlyList<NodeCondition> ListConditions(ClusterState state, ManagersView view, NodeId node) =>
         node == view.Self ? view.OwnConditions : state.Nodes.GetValueOrDefault(node)?.Status.Conditions ?? [];
-
-    private static ClusterProblem With(ClusterProblem problem, string? shortOfCpu, string? withWrongClock)
-    {
-        if (shortOfCpu is null && withWrongClock is null)
-            return problem;
-        var arguments = problem.Arguments.ToDictionary(StringComparer.Ordinal);
-        if (shortOfCpu is not null)
-            arguments["cpu"] = shortOfCpu;
-        if (withWrongClock is not null)
-            arguments["clock"] = withWrongClock;
-        return problem with { Arguments = arguments };
-    }
 }

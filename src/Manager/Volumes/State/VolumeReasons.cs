@@ -50,7 +50,7 @@ internal static class VolumeReasons
         }
 
         var isMoving = volume.TargetNode != volume.Primary;
-        return FindLoss(state, volume) is { } loss ? new(loss.Line, TaskVolumeUnavailable)
+        return FindLoss(state, volume) is { } loss ? new(WithSlowCause(loss, state, volume.Primary).Line, TaskVolumeUnavailable)
             : (FindError(state, volume) ?? (isMoving ? FindMoveFailure(state, volume) : null)) is { } failure
                 ? new(failure.Line, TaskVolumeFailing)
             : isMoving ? new(ExplainProgress(state, volume), TaskAwaitsCopy)
@@ -74,6 +74,15 @@ internal static class VolumeReasons
             ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
             ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", tie?.Name), ("path", tie?.NodePath),
             ("copy", older?.KeptAs), ("holder", older is null ? null : Hostname(state, older.Node)));
+    }
+
+    /// <summary>A task's error is stored as text, so it must not advise giving up the data of a node that may only be slow.</summary>
+    private static ClusterProblem WithSlowCause(ClusterProblem loss, ClusterState state, NodeId node)
+    {
+        var conditions = state.Nodes.GetValueOrDefault(node)?.Status.Conditions ?? [];
+        return loss.WithSlowCause(NameIf(ConditionTypes.CpuPressure), NameIf(ConditionTypes.CertificateTimeInvalid));
+
+        string? NameIf(string type) => conditions.Any(condition => condition.Type == type) ? Hostname(state, node) : null;
     }
 
     /// <summary>The error of a restore may name the repository.</summary>

@@ -107,6 +107,19 @@ public sealed record ClusterProblem
 
     public string? Argument(string name) => Arguments.GetValueOrDefault(name);
 
+    /// <summary>Takes the names of the nodes for <see cref="MayBeSlow"/>; null if no node has that condition.</summary>
+    public ClusterProblem WithSlowCause(string? shortOfCpu, string? withWrongClock)
+    {
+        if (shortOfCpu is null && withWrongClock is null)
+            return this;
+        var arguments = Arguments.ToDictionary(StringComparer.Ordinal);
+        if (shortOfCpu is not null)
+            arguments["cpu"] = shortOfCpu;
+        if (withWrongClock is not null)
+            arguments["clock"] = withWrongClock;
+        return this with { Arguments = arguments };
+    }
+
     /// <summary>The texts follow from the members that are compared.</summary>
     public bool Equals(ClusterProblem? other) => other is not null && Key == other.Key && Code == other.Code && Subject == other.Subject
         && Severity == other.Severity && Since == other.Since && SilencedUntil == other.SilencedUntil && Tasks.SequenceEqual(other.Tasks)

@@ -21,6 +21,18 @@ public sealed class SilenceCauseTests
         .SelectMany(problem => problem.Remedies.Concat(problem.Effects ?? []).Append(problem.Advice)));
 
     [Theory]
+    [InlineData(Cpu)]
+    [InlineData(Clock)]
+    public void The_error_of_a_task_that_waits_for_a_slow_node_gives_no_data_up(string type)
+    {
+        Raise(1, type);
+        scene.Lose(new("node-1"));
+        scene.RunFor(120);
+        var waiting = Assert.Single(scene.State.Tasks.Scan(), task => task.Status.Cause == "TaskVolumeUnavailable");
+        Assert.DoesNotMatch(GivingUp, waiting.Status.Err);
+    }
+
+    [Theory]
     [InlineData(Cpu, 1, "node host-1 is short of CPU")]
     [InlineData(Cpu, 2, "node host-2 is short of CPU")]
     [InlineData(Clock, 1, "node host-1 has a wrong clock")]
