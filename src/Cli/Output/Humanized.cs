@@ -8,9 +8,6 @@ namespace Orchestrator.Cli.Output;
 /// <summary>Times and sizes in docker's words (github.com/docker/go-units).</summary>
 internal static partial class Humanized
 {
-    private static readonly string[] DecimalUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
-    private static readonly string[] BinaryUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
-
     internal static string Ago(DateTimeOffset then, DateTimeOffset now) => HumanDuration.Format(now - then) + " ago";
 
     /// <summary>Abbreviates the durations in a text: <c>Up 3 minutes</c> becomes <c>Up 3m</c>.</summary>
@@ -27,33 +24,15 @@ internal static partial class Humanized
     internal static string Span(TimeSpan span) => GoDuration.Format(span);
 
     /// <summary>Units of 1000, as for images: <c>12.3MB</c>.</summary>
-    internal static string Size(long bytes) => Scaled(bytes, 1000, 3, DecimalUnits);
+    internal static string Size(long bytes) => HumanSize.FormatDecimal(bytes);
 
     /// <summary>Like <see cref="Size"/> with one more digit, as for reclaimed space: <c>1.093MB</c>.</summary>
-    internal static string Size4(long bytes) => Scaled(bytes, 1000, 4, DecimalUnits);
+    internal static string Size4(long bytes) => HumanSize.FormatDecimal(bytes, digits: 4);
 
     /// <summary>Units of 1024, as for memory: <c>7.775GiB</c>.</summary>
-    internal static string BinarySize(long bytes) => Scaled(bytes, 1024, 4, BinaryUnits);
+    internal static string BinarySize(long bytes) => HumanSize.FormatBinary(bytes);
 
     [GeneratedRegex(@"((?<count>\d+)|[Aa]bout an?|(?<less>[Ll]ess than a)) (?<unit>second|minute|hour|day|week|month|year)s?\b",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
     private static partial Regex Duration();
-
-    private static string Scaled(double amount, double unit, int digits, string[] names)
-    {
-        var i = 0;
-        while (amount >= unit && i < names.Length - 1)
-        {
-            amount /= unit;
-            i++;
-        }
-        return Significant(amount, digits) + names[i];
-    }
-
-    /// <summary>Go's %.Ng without its exponent.</summary>
-    private static string Significant(double amount, int digits)
-    {
-        var integerDigits = Math.Truncate(Math.Abs(amount)).ToString("F0", CultureInfo.InvariantCulture).Length;
-        return Math.Round(amount, Math.Max(0, digits - integerDigits)).ToString("0.####", CultureInfo.InvariantCulture);
-    }
 }

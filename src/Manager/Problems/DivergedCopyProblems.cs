@@ -1,6 +1,6 @@
-using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Problems;
@@ -8,8 +8,6 @@ namespace Orchestrator.Manager.Problems;
 /// <summary>Makes one notice of all diverged copies of a stack, with the space that they take.</summary>
 internal static class DivergedCopyProblems
 {
-    private static readonly string[] Units = ["B", "kB", "MB", "GB", "TB"];
-
     internal static IEnumerable<ClusterProblem> List(ClusterState state, List<(DivergedCopy Copy, long? Bytes)> copies) =>
         from listed in copies
         group listed by listed.Copy.Owner into owned
@@ -24,16 +22,7 @@ internal static class DivergedCopyProblems
     {
         if (sizes.TrueForAll(size => size is null))
             return null;
-        var total = Format(sizes.Sum(size => size ?? 0));
+        var total = HumanSize.FormatDecimal(sizes.Sum(size => size ?? 0));
         return sizes.Contains(null) ? $"at least {total}" : total;
-    }
-
-    /// <summary>In units of 1000, as in <c>volume ls</c>.</summary>
-    private static string Format(double amount)
-    {
-        var unit = 0;
-        for (; amount >= 1000 && unit < Units.Length - 1; unit++)
-            amount /= 1000;
-        return string.Create(CultureInfo.InvariantCulture, $"{amount:0.#}{Units[unit]}");
     }
 }
