@@ -107,7 +107,7 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
         var result = await orch.TryAsync(Exec(service, $$"""
             echo $RELEASE ${SECRET##*-} / $PUSHED
             echo $(sed -n "s|^[^ ]* /app/\([^ ]*\) [^ ]* ro[, ].*|\1|p" /proc/mounts)
-            for file in $(find /app -type f); do echo ${file#/app/}:$(cat $file); done
+            for file in $(find /app -type f); do echo ${file#/app/}:$(head -1 $file); done
             {{LabSite.ListScript}}
             """));
         if (result.ExitCode != 0)

@@ -56,7 +56,7 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
                     from file in Directory.Exists(top) ? Directory.GetFiles(top, "*", SearchOption.AllDirectories) : [top]
                     let path = mount.Target + file[top.Length..]
                     where FindMount(path) == mount
-                    select (path, File.ReadAllText(file).TrimEnd());
+                    select (path, File.ReadAllText(file).TrimEnd('\n', '\0'));
         var readOnly = bound.Where(mount => mount.ReadOnly).Select(mount => mount.Target);
         return new(Service, ReadNumber("RELEASE="), files.ToDictionary(), [.. readOnly])
         {

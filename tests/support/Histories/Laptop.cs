@@ -15,7 +15,10 @@ internal sealed class Laptop(string folder) : IDisposable
     {
         var checkout = $"{top}/checkout{project.CheckoutNumber}";
         var composePath = project.IsFileMoved ? "deploy/compose.yml" : "compose.yml";
-        var files = project.MountedFiles.ToDictionary(file => $"{checkout}/{Locate(project, file.Key)}", file => $"{file.Value}\n");
+
+        // A database's pages and a picture are binary, by which a deploy tells them from code.
+        var files = project.MountedFiles.ToDictionary(
+            file => $"{checkout}/{Locate(project, file.Key)}", file => $"{file.Value}\n{(Project.IsData(file.Key) ? "\0" : "")}");
         files[$"{checkout}/{composePath}"] = texts.Compose;
         if (texts.Settings is not null)
             files[$"{checkout}/{Path.ChangeExtension(composePath, "orch.yml")}"] = texts.Settings;

@@ -28,7 +28,8 @@ public enum FileAction
 }
 
 /// <summary>Decides which changes of a folder's files reach its volume. In each method the first rule that applies decides.</summary>
-public sealed class FileRules(FolderWrites writes)
+/// <param name="isCode">Whether an untracked file is taken for code, even beside a write. It may read the file.</param>
+public sealed class FileRules(FolderWrites writes, Predicate<FileChange> isCode)
 {
     private readonly HashSet<string> conflicts = [.. writes.Conflicts];
     private readonly HashSet<string> beside = [.. writes.Beside];
@@ -39,12 +40,15 @@ public sealed class FileRules(FolderWrites writes)
     {
         // The files of a database fit only each other, so one conflict holds back all that may belong to it.
         var hasUntrackedConflict = changes.Where(change => !IsTracked(change)).Any(change => conflicts.Contains(change.Name));
+        var code = hasUntrackedConflict ? [] : ListCode(changes);
         return changes.ToLookup(change =>
         {
             if (change is { Before.Origin: FileOrigin.Application, After: null })
                 return FileAction.Hold;
             if (IsTracked(change))
                 return conflicts.Contains(change.Name) ? FileAction.Conflict : FileAction.Apply;
+            if (code.Contains(change.Name))
+                return FileAction.Apply;
             if (hasUntrackedConflict || beside.Contains(change.Name))
                 return FileAction.Hold;
             var deletesFirstFile = change is { Before.Tracking: FileTracking.Unknown, After: null };
@@ -60,7 +64,7 @@ public sealed class FileRules(FolderWrites writes)
         var isConflict = conflicts.Contains(change.Name);
         if (change.Has(FileTracking.Tracked))
             return isConflict ? FileAction.Conflict : FileAction.Apply;
-        var isNearWrite = isConflict || beside.Contains(change.Name);
+        var isNearWrite = isConflict || (beside.Contains(change.Name) && !IsDeployedCode(change));
         if (!isNearWrite)
             return FileAction.Apply;
         if (change.After is null)
@@ -72,4 +76,16 @@ public sealed class FileRules(FolderWrites writes)
     }
 
     private static bool IsTracked(FileChange change) => change.Newest.Tracking == FileTracking.Tracked;
+
+    /// <summary>The untracked code that is added or edited beside a write, and the directories above it.</summary>
+    private HashSet<string> ListCode(IReadOnlyList<FileChange> changes) =>
+    [
+        .. from change in changes
+           where change.After is not null && !IsTracked(change) && beside.Contains(change.Name) && isCode(change)
+           from name in FileManifest.Ancestors(change.Name).Append(change.Name)
+           select name,
+    ];
+
+    /// <summary>A deploy after the first has sent the file beside a write, so the way back is open too.</summary>
+    private bool IsDeployedCode(FileChange change) => change.Has(FileTracking.Untracked) && isCode(change);
 }

@@ -82,6 +82,16 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         return IsIgnored(entry.Name) ? entry with { Origin = FileOrigin.Ignored, Tracking = FileTracking.Unknown } : entry;
     }
 
+    /// <summary>Code is text. In a checkout, what the first deploy has brought untracked is data whatever its content.</summary>
+    internal bool IsCode(FileChange change)
+    {
+        var isFirstData = Git.IsCheckout && change.Before is { Tracking: FileTracking.Unknown };
+        if (isFirstData || found.GetValueOrDefault(change.Name) is not { Entry.Kind: FileEntryKind.File, File: { } local })
+            return false;
+        using var content = local.Open(project.Files, "").Content;
+        return TextContent.IsText(content!);
+    }
+
     private static bool IsValidUnicode(string name) => !name.EnumerateRunes().Contains(Rune.ReplacementChar);
 
     private static string Join(string directory, string leaf) => directory.Length == 0 ? leaf : $"{directory}/{leaf}";

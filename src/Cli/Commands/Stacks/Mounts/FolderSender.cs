@@ -110,7 +110,9 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     {
         var (folder, scan, changes) = prepared;
         var (writes, text, at) = (Join(statuses, changes), new FolderText(folder), FindStated(folder)?.At);
-        var (actions, equal) = (new FileRules(writes).ForDeploy(changes), writes.Equal.ToHashSet(StringComparer.Ordinal));
+        // Without a response, nothing would show a local run by its conflict.
+        var rules = new FileRules(writes, change => statuses.Count > 0 && scan.IsCode(change));
+        var (actions, equal) = (rules.ForDeploy(changes), writes.Equal.ToHashSet(StringComparer.Ordinal));
         foreach (var same in actions[FileAction.Conflict].GroupBy(change => change.After is null, change => change.Name))
             Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : DescribeConflict(folder, [.. same]))}");
         if (ListSynced(folder) is not [])

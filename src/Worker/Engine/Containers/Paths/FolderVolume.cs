@@ -121,7 +121,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         changes.Select(scanner.ReplaceSettled).ToLookup(_ => FileAction.Apply);
 
     private static ILookup<FileAction, FileChange> PlanRollback(WriteScanner scanner, List<FileChange> changes) =>
-        changes.Select(scanner.FromSettled).ToLookup(new FileRules(scanner.Compare(changes)).ForRollback);
+        changes.Select(scanner.FromSettled).ToLookup(new FileRules(scanner.Compare(changes), scanner.IsText).ForRollback);
 
     /// <summary>Ignored files differ only between versions that began with different first deploys. Beside data they stay.</summary>
     private static List<FileChange> ListChanges(WriteScanner scanner, FileManifest target)

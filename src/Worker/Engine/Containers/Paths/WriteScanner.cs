@@ -1,3 +1,4 @@
+using Orchestrator.Files;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Paths;
 
@@ -65,6 +66,16 @@ internal sealed class WriteScanner(FolderTree volume, FileManifest sent, TimePro
             Beside = [.. byDirectory.Where(same => HasWrittenFile(same.Key)).SelectMany(same => same).Select(change => change.Name)],
             Below = deleted.FindAll(name => FileManifest.Ancestors(name).Any(used.Contains)),
         };
+    }
+
+    /// <summary>Whether the file that the volume has now is text.</summary>
+    internal bool IsText(FileChange change)
+    {
+        using var parent = volume.OpenParentOfFile(change.Name);
+        if (parent is null)
+            return false;
+        using var file = new FileStream(FileOps.OpenForReading(parent, FolderTree.LeafOf(change.Name)), FileAccess.Read, 0);
+        return TextContent.IsText(file);
     }
 
     /// <summary>A settled file that a rollback has kept is in no present version. The change begins with it, if it is unchanged.</summary>

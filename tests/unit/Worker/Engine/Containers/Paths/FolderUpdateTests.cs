@@ -69,12 +69,35 @@ public sealed class FolderUpdateTests : IDisposable
     [InlineData("a=1 d/", "a=1 d/ d/b=1", FileTracking.Unknown, "d/b:Apply")]
     [InlineData("a=1 d/", "a=1 d/ d/b=1 e/ e/own=1", FileTracking.Unknown, "d/b:Hold")]
     [InlineData("a=1 d/", "a=1 d/ d/b=1 e/ e/own=1", FileTracking.Untracked, "d/b:Apply")]
-    public void A_deploy_changes_an_untracked_file_only_away_from_writes(string after, string volume, FileTracking tracking, string actions)
+    public void A_deploy_changes_a_binary_file_only_away_from_writes(string after, string volume, FileTracking tracking, string actions)
     {
         Prepare("a=1 d/ d/b=1", after, volume);
         var changes = Manifest("after", tracking).ChangesSince(Manifest("before", tracking));
-        var decided = new FileRules(Scanner.Compare(changes)).ForDeploy(changes).SelectMany(same => same, (same, one) => $"{one.Name}:{same.Key}");
-        Assert.Equal(actions, string.Join(' ', decided.Order(StringComparer.Ordinal)));
+        Assert.Equal(actions, Describe(new FileRules(Scanner.Compare(changes), isCode: _ => false).ForDeploy(changes)));
+    }
+
+    [Theory]
+    [InlineData("a=2 db=\01", "a=1 db=\01 log=own", "a:Apply")]
+    [InlineData("a=2 db=\02", "a=1 db=\01 log=own", "a:Apply db:Hold")]
+    [InlineData("a=2 db=\02", "a=1 db=\0own", "a:Hold db:Hold")]
+    [InlineData("a=1 db=\01 m/ m/n/ m/n/c=1", "a=1 db=\0own", "m/n/c:Apply m/n:Apply m:Apply")]
+    [InlineData("db=\01", "a=1 db=\0own", "a:Hold")]
+    public void Code_beside_a_write_is_sent_unless_a_conflict_shows_a_local_run(string after, string volume, string actions)
+    {
+        Prepare("a=1 db=\01", after, volume);
+        var changes = Manifest("after", FileTracking.Untracked).ChangesSince(Manifest("before"));
+        var project = new WriteScanner(new(work["after"]), new(), TimeProvider.System);
+        Assert.Equal(actions, Describe(new FileRules(Scanner.Compare(changes), project.IsText).ForDeploy(changes)));
+    }
+
+    [Theory]
+    [InlineData("a=2 b=2", "a=1", "a:Apply b:Apply")]
+    [InlineData("a=\02 b=\02", "a=\01", "a:Conflict b:Hold")]
+    public void A_rollback_takes_back_the_code_that_a_deploy_has_sent_beside_a_write(string sent, string former, string actions)
+    {
+        Prepare(sent, former, $"{sent} log=own");
+        var changes = Manifest("after").ChangesSince(Manifest("before", FileTracking.Untracked));
+        Assert.Equal(actions, Describe(changes.ToLookup(new FileRules(Scanner.Compare(changes), Scanner.IsText).ForRollback)));
     }
 
     [Fact]
@@ -175,6 +198,9 @@ public sealed class FolderUpdateTests : IDisposable
         },
         _ => new(name, FileEntryKind.Directory) { Mode = (uint)found.UnixFileMode },
     };
+
+    private static string Describe(ILookup<FileAction, FileChange> decided) =>
+        string.Join(' ', decided.SelectMany(same => same, (same, one) => $"{one.Name}:{same.Key}").Order(StringComparer.Ordinal));
 
     private string Describe(string tree, FileEntry entry) => entry.Kind switch
     {
