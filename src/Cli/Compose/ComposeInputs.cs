@@ -49,6 +49,9 @@ internal sealed record ComposeInputs
     /// <summary><see cref="ComposeReader"/> chooses it for the stack.</summary>
     internal EnvSyntax EnvSyntax { get; init; } = EnvSyntax.Compose;
 
+    /// <summary>Whether <c>env_file: .env</c> adds the stored variables. <see cref="ComposeReader"/> chooses it for the stack.</summary>
+    internal bool PassesStored { get; init; } = true;
+
     /// <summary>Leaves variables as they are in the files.</summary>
     public bool KeepsVariables { get; init; }
 

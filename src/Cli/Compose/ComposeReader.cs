@@ -31,9 +31,11 @@ internal static class ComposeReader
 
     private static ComposeResult ReadWithProjectName(ComposeInputs inputs)
     {
-        var keepsReading = KeepsFormerReading(inputs);
+        var keepsReading = !Follows(inputs, ReleaseRule.ReadsAsCompose);
         if (keepsReading)
             inputs = inputs with { EnvSyntax = EnvSyntax.Basic };
+        var hasPassedStored = inputs.Deployed?.Inputs?.Fields.Any(field => field.Key == VariableField.EnvFileKey) == true;
+        inputs = inputs with { PassesStored = hasPassedStored || Follows(inputs, ReleaseRule.PassesStoredVariables) };
         var project = new ProjectName(inputs);
         var named = Read(inputs, project);
         if (!project.IsSupplied || inputs.Deployed is not { } stack)
@@ -49,14 +51,14 @@ internal static class ComposeReader
     }
 
     /// <summary>
-    /// Whether the stack runs with what an earlier release or another client has read from its files. An unchanged file must not give it
-    /// other volumes or passwords, so only a stated dialect ends that.
+    /// Whether the files are read by the rule. An unchanged file must not give an older stack other volumes or passwords, so only a stated
+    /// dialect gives it a newer rule.
     /// </summary>
-    internal static bool KeepsFormerReading(ComposeInputs inputs)
+    internal static bool Follows(ComposeInputs inputs, ReleaseRule rule)
     {
-        if (inputs.Deployed?.Services.Any(service => Dialect.FromLabels(service.Labels) is null) != true)
-            return false;
-        return !ListDocuments(inputs).Any(file => (file.Find(ComposeNames.Extension)?.Value as MappingNode)?.Find("dialect") is not null);
+        if (inputs.Deployed is not { } stack || rule.AppliesTo(stack.Release))
+            return true;
+        return ListDocuments(inputs).Any(file => (file.Find(ComposeNames.Extension)?.Value as MappingNode)?.Find("dialect") is not null);
     }
 
     /// <summary>Only merges the files. What they mean may depend on variables that are not filled in, so it is not checked.</summary>

@@ -18,5 +18,5 @@ internal static class OverrideFile
 
     internal static string DescribeUnread(ComposeInputs inputs, string name, string stack) =>
         $"WARNING: {name} is not read, because stack {stack} was deployed without it. "
-        + $"To read it from now on, deploy once with -c {inputs.Files[0].Name} -c {name}";
+        + $"To read it from now on, deploy once with {string.Concat(inputs.Files.Select(file => $"-c {file.Name} "))}-c {name}";
 }

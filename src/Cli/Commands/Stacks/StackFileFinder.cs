@@ -3,6 +3,7 @@ using Orchestrator.Cli.Compose.Loading;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -47,14 +48,24 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
     /// <param name="deployed">Null if the files are not read for a deploy.</param>
     internal async Task<ComposeInputs> CompleteAsync(ComposeInputs inputs, DeployedStack? deployed)
     {
-        var all = AddOrchFile(given.Length > 0 ? inputs : await AddComposeFilesAsync(inputs, deployed));
+        var all = await AddOrchFileAsync(given.Length > 0 ? inputs : await AddComposeFilesAsync(inputs, deployed), deployed);
         if (!ReferenceEquals(all, inputs) || (given.Length == 0 && DefaultFile is null))
             await shell.Error.WriteLineAsync($"Reading {string.Join(" and ", all.Files.Select(file => file.Name))}");
+        if (!ReferenceEquals(all, inputs) && deployed is { Services.Count: 0 } && AdviseFewerFiles() is { } advice)
+            await shell.Error.WriteLineAsync($"{advice}");
         return all;
     }
 
+    /// <summary>For a new stack that gets files which 0.13.0 did not read.</summary>
+    private string? AdviseFewerFiles()
+    {
+        if (given is [var only])
+            return $"To deploy {only} alone, pass it on standard input: -c - <{ShellQuoting.Quote(only)}";
+        return given.Length == 0 && Listed.Length > 0 ? "COMPOSE_FILE has chosen the files. To deploy others, name them with -c" : null;
+    }
+
     /// <summary>It follows the folder's Compose file and its override, so that a further file of <c>-c</c> has the last word.</summary>
-    private ComposeInputs AddOrchFile(ComposeInputs inputs)
+    private async Task<ComposeInputs> AddOrchFileAsync(ComposeInputs inputs, DeployedStack? deployed)
     {
         var files = inputs.Files.ToList();
         var name = files[0].Path is { } first
@@ -62,8 +73,16 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
             : null;
         if (name is null || IndexOf(name) >= 0)
             return inputs;
+        var path = Path.Join(Path.GetDirectoryName(files[0].Name), name);
+        var wasRead = deployed?.Inputs?.Files.Contains(name, StringComparer.Ordinal) == true;
+        if (!wasRead && !ComposeReader.Follows(inputs with { Deployed = deployed }, ReleaseRule.ReadsOrchFile))
+        {
+            await shell.Error.WriteLineAsync($"{OverrideFile.DescribeUnread(inputs, path, deployed!.Name)}");
+            return inputs;
+        }
+
         var afterOverride = OverrideFile.Find(inputs) is { } found ? IndexOf(found) + 1 : 0;
-        files.Insert(Math.Max(1, afterOverride), Text(Path.Join(Path.GetDirectoryName(files[0].Name), name)));
+        files.Insert(Math.Max(1, afterOverride), Text(path));
         return inputs with { Files = files };
 
         int IndexOf(string sibling) => files.FindIndex(file => file.Path == Path.GetFullPath(sibling, inputs.Folder));
@@ -94,7 +113,8 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
     {
         if (Array.Find(Listed, path => !Exists(path)) is { } missing)
             return $"there is no file {missing}";
-        return ComposeReader.KeepsFormerReading(inputs) ? $"stack {inputs.Deployed!.Name} was deployed without COMPOSE_FILE" : null;
+        var readsListed = ComposeReader.Follows(inputs, ReleaseRule.ReadsAsCompose);
+        return readsListed ? null : $"stack {inputs.Deployed!.Name} was deployed without COMPOSE_FILE";
     }
 
     /// <summary>As in Compose, the working folder's <c>.env</c>, which may have named the files, wins over the one beside them.</summary>

@@ -4,6 +4,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -133,7 +134,10 @@ internal static class StackFiles
         {
             await call.Client.PrefetchAsync(
                 [new(PathOf(StackDeploy.Name(stack))), new(StackEnvCommands.PathOf(stack)), new(DaemonRelease.VersionPath)], stop);
-            return await FetchAsync(call.Client, stack, stop);
+            var deployed = await FetchAsync(call.Client, stack, stop);
+            return ReleaseRule.PassesStoredVariables.AppliesTo(deployed.Release)
+                ? deployed
+                : deployed with { Inputs = new StoredVariables(call.Client, stack, stop).Stored.Inputs };
         }
         catch (Exception e) when (e is EngineException or EngineUnreachableException && !NeedsVariables(inputs))
         {

@@ -20,10 +20,9 @@ internal sealed class PayloadModes(
     private readonly ILookup<string, ComposePayload> secretsByKey = secrets.ToLookup(secret => secret.Key, StringComparer.Ordinal);
     private readonly ILookup<string, ComposePayload> configsByKey = configs.ToLookup(config => config.Key, StringComparer.Ordinal);
 
-    /// <summary>A service without a stored dialect keeps its modes, and so its tasks.</summary>
     internal ComposeService Apply(ComposeService service)
     {
-        if (Dialect.FromLabels(service.ServiceLabels) != Dialect.Compose)
+        if (!Dialect.IsCompose(service.ServiceLabels) || !ReleaseRule.KeepsFileModes.AppliesTo(service.ServiceLabels))
             return service;
         var deployed = stack?.Find(service.Name)?.TaskTemplate.ContainerSpec ?? new();
         return service with
@@ -44,7 +43,16 @@ internal sealed class PayloadModes(
         var isPrivate = !((UnixFileMode?)former?.Mode ?? mode).HasFlag(UnixFileMode.OtherRead);
         var isExecutable = mode.HasFlag(UnixFileMode.UserExecute);
         if (isPrivate && use.File.Uid == "0" && FindUser(service) is { } uid)
+        {
+            if (former is null)
+            {
+                problems.Warn($"{use.At}: only user {uid} in the containers of {service.Name} can read {use.Source}, because its file is "
+                    + $"private. If another user needs it, write {{source: {use.Source}, mode: 0444}}");
+            }
+
             return use with { File = use.File with { Uid = uid, Mode = isExecutable ? PrivateExecutable : Private } };
+        }
+
         if (isPrivate && former is null)
         {
             problems.Warn($"{use.At}: every user in the containers of {service.Name} can read {use.Source}, although its file is private. "

@@ -18,8 +18,11 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
         var environment = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var (path, required, isRaw, at) in EnvFiles())
         {
-            var stored = ListStored(path);
-            if (context.ReadText(path) is { } text)
+            // Every release before the rule refused a missing file, so there the stored variables change no meaning.
+            var text = context.ReadText(path);
+            var takesStored = IsProjectFile(path) && (context.Inputs.PassesStored || (text is null && required));
+            var stored = takesStored ? ListStored() : [];
+            if (text is not null)
             {
                 var pairs = isRaw
                     ? EnvFile.ParseRaw(path, text, context.Problems, context.Budget)
@@ -32,6 +35,8 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                     if (value is not null && IsProjectFile(path) && !stored.ContainsKey(name))
                         local.Add(name);
                 }
+
+                WarnOfStored(at, [.. stored.Keys.Where(name => environment.GetValueOrDefault(name) != stored[name])]);
             }
             else if (required && stored.Count == 0)
             {
@@ -41,7 +46,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
 
             foreach (var (name, value) in stored)
                 environment[name] = value;
-            if (IsProjectFile(path))
+            if (takesStored)
                 own = [];
         }
         foreach (var pair in body.Pairs("environment"))
@@ -90,11 +95,21 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
     private bool IsProjectFile(string path) => context.Absolute(path) is var full && Path.GetFileName(full) == ".env"
         && context.Absolute(".env").StartsWith(full[..^".env".Length], StringComparison.Ordinal);
 
-    /// <summary>The stored variables, if the path is the project's <c>.env</c>. Checkouts with and without it must agree.</summary>
-    private Dictionary<string, string> ListStored(string path)
+    /// <summary>A stored password of another service reaches this one too, which a new stack's owner may not expect.</summary>
+    private void WarnOfStored(SourceLocation at, List<string> names)
+    {
+        if (names.Count == 0 || context.Inputs.Deployed is not { Services.Count: 0 })
+            return;
+        names.Sort(StringComparer.Ordinal);
+        context.Problems.Warn($"{at}: {body.Subject}.env_file also passes the stored {string.Join(", ", names)}. "
+            + "To pass only the file's own lines, give the file another name than .env");
+    }
+
+    /// <summary>They join the project's <c>.env</c>, so that checkouts with and without it agree.</summary>
+    private Dictionary<string, string> ListStored()
     {
         var stored = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var name in IsProjectFile(path) ? context.Inputs.StoredNames() : [])
+        foreach (var name in context.Inputs.StoredNames())
         {
             if (context.Budget.Count(context.Inputs.Stored(name)) is { } value)
                 stored[name] = value;
