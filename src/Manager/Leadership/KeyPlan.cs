@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Leadership;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
@@ -157,8 +158,9 @@ internal static class KeyPlan
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 
     /// <summary>Labels and routes decide these, and leave the template as it is.</summary>
-    private static (bool FollowsCompose, bool IsOneShot, bool MayLoop) RestartRules(Service service) =>
-        (RestartRule.FollowsCompose(service), OneShotRule.AppliesTo(service), Completion.MayLoop(service.Spec));
+    private static (bool FollowsCompose, bool IsOneShot, bool MayLoop, StackRelease Release) RestartRules(Service service) => (
+        RestartRule.FollowsCompose(service), OneShotRule.AppliesTo(service), Completion.MayLoop(service.Spec),
+        StackReleases.FromLabels(service.Spec.Labels));
 
     /// <summary>The part of a job's runs that its slots read.</summary>
     private static (int? Running, ulong? FirstKept)? RunPhase(Service service) =>

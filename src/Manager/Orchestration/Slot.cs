@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Networking;
 
@@ -80,8 +81,10 @@ internal sealed class Slot
         var writable = OwnedVolumes(template).Where(mounted => mounted.NeedsOneWriter);
         if (!Context.Rollout.StartFirst)
             return writable.Any();
-        return writable.Any(mounted => !TaskVolumes.AllowsTwoWriters(Context.State, Service, mounted))
-            || TaskVolumes.FindExclusivePath(Context.State, Service) is not null;
+        if (writable.Any(mounted => !TaskVolumes.AllowsTwoWriters(Context.State, Service, mounted)))
+            return true;
+        return TaskVolumes.FindExclusivePath(Context.State, Service) is not null
+            && ReleaseRule.StopsFirstForHostPaths.AppliesTo(Service.Spec.Labels);
     }
 
     internal bool KeepsAddresses(ServiceTask task) => KeptAddresses.AreUsedBy(Service.Spec) || KeptAddresses.HasFixed(task.Spec);

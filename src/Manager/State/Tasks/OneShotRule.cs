@@ -27,8 +27,9 @@ internal static class OneShotRule
     /// <param name="slot">All tasks of the slot, oldest first.</param>
     internal static bool GivesUp(ClusterState state, Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot)
     {
-        if (!IsCandidate(service, task, slot)
-            || !state.Deploys.TryGetValue(StackNames.FromLabels(service.Spec.Labels) ?? "", out var deploy))
+        if (!IsCandidate(service, task, slot) || !ReleaseRule.GivesUpFailedScripts.AppliesTo(service.Spec.Labels))
+            return false;
+        if (!state.Deploys.TryGetValue(StackNames.FromLabels(service.Spec.Labels) ?? "", out var deploy))
             return false;
         // Servers often crash until their peers are up. A deploy that judges the service reports the failures that last.
         var isJudged = deploy.Changed.Any(member => member.Id == service.Id);

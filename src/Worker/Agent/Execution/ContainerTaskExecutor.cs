@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
@@ -224,7 +225,8 @@ internal sealed class ContainerTaskExecutor(
             // Report the end only after the container has released its address: the manager assigns the address to the next task at once.
             await containers.SettledAsync(id, stop);
             var ended = containers.TryFind(id) ?? throw new ContainerNotFoundException(id);
-            if (ended.AwaitsStart || (ended.IsRunning && containers.Replicas.Aliases.Contains(name)))
+            var staysStopped = ended.AwaitsStart && ReleaseRule.KeepsStoppedContainers.AppliesTo(task.ServiceLabels);
+            if (staysStopped || (ended.IsRunning && containers.Replicas.Aliases.Contains(name)))
                 return new TaskExit { Container = Status(ended)!, IsTemporary = true };
             await containers.Replicas.RetireAsync(ended, stop);
             return new TaskExit

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;
 
@@ -63,6 +65,28 @@ public sealed class SecondWriterTests
         await scene.UpdateAsync(null, "shop_db", _ => Stack("db").Services[0]);
         scene.Users.Scene.Settle(ApplyRules.Newest);
         Assert.Equal(TaskState.Running, Writer.DesiredState);
+    }
+
+    [Theory]
+    [InlineData("0.13", TaskState.Running, "two tasks of shop_web write the path")]
+    [InlineData("0.15", TaskState.Ready, "shop_web stops first")]
+    public async Task Only_a_stack_of_0_13_starts_first_with_data_in_a_host_path(string release, TaskState desired, string warning)
+    {
+        await scene.RunAsync(Web("web:1"));
+
+        var reply = ModelJson.Read<StackReply>((await scene.DeployAsync(null, Web("web:2"))).Bytes);
+
+        scene.Users.Scene.Settle(ApplyRules.Newest);
+        Assert.Contains(reply.Warnings, line => line.Contains(warning, StringComparison.Ordinal));
+        Assert.Equal(desired, scene.State.Tasks.OfService(scene.State.ServiceIndex.Named("shop_web")!.Id).Last().DesiredState);
+
+        StackSpec Web(string image)
+        {
+            const string Keys = "volumes: ['/srv/a:/a', '/srv/b:/b'], deploy: {update_config: {order: start-first}}";
+            var spec = FileScene.Read($"services: {{web: {{image: '{image}', {Keys}}}}}");
+            var labels = new Dictionary<string, string>(spec.Services[0].Labels) { [StackReleases.Label] = release };
+            return spec with { Services = [spec.Services[0] with { Labels = labels }] };
+        }
     }
 
     private ServiceTask Writer => scene.State.Tasks.OfService(scene.State.ServiceIndex.Named("shop_postgres")!.Id).Single();
