@@ -119,6 +119,7 @@ internal sealed record ComposeService
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
     public bool RunsBeforeDeploy { get; init; }
+    public bool? RunsAtEveryDeploy { get; init; }
     public TimeSpan Timeout { get; init; }
     public JobSchedule? Schedule { get; init; }
     public AutoscaleConfig? Autoscale { get; init; }

@@ -31,6 +31,9 @@ public sealed record ServiceExtension
     /// <summary>The job runs to its end before a deploy changes any other service of the stack.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsBeforeDeploy { get; init; }
 
+    /// <summary>Whether a deploy runs the service again after it has completed. Null: the stack's release decides.</summary>
+    public bool? RunsAtEveryDeploy { get; init; }
+
     /// <summary>A migration fails if one of its tasks runs for longer. Zero: no limit.</summary>
     [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan Timeout { get; init; }
@@ -39,7 +42,7 @@ public sealed record ServiceExtension
     public bool IsEmpty => this is
     {
         DependsOn.Count: 0, Canary: null, Schedule: null, Autoscale: null, StableAddresses: false, Routes.Count: 0, RunsBeforeDeploy: false,
-        Timeout.Ticks: 0,
+        RunsAtEveryDeploy: null, Timeout.Ticks: 0,
     };
 }
 

@@ -12,16 +12,17 @@ internal static class DialectLine
         if (file.Dialect is not { Reason: { } reason, Value: var dialect })
             return;
         var other = dialect == Dialect.Swarm ? Dialect.Compose : Dialect.Swarm;
-        var advice = $"to change the dialect, set \"x-orch: {{dialect: {other.Name}}}\"";
-        await output.WriteLineAsync(
-            $"Stack {stack} uses the dialect {dialect.Name}, because {reason}{DescribeExit(file, dialect)}; {advice}");
+        var ending = file.Services.Where(service => ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot)).ToList();
+        var names = $"Not restarted after exit code 0: {string.Join(", ", ending.Select(service => service.Name))}";
+        var (exit, advice) = (dialect == Dialect.Swarm, ending.Count > 0) switch
+        {
+            (true, true) => ($". {names}", "to restart a service, set \"restart: always\""),
+            (true, false) => (". By default, a service is restarted after exit code 0", Change(other)),
+            (false, true) => ($". {names}", Change(other)),
+            (false, false) => ("", Change(other)),
+        };
+        await output.WriteLineAsync($"Stack {stack} uses the dialect {dialect.Name}, because {reason}{exit}; {advice}");
     }
 
-    private static string DescribeExit(ComposeFile file, Dialect dialect)
-    {
-        if (dialect == Dialect.Swarm)
-            return ". By default, a service is restarted after exit code 0";
-        var ending = file.Services.Where(service => ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot)).ToList();
-        return ending.Count == 0 ? "" : $". Not restarted after exit code 0: {string.Join(", ", ending.Select(service => service.Name))}";
-    }
+    private static string Change(Dialect other) => $"to change the dialect, set \"x-orch: {{dialect: {other.Name}}}\"";
 }

@@ -75,6 +75,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("Orch.Routes", ["x-orch.routes", "deploy.labels", "labels"]),
         .. Locate(CanaryOptions.Table.Keys), .. Locate(ScheduleOptions.Table.Keys), .. Locate(AutoscaleOptions.Table.Keys),
         ("Orch.RunsBeforeDeploy", ["x-orch.run"]),
+        ("Orch.RunsAtEveryDeploy", ["x-orch.run"]),
         ("Orch.Timeout", ["x-orch.timeout"]),
         ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),

@@ -163,6 +163,7 @@ internal static class StackConversion
         Canary = service.Canary,
         StableAddresses = service.StableAddresses,
         RunsBeforeDeploy = service.RunsBeforeDeploy,
+        RunsAtEveryDeploy = service.RunsAtEveryDeploy,
         Timeout = service.Timeout,
         Schedule = service.Schedule,
         Autoscale = service.Autoscale,

@@ -74,7 +74,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var enabled = section.WithoutExtensions().Where(entry => entry.Value is MappingNode)
             .Select(entry => (entry.Key, Body: section.Nested((MappingNode)entry.Value, entry.Key)))
             .Where(service => profiles.IsEnabled(service.Body));
-        return DialectRule.Choose(stated, stack, [.. enabled], version);
+        return DialectRule.Choose(stated, stack, [.. enabled], version) with { HasVersion = version is not null };
     }
 
     private List<ComposeService> ReadServices(

@@ -105,6 +105,11 @@ internal sealed class DependencyChecks(HashSet<string> leftOut, ProblemList prob
                 $"services.{service.Name} waits for '{need.Service}' to complete, but '{need.Service}' restarts whenever it exits: "
                 + $"set its deploy.restart_policy.condition to 'none' or 'on-failure'");
         }
+        else if (need.Condition == DependencyCondition.Completed && other.RunsAtEveryDeploy is not null)
+        {
+            problems.Add(need.At, $"services.{service.Name} waits for '{need.Service}' to complete, so '{need.Service}' is a migration, "
+                + "which runs at every deploy that changes the stack: remove its x-orch.run");
+        }
         else if (need.Condition == DependencyCondition.Healthy && other.Container.Healthcheck is { Test: ["NONE", ..] })
         {
             problems.Add(need.At,

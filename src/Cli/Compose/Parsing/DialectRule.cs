@@ -42,7 +42,7 @@ internal static class DialectRule
             return $"{body.Subject} is global";
         if (deploy.Take("placement") is not null)
             return $"{body.Subject} has deploy.placement";
-        if (deploy.Labels("labels").Keys.Any(label => label is not (ComposeRules.Label or Dialect.Label or NodePaths.LocalLabel)))
+        if (deploy.Labels("labels").Keys.Any(label => !StackReleases.IsRuleLabel(label) && label != NodePaths.LocalLabel))
             return $"{body.Subject} has deploy.labels";
 
         // Compose files have the other keys too. But their servers need "restart", which Swarm ignores.

@@ -55,8 +55,12 @@ internal static class ExtensionParser
             Autoscale = SettingParser.Read(map, AutoscaleOptions.Table),
             Timeout = map.Duration("timeout") ?? TimeSpan.Zero,
         };
-        if (map.OneOf("run", ComposeNames.BeforeDeploy) is not null)
-            service = AsMigration(body, service);
+        service = map.OneOf("run", ComposeNames.BeforeDeploy, ComposeNames.EveryDeploy, ComposeNames.OnChange) switch
+        {
+            null => service,
+            ComposeNames.BeforeDeploy => AsMigration(body, service),
+            var run => service with { RunsAtEveryDeploy = run == ComposeNames.EveryDeploy },
+        };
         map.Close();
         return service;
     }

@@ -11,6 +11,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths.Resolution;
@@ -152,7 +153,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         var state = access.State;
         warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(state, n)));
         List<Node> nodes = [.. state.NodeIndex.Outdated.Values];
-        var services = spec.Services.Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
+        var services = spec.Services.Select(s => StackReleases.Keep(s, state.ServiceIndex.Named(s.Name)?.Spec))
+            .Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
 
         // Only a client that knows the setting removes it.
         var isProtected = spec.IsProtected ?? (!request.Flag("plan") && LossPlan.IsProtected(state, name));

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Manager.Deploys.Changes;
@@ -16,6 +15,8 @@ namespace Orchestrator.Manager.Deploys.Changes;
 internal sealed class DifferencePlan(ClusterState before, Applied applied, Command command)
 {
     private ClusterState After => applied.State;
+
+    private EndedServicePlan Ended => field ??= new(before, After, command);
 
     private StackInputs? Stated => (command as DeployStack)?.Spec.Inputs;
 
@@ -35,7 +36,10 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
             Changes = changes,
             Losses = [.. losses.List().Concat(dropped).Select(loss => loss.Rendered())],
             Orphans = [.. ListOrphans(After, command).Select(service => service.Spec.Name)],
-            Notices = [.. losses.ListNotices(), .. ListKeptNetworks(), .. StackNotices.List(before, After, command)],
+            Notices =
+            [
+                .. losses.ListNotices(), .. ListKeptNetworks(), .. StackNotices.List(before, After, command), .. Ended.ListNotices(),
+            ],
         };
     }
 
@@ -130,10 +134,7 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
     /// <summary>A dry run changes no task. Clients of older releases say only that the tasks are replaced.</summary>
     private IEnumerable<PlannedChange> WithEnded(List<PlannedChange> services)
     {
-        if (command is not DeployStack deploy || !ClusterCapabilities.ComposeRestarts.IsAvailable(before.NodeIndex.Managers.Values))
-            return services;
-        var ended = deploy.Spec.Services.Select(spec => spec.Name)
-            .Where(name => RetrySteps.ListEnded(After, After.ServiceIndex.Named(name)!).Count > 0).ToList();
+        var ended = Ended.StartedAgain;
         var unchanged = ended.Select(name => new PlannedChange(StackItem.ServiceKind, name, StackAction.Unchanged));
         return services.UnionBy(unchanged, change => change.Name, StringComparer.Ordinal)
             .Select(change => ended.Contains(change.Name) ? change with { ReplacesTasks = true, StartsAgain = true } : change);

@@ -32,8 +32,8 @@ internal static class RetrySteps
     }
 
     /// <summary>
-    /// Starts the services of the file that have ended, as Compose does. They stay out of the deploy's step: a seed that refuses to run
-    /// twice must not fail every later release, or roll it back.
+    /// Starts the services of the file that have ended, as far as <see cref="EndedTasks"/> says so. They stay out of the deploy's step:
+    /// a seed that refuses to run twice must not fail every later release, or roll it back.
     /// </summary>
     private static void StartEnded(Draft draft, IReadOnlyList<string> names, StoredDeploy deploy)
     {
@@ -43,25 +43,10 @@ internal static class RetrySteps
         foreach (var service in names.Select(state.ServiceIndex.Named).OfType<Service>())
         {
             // An earlier step of this deploy may have run it.
-            if (ListEnded(state, service) is [_, ..] ended && ended.TrueForAll(task => task.Version.Index < deploy.Status.Id))
+            var ended = new EndedTasks(state, service).ListStartedAgain(draft.Has(ClusterCapabilities.CompletedServices));
+            if (ended.Count > 0 && ended.TrueForAll(task => task.Version.Index < deploy.Status.Id))
                 StartAgain(draft, service, ended);
         }
-    }
-
-    /// <summary>The tasks of the slots that a deploy starts again. A slot with another template gets its task from the update.</summary>
-    internal static List<ServiceTask> ListEnded(ClusterState state, Service service)
-    {
-        if (!RestartRule.FollowsCompose(service) || Migrations.Includes(state, service))
-            return [];
-        return
-        [
-            .. from id in state.Tasks.IndexFor(service.Id).Slots.Keys
-               let slot = state.Tasks.InSlot(service.Id, id)
-               where slot.All(task => task is { IsGone: true, DesiredState: TaskState.Shutdown })
-               where ReferenceEquals(slot[^1].Spec, service.Spec.TaskTemplate) && !RestartRule.WantsAnother(service, slot[^1], slot)
-               from task in slot
-               select task,
-        ];
     }
 
     /// <summary>A job begins a new run. The slots of a service get new tasks when these are gone, whose logs the nodes keep.</summary>

@@ -16,7 +16,7 @@ internal static class ApplyRules
 {
     /// <summary>The releases that changed Apply, in order, with their numbers. Versions that were never released used 1 to 6.</summary>
     private static readonly (Version Release, int Number)[] Releases =
-        [(new(0, 10, 0), 7), (new(0, 11, 0), 8), (new(0, 12, 0), 9), (new(0, 13, 0), 10), (new(0, 14, 0), 11)];
+        [(new(0, 10, 0), 7), (new(0, 11, 0), 8), (new(0, 12, 0), 9), (new(0, 13, 0), 10), (new(0, 14, 0), 11), (new(0, 15, 0), 12)];
 
     /// <summary>The newest rules that this release knows.</summary>
     internal static int Newest => Releases[^1].Number;

@@ -28,7 +28,8 @@ internal static class SpecPropertyPolicy
         [typeof(EndpointSpec)] = "Mode Ports",
         [typeof(PortConfig)] = "Name Protocol TargetPort PublishedPort? PublishMode HostIp?",
         [typeof(NetworkAttachmentConfig)] = "Target? Aliases? DriverOpts?",
-        [typeof(ServiceExtension)] = "DependsOn Canary Schedule Autoscale StableAddresses Routes RunsBeforeDeploy Timeout",
+        [typeof(ServiceExtension)] =
+            "DependsOn Canary Schedule Autoscale StableAddresses Routes RunsBeforeDeploy RunsAtEveryDeploy Timeout",
         [typeof(ServiceDependency)] = "Service? Condition Restart Optional",
         [typeof(CanaryConfig)] = Properties(CanaryOptions.Table.Keys),
         [typeof(JobSchedule)] = Properties(ScheduleOptions.Table.Keys),

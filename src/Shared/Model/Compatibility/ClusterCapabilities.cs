@@ -17,6 +17,7 @@ public static partial class ClusterCapabilities
     private const CapabilityScope AllNodes = CapabilityScope.AllNodes;
 
     private static readonly Version Release14 = new(0, 14, 0);
+    private static readonly Version Release15 = new(0, 15, 0);
 
     // It has no initialiser, because those of the three files run in no defined order. Only the entries' initialisers change it.
     private static List<ClusterCapability>? entries;
@@ -192,9 +193,16 @@ public static partial class ClusterCapabilities
     });
 
     /// <summary>An older primary needs free space for a move, and an older leader would cancel the move.</summary>
-    public static ClusterCapability FullDiskMoves { get; } = Add(new("a move off a full disk", new(0, 15, 0), AllNodes)
+    public static ClusterCapability FullDiskMoves { get; } = Add(new("a move off a full disk", Release15, AllNodes)
     {
         StoredProperties = ["Move.LeavesFullDisk", "Origin.FullDisk"],
+    });
+
+    /// <summary>Without it, every deploy runs the completed services of Compose's dialect again, whatever their stack's release.</summary>
+    public static ClusterCapability CompletedServices { get; } = Add(new("run: every-deploy or on-change", Release15, Managers)
+    {
+        IsUsedBy = spec => spec.Orch is { RunsAtEveryDeploy: not null },
+        StoredProperties = ["Orch.RunsAtEveryDeploy"],
     });
 
     private static ClusterCapability Add(ClusterCapability capability)

@@ -6,7 +6,8 @@ public static class ComposeNames
     /// <summary>The key below which a file has the settings that Compose lacks.</summary>
     public const string Extension = "x-orch";
 
-    public const string BeforeDeploy = "before-deploy";
+    /// <summary>The values of a service's <c>run</c>.</summary>
+    public const string BeforeDeploy = "before-deploy", EveryDeploy = "every-deploy", OnChange = "on-change";
 
     /// <summary>Whether the text can be the key of a service, network, volume, secret or config.</summary>
     public static bool IsValid(string text) =>

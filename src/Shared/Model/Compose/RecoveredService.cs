@@ -64,10 +64,18 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredSettings.Route(r, file))))
                 .Add(CanaryOptions.Table, service, file).Add("readiness", Health(own.Readiness))
                 .Add(ScheduleOptions.Table, service, file).Add(AutoscaleOptions.Table, service, file)
-                .Add("run", service.Orch?.RunsBeforeDeploy == true ? ComposeNames.BeforeDeploy : null)
+                .Add("run", Run())
                 .Add("timeout", service.Orch?.Timeout > TimeSpan.Zero ? service.Orch.Timeout : null)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
+
+    private string? Run() => service.Orch switch
+    {
+        { RunsBeforeDeploy: true } => ComposeNames.BeforeDeploy,
+        { RunsAtEveryDeploy: true } => ComposeNames.EveryDeploy,
+        { RunsAtEveryDeploy: false } => ComposeNames.OnChange,
+        _ => null,
+    };
 
     private YamlMap Deploy()
     {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Shared.Model.Compose;
 
-/// <summary>The release that created a stack, oldest first. An upgrade never changes it, and it selects the <see cref="ReleaseRule"/>s.</summary>
+/// <summary>The release that created a stack, oldest first. It selects the <see cref="ReleaseRule"/>s. No upgrade changes it.</summary>
 public enum StackRelease
 {
     /// <summary>Another client, or a release before 0.13.0.</summary>
@@ -19,6 +19,9 @@ public static class StackReleases
     public const string Label = "orch.release";
 
     private const string Text13 = "0.13", Text15 = "0.15";
+
+    /// <summary>Whether a deploy writes the label to record a service's rules.</summary>
+    public static bool IsRuleLabel(string name) => name is Label or Dialect.Label or ComposeRules.Label;
 
     public static StackRelease FromLabels(IReadOnlyDictionary<string, string> labels)
     {

@@ -51,7 +51,7 @@ public sealed class ComposeRestartTests
     }
 
     [Fact]
-    public void An_unchanged_deploy_starts_ended_services_but_no_job_or_migration_and_makes_no_version()
+    public void In_a_stack_of_0_14_a_deploy_starts_ended_services_but_no_job_or_migration_and_makes_no_version()
     {
         ServiceSpec[] file =
         [
@@ -69,6 +69,77 @@ public sealed class ComposeRestartTests
         lab.Pass(20);
         Assert.Equal(["seed:1"], lab.Started);
         Assert.Equal(1, lab.State.StackHistories[Stack].NewestNumber);
+    }
+
+    [Theory]
+    [InlineData(StackRelease.V13, null, false, "run: every-deploy")]
+    [InlineData(StackRelease.V14, null, true, "run: on-change")]
+    [InlineData(StackRelease.V15, null, false, "run: every-deploy")]
+    [InlineData(StackRelease.V14, false, false, null)]
+    [InlineData(StackRelease.V15, true, true, null)]
+    public void A_completed_service_runs_again_by_its_key_or_else_its_release(StackRelease release, bool? key, bool reruns, string? advice)
+    {
+        var seed = From(release, OneShot("seed", "work 1 0")) with { Orch = new() { RunsAtEveryDeploy = key } };
+        Deploy(seed, WebServer("web", 1));
+        lab.Started.Clear();
+        var request = Request(seed, WebServer("web", 2));
+        var notices = new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, request), request).Build().Notices;
+        Assert.Equal(advice is null ? 0 : 1, notices.Count);
+        Assert.All(notices, notice => Assert.Contains($"give it \"x-orch: {{{advice}}}\"", notice, StringComparison.Ordinal));
+
+        Assert.Equal(DeployState.Done, Deploy(seed, WebServer("web", 2)));
+        lab.Pass(20);
+        Assert.Equal(reruns, lab.Started.Contains("seed:1"));
+    }
+
+    [Fact]
+    public void A_completed_service_of_a_new_stack_runs_again_when_it_changes()
+    {
+        Deploy(From(StackRelease.V15, OneShot("seed", "work 1 0")));
+        Deploy(From(StackRelease.V15, OneShot("seed", "work 2 0")));
+        Assert.Equal(["seed:1", "seed:1"], lab.Started);
+    }
+
+    [Fact]
+    public void An_entry_that_a_manager_of_0_14_also_applies_starts_every_ended_service()
+    {
+        var seed = From(StackRelease.V13, OneShot("seed", "work 1 0"));
+        Deploy(seed);
+        var applied = CommandApplier.Run(lab.State, lab.State.Index + 1, Request(seed) with { Rules = 11 });
+        Assert.Empty(applied.State.Tasks.OfService(lab.Service("seed").Id));
+    }
+
+    [Theory]
+    [InlineData(StackRelease.V13, "1")]
+    [InlineData(StackRelease.V14, "")]
+    [InlineData(StackRelease.V15, "")]
+    public void A_worker_that_crashes_after_its_deploy_is_restarted_only_in_a_stack_of_0_13(StackRelease release, string serving)
+    {
+        Deploy(From(release, OneShot("worker")));
+        Fail("worker");
+        lab.Pass(30);
+        Assert.Equal(serving, lab.Serving("worker"));
+        Deploy(From(release, OneShot("worker")));
+        lab.Pass(5);
+        Assert.Equal("1", lab.Serving("worker"));
+    }
+
+    [Fact]
+    public void A_deploy_names_the_service_that_it_leaves_stopped()
+    {
+        Deploy(OneShot("db"));
+        Report("db", new() { State = TaskState.Running, NotReady = true, Cause = "TaskStopped", Err = "stopped", ContainerStatus = new() });
+        var request = Request(OneShot("db"));
+        var notice = Assert.Single(new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, request), request).Build().Notices);
+        Assert.Contains("orch service restart app_db", notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_client_of_0_14_leaves_a_stack_its_release()
+    {
+        var (sent, stored) = (OneShot("seed"), From(StackRelease.V15, OneShot("seed")));
+        Assert.Equal(StackRelease.V15, StackReleases.FromLabels(StackReleases.Keep(sent, stored).Labels));
+        Assert.Same(sent, StackReleases.Keep(sent, stored: null));
     }
 
     [Fact]
@@ -216,6 +287,14 @@ public sealed class ComposeRestartTests
 
     private static ServiceSpec WithLabel(ServiceSpec spec, string name, string value) =>
         spec with { Labels = new Dictionary<string, string>(spec.Labels) { [name] = value } };
+
+    /// <summary>With the labels that the release writes.</summary>
+    private static ServiceSpec From(StackRelease release, ServiceSpec spec) => release switch
+    {
+        StackRelease.V13 => spec with { Labels = spec.Labels.Where(label => label.Key != Dialect.Label).ToDictionary() },
+        StackRelease.V14 => spec,
+        _ => WithLabel(spec, StackReleases.Label, "0.15"),
+    };
 
     private static ServiceSpec Spec(string name, RestartCondition restart, string program = "serve", params ServiceDependency[] needs)
     {

@@ -21,7 +21,11 @@ internal sealed class ServiceRules
     /// <summary>Null for a deployed service that has stored none.</summary>
     private readonly Dialect? dialect;
 
+    private readonly StackRelease release;
     private readonly bool hasComposeDefaults;
+    private readonly bool isStatedSwarm;
+    private readonly bool mayEnd;
+    private readonly bool mayStartSlowly;
 
     internal ServiceRules(DeployedStack stack, DialectChoice choice, MapReader body, string key)
     {
@@ -39,6 +43,14 @@ internal sealed class ServiceRules
         var isSingle = deploy?.Entries.All(setting => setting.Key is "resources" or "labels") ?? true;
         var isOfCompose = dialect is null ? Had(ComposeRules.SlowStart) : dialect == Dialect.Compose;
         hasComposeDefaults = isOfCompose && isSingle;
+        release = ChooseRelease(choice);
+        isStatedSwarm = choice.IsStated && choice.Value == Dialect.Swarm;
+
+        // A detection may be wrong. Then a seed must not repeat, and a slow database must not be killed for ever.
+        var isDetectedSwarm = dialect == Dialect.Swarm && !isStatedSwarm;
+        var mayBeCompose = isDetectedSwarm && isSingle && ReleaseRule.KeepsComposeDefaultsIfDetected.AppliesTo(release);
+        mayStartSlowly = hasComposeDefaults || mayBeCompose;
+        mayEnd = hasComposeDefaults || (mayBeCompose && !choice.HasVersion);
     }
 
     /// <summary>Null for a new service.</summary>
@@ -76,14 +88,24 @@ internal sealed class ServiceRules
 
         if (stack.ReadsOverride)
             words.Add(ComposeRules.Override);
-        if (words.Contains(ComposeRules.OneShot) && service is { RestartPolicy: null, Mode.IsJob: false })
+        var isMeantToEnd = words.Contains(ComposeRules.OneShot) || service.RunsAtEveryDeploy is not null;
+        if (isMeantToEnd && service is { RestartPolicy: null, Mode.IsJob: false })
             service = service with { RestartPolicy = new() { Condition = RestartCondition.OnFailure } };
         var labels = new Dictionary<string, string>(service.ServiceLabels, StringComparer.Ordinal);
         if (words.Count > 0)
             labels[ComposeRules.Label] = string.Join(',', words);
         if (dialect is not null)
             labels[Dialect.Label] = dialect.Name;
+        if (dialect is not null && StackReleases.FindLabelValue(release) is { } value)
+            labels[StackReleases.Label] = value;
         return service with { ServiceLabels = labels };
+    }
+
+    /// <summary>No release before 0.14.0 had the key <c>dialect</c>, so a file that states it has left their rules.</summary>
+    private StackRelease ChooseRelease(DialectChoice choice)
+    {
+        var found = Deployed is null ? stack.Release : StackReleases.FromLabels(Deployed.Labels);
+        return choice.IsStated && found == StackRelease.V13 ? StackRelease.V15 : found;
     }
 
     private IEnumerable<string> Choose(ComposeService service, DeployFailureAction? onFailure)
@@ -95,7 +117,7 @@ internal sealed class ServiceRules
             yield break;
         if (service.RestartPolicy is null && IsOneShot(service))
             yield return ComposeRules.OneShot;
-        if (hasComposeDefaults && service.Canary is null && onFailure != DeployFailureAction.Rollback)
+        if (mayStartSlowly && service.Canary is null && onFailure != DeployFailureAction.Rollback)
             yield return ComposeRules.SlowStart;
     }
 
@@ -106,10 +128,10 @@ internal sealed class ServiceRules
     private bool IsOneShot(ComposeService service)
     {
         if (kept is not null && Had(ComposeRules.OneShot))
-            return true;
+            return !isStatedSwarm;
         if (kept is { TaskTemplate.RestartPolicy: null })
             return false;
-        return hasComposeDefaults && service is { Ports.Count: 0, Routes.Count: 0, Autoscale: null };
+        return mayEnd && service is { Ports.Count: 0, Routes.Count: 0, Autoscale: null };
     }
 
     private bool Had(string rule) => Deployed is not null && ComposeRules.Has(Deployed.Labels, rule);

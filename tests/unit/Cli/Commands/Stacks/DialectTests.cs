@@ -41,7 +41,69 @@ public sealed class DialectTests : MountScene
     public async Task A_setting_that_Compose_reads_too_counts_only_in_a_file_of_version_3(string top, string setting, string dialect)
     {
         await DeployAsync($"{top}\n{WithWeb($"deploy: {{{setting}}}")}");
-        AssertDialect(dialect);
+        Assert.All(Spec.Services, service => Assert.Equal(dialect, service.Labels[Dialect.Label]));
+        AssertWorker(ends: dialect == "compose", startsSlowly: true);
+    }
+
+    [Fact]
+    public async Task A_detected_Swarm_dialect_names_the_services_that_end_and_the_key_that_restarts_them()
+    {
+        var line = await DeployAsync(WithWeb(ForSwarm));
+        Assert.Contains("exit code 0: worker; to restart a service, set \"restart: always\"", line, StringComparison.Ordinal);
+        Assert.Equal("keys,override", Spec.Services.Single(service => service.Name == "app_web").Labels[ComposeRules.Label]);
+        await DeployAsync($"x-orch: {{dialect: swarm}}\n{WithWeb(ForSwarm)}");
+        AssertWorker(ends: false, startsSlowly: false);
+    }
+
+    [Fact]
+    public async Task A_stack_of_0_14_keeps_the_defaults_of_Swarm_also_for_a_new_service()
+    {
+        await DeployAsync($"x-orch: {{dialect: swarm}}\nservices: {{web: {{image: web, {ForSwarm}}}}}");
+        RemoveLabels(StackReleases.Label);
+        await DeployAsync(WithWeb(ForSwarm));
+        AssertWorker(ends: false, startsSlowly: false);
+        Assert.Equal(StackRelease.V14, StackReleases.FromLabels(Worker.Labels));
+    }
+
+    [Theory]
+    [InlineData("", StackRelease.V13)]
+    [InlineData("x-orch: {dialect: compose}", StackRelease.V15)]
+    public async Task A_new_service_has_the_release_of_a_stack_of_0_13_unless_the_file_states_a_dialect(string top, StackRelease release)
+    {
+        await DeployAsync($"services: {{web: {{image: web, {ForSwarm}}}}}");
+        RemoveLabels(StackReleases.Label, Dialect.Label);
+        await DeployAsync($"{top}\n{WithWeb(ForSwarm)}");
+        AssertWorker(ends: true, startsSlowly: true);
+        Assert.All(Spec.Services, service => Assert.Equal(release, StackReleases.FromLabels(service.Labels)));
+    }
+
+    [Fact]
+    public async Task The_job_of_a_hook_has_the_release_of_its_stack()
+    {
+        await DeployAsync(WithWeb("pre_start: [{command: [true]}]"));
+        Assert.Equal((3, StackRelease.V15), (Spec.Services.Count, StackReleases.FromServices(Spec.Services)));
+    }
+
+    [Theory]
+    [InlineData("every-deploy", true)]
+    [InlineData("on-change", false)]
+    public async Task A_service_with_the_key_run_ends_in_every_dialect_and_its_recovered_file_has_the_key(string run, bool reruns)
+    {
+        await DeployAsync($"x-orch: {{dialect: swarm}}\nservices: {{worker: {{image: web, x-orch: {{run: {run}}}}}}}");
+        Assert.Equal((reruns, RestartCondition.OnFailure), (Worker.Orch!.RunsAtEveryDeploy, Worker.TaskTemplate.RestartPolicy?.Condition));
+        Assert.Contains($"run: {run}", ComposeWriter.Write(RecoveredFile.Build(Spec, "app", name => name)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("restart: always", "", "give it \"restart: on-failure\"")]
+    [InlineData("deploy: {mode: replicated-job}", "", "remove its mode or this key")]
+    [InlineData("", "depends_on: {worker: {condition: service_completed_successfully}}", "remove its x-orch.run")]
+    public async Task The_key_run_is_refused_where_it_cannot_work(string worker, string web, string advice)
+    {
+        const string Keys = "image: web, x-orch: {run: every-deploy}";
+        var ran = await TryAsync($"services: {{worker: {{{Keys}, {worker}}}, web: {{image: web, {web}}}}}");
+        Assert.Equal(1, ran.Code);
+        Assert.Contains(advice, ran.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -61,9 +123,10 @@ public sealed class DialectTests : MountScene
     {
         await DeployAsync(WithWeb(keys));
         await DeployAsync($"x-orch: {{dialect: {dialect}}}\n{WithWeb(keys)}");
-        AssertDialect(dialect);
+        AssertWorker(ends: dialect == "compose", startsSlowly: dialect == "compose");
         await DeployAsync(WithWeb(keys));
-        AssertDialect(dialect);
+        Assert.All(Spec.Services, service => Assert.Equal(dialect, service.Labels[Dialect.Label]));
+        AssertWorker(ends: dialect == "compose", startsSlowly: true);
     }
 
     /// <summary>The rules are those that 0.13.0 gave to each service of this file, which has the dialect swarm on a new cluster.</summary>
@@ -72,9 +135,7 @@ public sealed class DialectTests : MountScene
     {
         await DeployAsync($"x-orch: {{dialect: compose}}\n{WithWeb(ForSwarm)}");
         Assert.Equal(["keys,override", "keys,one-shot,override,slow-start"], Spec.Services.Select(one => one.Labels[ComposeRules.Label]));
-        var released = Spec.Services
-            .Select(one => one with { Labels = one.Labels.Where(pair => pair.Key != Dialect.Label).ToDictionary() });
-        Spec = Spec with { Services = [.. released] };
+        RemoveLabels(Dialect.Label, StackReleases.Label);
         var before = ModelJson.Digest(Spec);
         Assert.Equal("", await DeployAsync(WithWeb(ForSwarm)));
         Assert.Equal(before, ModelJson.Digest(Spec));
@@ -102,10 +163,21 @@ public sealed class DialectTests : MountScene
 
     private static string WithWeb(string keys) => $"services: {{worker: {{image: web}}, web: {{image: web, {keys}}}}}";
 
+    private void RemoveLabels(params string[] names) => Spec = Spec with
+    {
+        Services = [.. Spec.Services.Select(one => one with { Labels = one.Labels.ExceptBy(names, pair => pair.Key).ToDictionary() })],
+    };
+
+    /// <summary>For a file without a version, whose dialect is detected or Compose's.</summary>
     private void AssertDialect(string dialect)
     {
         Assert.All(Spec.Services, service => Assert.Equal(dialect, service.Labels[Dialect.Label]));
-        Assert.Equal(dialect == "compose" ? RestartCondition.OnFailure : null, Worker.TaskTemplate.RestartPolicy?.Condition);
-        Assert.Equal(dialect == "compose", ComposeRules.Has(Worker.Labels, ComposeRules.SlowStart));
+        AssertWorker(ends: true, startsSlowly: true);
+    }
+
+    private void AssertWorker(bool ends, bool startsSlowly)
+    {
+        Assert.Equal(ends ? RestartCondition.OnFailure : null, Worker.TaskTemplate.RestartPolicy?.Condition);
+        Assert.Equal(startsSlowly, ComposeRules.Has(Worker.Labels, ComposeRules.SlowStart));
     }
 }

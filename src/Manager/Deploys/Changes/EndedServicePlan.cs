@@ -1,0 +1,55 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>Says what a deploy does with the unchanged services of its file that do not run, and names the keys for that.</summary>
+/// <param name="after">The state after a dry run, which changes no task.</param>
+internal sealed class EndedServicePlan(ClusterState before, ClusterState after, Command command)
+{
+    private readonly List<Service> services = command is DeployStack deploy && Has(before, ClusterCapabilities.ComposeRestarts)
+        ? [.. deploy.Spec.Services.Select(spec => after.ServiceIndex.Named(spec.Name)!)]
+        : [];
+
+    internal List<string> StartedAgain => field ??=
+    [
+        .. from service in services
+           where new EndedTasks(after, service).ListStartedAgain(Has(before, ClusterCapabilities.CompletedServices)).Count > 0
+           select service.Spec.Name,
+    ];
+
+    internal IEnumerable<string> ListNotices()
+    {
+        var completed = services.Where(service => service.Spec.Orch?.RunsAtEveryDeploy is null)
+            .Where(service => new EndedTasks(after, service).HasCompleted).Select(service => service.Spec.Name);
+        foreach (var same in completed.GroupBy(StartedAgain.Contains))
+        {
+            var names = string.Join(", ", same);
+            yield return same.Key
+                ? $"WARNING: completed, and run again by every deploy: {names}. If a service must run only when it changes, "
+                    + $"give it {Key(ComposeNames.OnChange)}; {Key(ComposeNames.EveryDeploy)} silences this warning"
+                : $"Completed, and not run again: {names}. If a service must run at every deploy, "
+                    + $"give it {Key(ComposeNames.EveryDeploy)}; {Key(ComposeNames.OnChange)} silences this line";
+        }
+
+        foreach (var name in services.Where(StaysStopped).Select(service => service.Spec.Name))
+        {
+            yield return $"WARNING: {name} stays stopped, because a client has stopped its container. To replace it now: "
+                + $"orch service restart {ShellQuoting.Quote(name)}. With \"x-orch: {{dialect: swarm}}\", every such stop replaces it";
+        }
+    }
+
+    private static bool Has(ClusterState state, ClusterCapability capability) => capability.IsAvailable(state.NodeIndex.Managers.Values);
+
+    private static string Key(string run) => $"\"x-orch: {{run: {run}}}\"";
+
+    private bool StaysStopped(Service service) => after.Tasks.IndexFor(service.Id).SlotsWithErrors.Keys
+        .SelectMany(slot => after.Tasks.InSlot(service.Id, slot))
+        .Any(task => task is { IsLive: true, IsStoppedByTool: true } && ReferenceEquals(task.Spec, service.Spec.TaskTemplate));
+}

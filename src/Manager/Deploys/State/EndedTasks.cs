@@ -1,0 +1,35 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>Decides which ended slots of a service a deploy starts again. The update starts those with another template.</summary>
+internal sealed class EndedTasks(ClusterState state, Service service)
+{
+    /// <summary>A slot has ended with success.</summary>
+    internal bool HasCompleted => ListSlots().Any(IsCompleted);
+
+    /// <summary>A second run of a seed may delete data, so a completed slot runs again only by the key or its stack's release.</summary>
+    /// <param name="hasReleaseRules">False while a manager runs 0.14.0, which starts every ended slot.</param>
+    internal List<ServiceTask> ListStartedAgain(bool hasReleaseRules)
+    {
+        var reruns = service.Spec.Orch?.RunsAtEveryDeploy ?? ReleaseRule.RerunsCompleted.AppliesTo(service.Spec.Labels);
+        return [.. ListSlots().Where(slot => reruns || !hasReleaseRules || !IsCompleted(slot)).SelectMany(slot => slot)];
+    }
+
+    private static bool IsCompleted(IReadOnlyList<ServiceTask> slot) => slot[^1].Status.State == TaskState.Complete;
+
+    private IEnumerable<IReadOnlyList<ServiceTask>> ListSlots()
+    {
+        var isStartedByDeploys = RestartRule.FollowsCompose(service) || service.Spec.Orch is { RunsAtEveryDeploy: true };
+        if (!isStartedByDeploys || Migrations.Includes(state, service))
+            return [];
+        return from id in state.Tasks.IndexFor(service.Id).Slots.Keys
+               let slot = (IReadOnlyList<ServiceTask>)state.Tasks.InSlot(service.Id, id)
+               where slot.All(task => task is { IsGone: true, DesiredState: TaskState.Shutdown })
+               where ReferenceEquals(slot[^1].Spec, service.Spec.TaskTemplate) && !RestartRule.WantsAnother(service, slot[^1], slot)
+               select slot;
+    }
+}
