@@ -46,7 +46,7 @@ public sealed class ComposeReaderTests
     [Theory]
     [InlineData("664", "user: 70", "444 0", false)]
     [InlineData("775", "", "755 0", false)]
-    [InlineData("600", "user: '70:70'", "600 70", false)]
+    [InlineData("600", "user: '70:70'", "600 70", true)]
     [InlineData("600", "user: postgres", "444 0", true)]
     [InlineData("600", "", "444 0", true)]
     public void A_secret_has_the_mode_of_its_file_unless_that_may_lock_its_program_out(string file, string user, string result, bool warns)

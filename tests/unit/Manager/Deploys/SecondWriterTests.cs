@@ -2,6 +2,8 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;
 
@@ -82,8 +84,9 @@ public sealed class SecondWriterTests
 
         StackSpec Web(string image)
         {
-            const string Keys = "volumes: ['/srv/a:/a', '/srv/b:/b'], deploy: {update_config: {order: start-first}}";
-            var spec = FileScene.Read($"services: {{web: {{image: '{image}', {Keys}}}}}");
+            const string Keys = "volumes: ['/srv/a:/a', '/srv/b:/b', 'tie:/tie:ro'], deploy: {update_config: {order: start-first}}";
+            const string Tie = $"{VolumeLabels.Data}: follow, {PathMounts.PlacementLabel}: path, {PathMounts.PathLabel}: /srv/a";
+            var spec = FileScene.Read($"{{services: {{web: {{image: '{image}', {Keys}}}}}, volumes: {{tie: {{labels: {{{Tie}}}}}}}}}");
             var labels = new Dictionary<string, string>(spec.Services[0].Labels) { [StackReleases.Label] = release };
             return spec with { Services = [spec.Services[0] with { Labels = labels }] };
         }

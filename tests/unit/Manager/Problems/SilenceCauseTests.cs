@@ -28,7 +28,7 @@ public sealed class SilenceCauseTests
         Raise(1, type);
         scene.Lose(new("node-1"));
         scene.RunFor(120);
-        var waiting = Assert.Single(scene.State.Tasks.Scan(), task => task.Status.Cause == "TaskVolumeUnavailable");
+        var waiting = Assert.Single(scene.Scene.Tasks, task => task.Status.Cause == "TaskVolumeUnavailable");
         Assert.DoesNotMatch(GivingUp, waiting.Status.Err);
     }
 

@@ -118,9 +118,23 @@ public sealed class FolderTests : MountScene
         await DeployAsync(Site);
 
         Nodes[0] = Nodes[0] with { Volumes = [new("app_site") { HasContent = true, Writes = new() { Beside = ["db"] } }] };
-        Write("site/db", "test data");
+        Write("site/db", "test\0data");
         Assert.Contains("changes to ./site/db are not uploaded", await DeployAsync(Site), StringComparison.Ordinal);
         Assert.Equal(["a=1"], await FilesOfAsync(MountsOf("web")[0]));
+    }
+
+    [Fact]
+    public async Task An_edit_of_code_beside_a_write_is_sent_only_if_the_node_responds()
+    {
+        Write("site/a", "1");
+        await DeployAsync(Site);
+        Write("site/a", "2");
+
+        Nodes[0] = Nodes[0] with { Problem = "it does not respond" };
+        Assert.Contains("changes to ./site/a are not uploaded", await DeployAsync(Site), StringComparison.Ordinal);
+        Nodes[0] = Nodes[0] with { Problem = null, Volumes = [new("app_site") { HasContent = true, Writes = new() { Beside = ["a"] } }] };
+        await DeployAsync(Site);
+        Assert.Equal(["a=2"], await FilesOfAsync(MountsOf("web")[0]));
     }
 
     [Theory]
