@@ -78,6 +78,9 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
+    public void The_upgrade_page_is_one_screen() => Assert.InRange(File.ReadAllLines(Checkout.At("docs/upgrade.md")).Length, 1, 45);
+
+    [Fact]
     public void The_guide_is_short() => Assert.InRange(
         DocumentPage.All.Where(page => page.IsGuide).SelectMany(page => page.Text.Split(' ', '\n')).Count(word => word.Length > 0),
         1, 14_000);
@@ -103,11 +106,11 @@ public sealed partial class DocumentTests
     [Fact]
     public void The_guide_and_the_reference_name_no_earlier_version() => AssertNone(
         from page in Written
-        where !page.IsForDevelopers && page.Name != "docs/upgrade.md"
+        where !page.IsForDevelopers && page.Name != Index && !page.Name.StartsWith("docs/upgrade", StringComparison.Ordinal)
         from mention in VersionMention().Matches(page.Text)
         let version = Version.Parse(mention.Groups["version"].Value)
         where version < Version.Parse(Release.Version) && ReleasedLists.Versions("commands").Contains(version)
-        select $"{page.Name}: '{mention.Value}' belongs in docs/upgrade.md");
+        select $"{page.Name}: '{mention.Value}' belongs in docs/upgrade");
 
     [Fact]
     public void Only_pages_for_developers_name_the_sources() => AssertNone(

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Nodes.Upgrade.Checklist;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Output;
@@ -49,14 +50,25 @@ internal sealed class NodeUpgradeCommand
         var state = await cluster.CallAsync(UpgradeState.ReadAsync, stop);
         var chosen = await SurveyAsync(call, cluster, state.Nodes, stop);
         var plan = UpgradePlan.Create(state, chosen, release.Files, release.Version);
+        var checklist = plan.Current.Count < chosen.Count
+            ? await ChecklistText.CreateAsync(cluster, state, release.Version, call.Shell.Screen, stop)
+            : null;
         if (plan.Problems.Count > 0)
+        {
+            // Nodes that this command cannot upgrade are upgraded by hand, with the same steps.
+            if (call.Get(dryRun))
+                await call.Shell.Out.WriteAsync(checklist);
             throw new CommandException($"{JoinLines(plan.Problems)}\nNo node was upgraded.");
+        }
+
         foreach (var file in plan.Steps.Select(step => step.File).Distinct())
             await release.FetchAsync(file, stop);
 
         var title = release.Version is null ? "the program" : $"orch {release.Version}";
         await PrintAsync(call, $"Upgrade to {title} from {release.Origin}:");
         await call.Shell.Out.WriteAsync("\n" + UpgradePlanText.Render(plan, state, release.Version, call.Shell.Screen));
+        if (checklist is not null)
+            await call.Shell.Out.WriteAsync("\n" + checklist);
         var hasWork = plan.Steps.Count > 0 || chosen.Exists(target => target.IsLocked);
         if (call.Get(dryRun))
             return 0;

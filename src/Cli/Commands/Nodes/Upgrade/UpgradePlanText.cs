@@ -14,10 +14,15 @@ internal static class UpgradePlanText
     {
         var rows = plan.Steps.Select(step => Row(step.Target, step.File.Name))
             .Concat(plan.Current.Select(target => Row(target, target.Facts is null ? "- (runs this version)" : "- (runs this release)")));
-        var columns = Math.Min(screen?.Columns ?? MaxColumns, MaxColumns) - 2;
-        var remarks = ListRemarks(plan, cluster, version)
-            .Select(remark => $"- {string.Join("\n  ", WordWrap.Lines(ControlCharacters.Escape(remark), columns))}\n");
+        var remarks = ListRemarks(plan, cluster, version).Select(remark => RenderItem(remark, screen));
         return $"{TextTable.Render([["NODE", "ROLE", "VERSION", "LOGIN", "INSTALL"], .. rows])}\n{string.Concat(remarks)}";
+    }
+
+    /// <summary>The lines of a list's item.</summary>
+    internal static string RenderItem(string text, Screen? screen)
+    {
+        var columns = Math.Min(screen?.Columns ?? MaxColumns, MaxColumns) - 2;
+        return $"- {string.Join("\n  ", WordWrap.Lines(ControlCharacters.Escape(text), columns))}\n";
     }
 
     private static IReadOnlyList<string> Row(SurveyedNode target, string file)

@@ -22,7 +22,7 @@ internal sealed class FakeServer(int number, bool isManager)
 }
 
 /// <summary>A cluster with autolock whose daemons are fakes, an ssh that leads to them, and a release. host1 leads.</summary>
-internal sealed class FakeServers : IAsyncDisposable
+internal sealed class FakeServers(string release) : IAsyncDisposable
 {
     internal const string Key = "SWMKEY-1-secret";
 
@@ -65,17 +65,20 @@ internal sealed class FakeServers : IAsyncDisposable
     /// <summary>Runs before each response about the swarm.</summary>
     internal Action? OnSwarmRead { get; set; }
 
+    /// <summary>Further responses of the managers, by their paths. Null: the release lacks the route.</summary>
+    internal Dictionary<string, byte[]?> Responses { get; } = new(StringComparer.Ordinal);
+
     internal string Logins => File.ReadAllText($"{folder}/logins");
 
     internal FakeServer this[int number] => Hosts[number - 1];
 
-    internal static async Task<FakeServers> StartAsync(int managers, int workers)
+    internal static async Task<FakeServers> StartAsync(int managers, int workers, string release = "0.12.0")
     {
-        var servers = new FakeServers();
+        var servers = new FakeServers(release);
         FakeSsh.Write(servers.folder, Login, Commands);
-        await File.WriteAllTextAsync($"{servers.folder}/orch_0.12.0_amd64.deb", "package");
+        await File.WriteAllTextAsync($"{servers.folder}/orch_{release}_amd64.deb", "package");
         await File.WriteAllTextAsync(
-            $"{servers.folder}/SHA256SUMS", $"{Convert.ToHexString(SHA256.HashData("package"u8))}  orch_0.12.0_amd64.deb\n");
+            $"{servers.folder}/SHA256SUMS", $"{Convert.ToHexString(SHA256.HashData("package"u8))}  orch_{release}_amd64.deb\n");
         foreach (var number in Enumerable.Range(1, managers + workers))
         {
             var (host, engine) = (new FakeServer(number, number <= managers), await FakeEngine.StartAsync());
@@ -94,7 +97,7 @@ internal sealed class FakeServers : IAsyncDisposable
 
     internal int Restart(FakeServer host)
     {
-        (host.Version, host.IsLocked) = ("0.12.0", host.IsManager && Swarm.Spec.EncryptionConfig.AutoLockManagers);
+        (host.Version, host.IsLocked) = (release, host.IsManager && Swarm.Spec.EncryptionConfig.AutoLockManagers);
         return 0;
     }
 
@@ -140,6 +143,8 @@ internal sealed class FakeServers : IAsyncDisposable
                 return Refuse(http, 400, "invalid key provided");
             case not null when !IsServing(host) || !hasQuorum || path == "/orch/proxy/logs":
                 return Refuse(http, 503, "unavailable");
+            case not null when Responses.TryGetValue(path, out var response):
+                return response ?? Refuse(http, 404, "page not found");
             case "/orch/problems":
                 return [.. "{}"u8];
             case "/swarm/update" when http.Request.Query["version"] != $"{Swarm.Version.Index}":
