@@ -135,7 +135,7 @@ public sealed class ChecklistPlanTests
     [InlineData("X-Forwarded-Host", "guarded")]
     [InlineData("forwardauth", "borrower")]
     [InlineData("trusted proxies", "borrower guarded open traefik")]
-    [InlineData("own configuration", "borrower traefik")]
+    [InlineData("own configuration", "auth borrower traefik")]
     public void Services_are_selected_by_their_routes(string step, string expected)
     {
         var state = With(
