@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade.Checklist;
 
-/// <summary>What the API of the earlier release shows of a cluster. A list is null if it could not be read.</summary>
+/// <summary>A cluster's state, as the API of its earlier release shows it. A list is null if it could not be read.</summary>
 internal sealed record ChecklistState(UpgradeState Cluster)
 {
     internal IReadOnlyList<Service>? Services { get; init; }
