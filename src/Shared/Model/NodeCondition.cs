@@ -99,6 +99,9 @@ public static class ConditionTypes
     /// <summary>A layer of an image is damaged, and its repair fails. The subject is the image's name.</summary>
     public const string ImageDamaged = "ImageDamaged";
 
+    /// <summary>A layer of an image was damaged, and has been repaired a short time ago. The subject is the image's name.</summary>
+    public const string ImageRepaired = "ImageRepaired";
+
     /// <summary>A CDI file cannot be used, so its devices are missing.</summary>
     public const string CdiSpecInvalid = "CdiSpecInvalid";
 

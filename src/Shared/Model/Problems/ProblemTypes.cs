@@ -139,7 +139,7 @@ public static partial class ProblemTypes
             {
                 Advice = "read the kernel log on the host (dmesg). Repair its file system or replace its disk, and restart the host. "
                     + "The node accepts tasks again when the disk works[volume?. Volume {volume} does not fail over automatically: "
-                    + "\"orch volume promote {volume}\" switches to its standby copy, and the last writes are lost]",
+                    + "\"orch volume promote {volume}\" switches to its standby copy, without any writes after that copy]",
                 Command = "orch node ps {name}", Remedies = "node",
                 Breaks = Resources.Node | Resources.Disk,
             },
@@ -153,6 +153,7 @@ public static partial class ProblemTypes
             ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain", Resources.Network | Resources.Firewall,
             Resources.Firewall),
         Condition(ConditionTypes.ImageDamaged, "has a damaged image", needs: Resources.Disk),
+        Condition(ConditionTypes.ImageRepaired, "has repaired a damaged image"),
         Condition(ConditionTypes.LastCopyPending, "sends a last copy of volume {part} before a failover", needs: Resources.Disk),
         Condition(
             ConditionTypes.ManagerDegraded, "has a degraded manager", breaks: Resources.Manager,

@@ -107,6 +107,11 @@ internal static class Faults
                 new NodeCondition { Type = ConditionTypes.LastCopyPending, Subject = "data", Message = "its disk can still be read" });
             return () => scene.Register(2);
         }),
+        ["a repaired image"] = new(["ImageRepaired host-2"], null, scene =>
+        {
+            scene.Register(2, new NodeCondition { Type = ConditionTypes.ImageRepaired, Subject = "web:1", Message = "web:1 was damaged" });
+            return () => scene.Register(2);
+        }),
         ["a damaged image"] = new(["ImageDamaged host-2"], null, scene =>
         {
             scene.Register(2, new NodeCondition { Type = ConditionTypes.ImageDamaged, Subject = "web:1", Message = "web:1 is damaged" });

@@ -75,7 +75,7 @@ public sealed class ImageRepairLoopTests
         else
             await scene.Store.RemoveAsync(command.Split(' ')[^1], new() { Force = true }, Stop);
 
-        await FakeHost.UntilAsync(() => conditions.Current.IsEmpty, "the condition has ended");
+        await FakeHost.UntilAsync(() => conditions.Current.All(one => one.Type != ConditionTypes.ImageDamaged), "the condition has ended");
         if (command == "orch load")
             Assert.Equal(scene.Program, await File.ReadAllBytesAsync(scene.PathOf("usr/bin/app"), Stop));
     }
@@ -86,14 +86,16 @@ public sealed class ImageRepairLoopTests
         await using var scene = await RepairScene.StartAsync(ArchiveKind.Gzip);
         await scene.Store.TagAsync(scene.Image, "app:1", Stop);
         await File.WriteAllBytesAsync(scene.PathOf("usr/bin/app"), [], Stop);
-        await using var node = new TestNode(repairs: new(scene.Repair, new(TimeProvider.System), TimeProvider.System));
+        var conditions = new NodeConditions(TimeProvider.System);
+        await using var node = new TestNode(repairs: new(scene.Repair, conditions, TimeProvider.System));
         node.Manager.Send(complete: true, [.. Enumerable.Range(1, 3).Select(task => TestNode.Assign(task))]);
         await FakeHost.UntilAsync(() => node.Manager.States.Count(task => task.Value == TaskState.Running) == 3, "all run");
 
         for (var task = 1; task <= 3; task++)
             node.Host.Runtime.Exit(node.ContainerOf(task), 1);
 
-        await FakeHost.UntilAsync(() => !scene.Log.Lines.IsEmpty, "the repair is logged");
+        await FakeHost.UntilAsync(() => conditions.Current is [{ Type: ConditionTypes.ImageRepaired }], "the repair is reported");
+        Assert.NotEmpty(scene.Log.Lines);
         Assert.Equal(scene.Program, await File.ReadAllBytesAsync(scene.PathOf("usr/bin/app"), Stop));
     }
 }
