@@ -50,7 +50,11 @@ internal static class OneOffPlan
         {
             Name = $"{service.Spec.Name}.run.{id.Value[..NameDigits]}",
             Request = request,
-            Assignment = new() { Task = task with { NodeId = node.Id }, ServiceLabels = service.Spec.Labels },
+            Assignment = new()
+            {
+                Task = task with { NodeId = node.Id }, ServiceLabels = service.Spec.Labels,
+                IsPreview = StackLifetime.IsOfPreview(state, service.Spec.Labels),
+            },
             Secrets = FindPayloads(state, container.Secrets.Select(reference => reference.SecretId)),
             Configs = FindPayloads(state, container.Configs.Select(reference => reference.ConfigId)),
             Login = state.RegistryLogins.GetValueOrDefault(service.Id)?.For(service, template)?.Credentials,

@@ -108,6 +108,16 @@ public sealed class OneOffPlanTests
     }
 
     [Fact]
+    public void A_command_in_a_preview_is_marked_like_the_previews_tasks()
+    {
+        var id = Start(Scene.Spec("web") with { Labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = "pr-1" } });
+        var state = scene.State with { Lifetimes = scene.State.Lifetimes.SetItem("pr-1", new("pr-1", TimeSpan.FromHours(1), scene.Now)) };
+
+        var order = OneOffPlan.Plan(state, state.Services[id], new() { Command = ["sh"] }, new(scene.Ids.Next()), Self);
+        Assert.Equal(order.Name, OneOffContainerPlan.Build(order, "host-1").Labels["orch.preview"]);
+    }
+
+    [Fact]
     public void A_connection_waits_for_a_starting_task_and_is_refused_at_zero()
     {
         var id = scene.Create(Scene.Spec("web", 2));

@@ -19,6 +19,8 @@ internal static class OneOffContainerPlan
         var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [TaskLabels.OneOff] = order.Name };
         if (task.Labels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
             labels[StackSpec.NamespaceLabel] = stack;
+        if (order.Assignment.IsPreview)
+            labels[TaskLabels.Preview] = order.Name;
         return task with
         {
             Labels = labels,

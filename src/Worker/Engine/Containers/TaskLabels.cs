@@ -22,11 +22,12 @@ internal static class TaskLabels
     /// </summary>
     internal const string OneOff = "orch.one-off";
 
-    /// <summary>orch's own, on the container of a preview's task. Its value is the task's id, for the same reason.</summary>
+    /// <summary>orch's own, in a preview. Its value is the task's id or the one-off command's name, for the same reason.</summary>
     internal const string Preview = "orch.preview";
 
     internal static bool IsPreview(StoredContainer container) =>
-        container.Config.Labels.TryGetValue(Preview, out var task) && task == container.Config.Labels.GetValueOrDefault(TaskId);
+        container.Config.Labels.TryGetValue(Preview, out var owner)
+        && (owner == container.Name || owner == container.Config.Labels.GetValueOrDefault(TaskId));
 
     internal static bool IsOneOff(StoredContainer container) => container.Config.Labels.GetValueOrDefault(OneOff) == container.Name;
 }
