@@ -17,6 +17,9 @@ internal static partial class WorkerLog
     [LoggerMessage(10, LogLevel.Warning, "Evicted {Victim}, which held {HeldMiB} MiB: the node had only {AvailableMiB} MiB of memory left")]
     public static partial void Evicted(this ILogger log, string victim, long heldMiB, long availableMiB);
 
+    [LoggerMessage(11, LogLevel.Information, "Programs outside the cluster that are killed for memory will not be named: {Failure}")]
+    public static partial void KernelLogUnreadable(this ILogger log, string failure);
+
     [LoggerMessage(2, LogLevel.Information, "Removed {Bytes} bytes of the build cache to keep it within its limits")]
     public static partial void BuildCacheTrimmed(this ILogger log, long bytes);
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -18,8 +19,10 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
     private readonly MemoryUsers users = host.Containers.Memory;
     private readonly OomScoreReconciler scores = new(host.Containers.Memory);
     private readonly MemorySampler sampler = new(CgroupLayout.Discover(), "/proc");
+    private readonly OutsideVictims outside = new(CgroupLayout.Discover(), host.InstanceGroup);
     private readonly long began = time.GetTimestamp();
     private MemoryStalls? stalls;
+    private MemorySample? peak;
     private MemoryGrowth growth = new();
     private MemoryPressureState pressure = new();
 
@@ -29,18 +32,33 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
     internal async Task RunAsync(CancellationToken stop)
     {
         var work = new LoopWork("eviction", time, log);
+        using var kernelLog = OpenKernelLog();
         while (true)
         {
             var interval = RetryInterval;
-            await work.TryAsync("watching the node's memory", async () => interval = await WatchAsync(work, stop), stop);
+            await work.TryAsync("watching the node's memory", async () => interval = await WatchAsync(work, kernelLog, stop), stop);
             await users.Events.Reported.WaitAsync(interval, time, stop);
         }
     }
 
-    /// <summary>Returns the time until the next sample.</summary>
-    private async Task<TimeSpan> WatchAsync(LoopWork work, CancellationToken stop)
+    private KernelLog? OpenKernelLog()
     {
-        var (sample, victims) = (ReadSample(), users.Events.TakeVictims());
+        try
+        {
+            return new();
+        }
+        catch (LinuxException refused)
+        {
+            log.KernelLogUnreadable(refused.Message);
+            return null;
+        }
+    }
+
+    /// <summary>Returns the time until the next sample.</summary>
+    private async Task<TimeSpan> WatchAsync(LoopWork work, KernelLog? kernelLog, CancellationToken stop)
+    {
+        var killedOutside = outside.Find(kernelLog?.ReadNew() ?? []);
+        var (sample, victims) = (ReadSample(), users.Events.TakeVictims().AddRange(killedOutside.Select(victim => victim.Name)));
         if (users.Events.HasArrivals)
             arrivalsDueAt ??= sample.At + OomScorePlan.ArrivalTime;
         var isDue = sample.At >= arrivalsDueAt || !victims.IsEmpty;
@@ -49,7 +67,7 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
         if (stalls is null || isDue || ShortagePlan.NeedsUsers(stalls.Last, sample))
         {
             var observed = stalls = Observe(sample, victims);
-            work.Try("setting OOM scores", () => scores.Reconcile(observed.Last.Users, users.Events.Suspect));
+            work.Try("setting OOM scores", () => scores.Reconcile(observed.Last, users.Events.Suspect));
             isShort = ShortagePlan.IsShort(observed);
             evicted = EvictionPlan.Choose(observed, users.Events.Suspect);
         }
@@ -62,7 +80,7 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
             stalls = new(stalls.Last); // only new stalls count for the next eviction
         }
 
-        Report(sample with { Users = stalls.Last.Users }, isShort, victims);
+        Report(sample with { Users = stalls.Last.Users }, isShort, victims, killedOutside);
         if (evicted is not null)
             await Task.Delay(ExitTime, time, stop);
         var interval = ShortagePlan.Interval(stalls.Last, sample);
@@ -80,20 +98,30 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
     {
         users.Events.ClearArrivals();
         arrivalsDueAt = sample.At + RetryInterval;
-        var listed = sample with { Users = users.List(withStalls: sample.IsTight), FreeSwap = sampler.ReadFreeSwap() };
+        var listed = sample with
+        {
+            Users = users.List(withStalls: sample.IsTight), FreeSwap = sampler.ReadFreeSwap(), TotalSwap = sampler.ReadTotalSwap(),
+        };
         if (!listed.Users.Any(user => user.IsNew))
             arrivalsDueAt = null;
         growth = SuspectPlan.Next(growth, listed, victims);
         users.Events.Suspect = growth.Suspect?.Name;
+        users.Events.ArrivalScore = KillOrderPlan.ScoreArrival(listed, users.ReadLargestProcess);
+        peak = MemoryPressurePlan.KeepPeak(peak, listed);
         return ShortagePlan.Next(stalls, listed);
     }
 
-    private void Report(MemorySample sample, bool isShort, ImmutableList<string> victims)
+    private void Report(MemorySample sample, bool isShort, ImmutableList<string> victims, List<MemoryUser> killedOutside)
     {
         var before = pressure.Message;
         pressure = MemoryPressurePlan.Next(pressure, sample, isShort, victims);
         if (pressure.NeedsUsers)
-            pressure = MemoryPressurePlan.Describe(pressure, sample, [.. sample.Users, .. OutsidePrograms.List(host.InstanceGroup)]);
+        {
+            var shown = victims.IsEmpty || peak is null ? sample : peak with { At = sample.At };
+            pressure = MemoryPressurePlan.Describe(
+                pressure, shown, [.. shown.Users, .. killedOutside, .. OutsidePrograms.List(host.InstanceGroup)]);
+        }
+
         if (pressure.Message != before)
             host.Conditions.Set(ConditionTypes.MemoryPressure, "", pressure.Message);
     }

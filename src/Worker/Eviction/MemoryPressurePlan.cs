@@ -43,6 +43,18 @@ internal static class MemoryPressurePlan
 
     private static readonly TimeSpan MessageTime = TimeSpan.FromMinutes(5);
 
+    /// <summary>A kill is reported within this time.</summary>
+    private static readonly TimeSpan PeakTime = TimeSpan.FromSeconds(15);
+
+    /// <summary>The recent sample in which the users held the most. It describes a kill, because a later one lacks the victim.</summary>
+    internal static MemorySample KeepPeak(MemorySample? peak, MemorySample now)
+    {
+        if (peak is null || now.At - peak.At > PeakTime)
+            return now;
+        var freed = peak.Users.Sum(user => user.Bytes) - now.Users.Sum(user => user.Bytes);
+        return freed >= now.Reserve / 4 ? peak : now;
+    }
+
     /// <param name="isShort">See <see cref="ShortagePlan.IsShort"/>.</param>
     /// <param name="killed">The victims since the last call.</param>
     internal static MemoryPressureState Next(MemoryPressureState before, MemorySample memory, bool isShort, IReadOnlyList<string> killed)

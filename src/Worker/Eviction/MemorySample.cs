@@ -17,6 +17,9 @@ internal sealed record MemorySample(TimeSpan At, long Total, long Available)
     /// <summary>Read with the users.</summary>
     internal long FreeSwap { get; init; }
 
+    /// <summary>Read with the users.</summary>
+    internal long TotalSwap { get; init; }
+
     /// <summary>A node with less available memory is nearly out of it. All thresholds are multiples of this one.</summary>
     internal long Reserve => Math.Min(Total / 10, MaxReserve);
 
@@ -27,4 +30,7 @@ internal sealed record MemorySample(TimeSpan At, long Total, long Available)
 
     /// <summary>The memory that programs can still take before the kernel kills one.</summary>
     internal long Free => Available + FreeSwap;
+
+    /// <summary>The amount of which an OOM score is a share.</summary>
+    internal long Capacity => Total + TotalSwap;
 }

@@ -26,6 +26,9 @@ internal sealed class MemorySampler(CgroupLayout layout, string proc)
         return Math.Clamp(allowed ?? long.MaxValue, 0, (Read(proc, "meminfo", "SwapFree:"u8) ?? 0) << 10);
     }
 
+    internal long ReadTotalSwap() =>
+        Math.Min(Read(layout.Unified, "memory.swap.max", []) ?? long.MaxValue, (Read(proc, "meminfo", "SwapTotal:"u8) ?? 0) << 10);
+
     private long? Read(string? directory, string file, ReadOnlySpan<byte> name) =>
         directory is null ? null : CgroupStatParser.Value(KernelFile.ReadStart($"{directory}/{file}", buffer), name);
 }

@@ -11,13 +11,14 @@ internal sealed class OomScoreReconciler(MemoryUsers users)
     /// <summary>By the user's key. It is empty at first, so the scores that an earlier daemon has left are replaced.</summary>
     private Dictionary<string, (int Score, DateTimeOffset? LastConsoleAt)> applied = new(StringComparer.Ordinal);
 
-    internal void Reconcile(IReadOnlyList<MemoryUser> listed, string? suspect)
+    internal void Reconcile(MemorySample memory, string? suspect)
     {
+        var suspectScore = KillOrderPlan.ScoreSuspect(memory, suspect);
         var next = new Dictionary<string, (int Score, DateTimeOffset? LastConsoleAt)>(StringComparer.Ordinal);
-        var ofConsoles = listed.SelectMany(user => user.ConsolePids ?? []).ToHashSet();
-        foreach (var user in listed)
+        var ofConsoles = memory.Users.SelectMany(user => user.ConsolePids ?? []).ToHashSet();
+        foreach (var user in memory.Users)
         {
-            if (OomScorePlan.Choose(user, suspect) is not { } score)
+            if (OomScorePlan.Choose(user, suspect, suspectScore) is not { } score)
                 continue;
             var wanted = next[user.Key] = (score, user.LastConsoleAt);
             if (!applied.TryGetValue(user.Key, out var present) || present != wanted)

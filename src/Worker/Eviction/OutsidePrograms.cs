@@ -10,7 +10,6 @@ internal static class OutsidePrograms
     /// <param name="instanceGroup">The cgroup of the shim, the proxy and all containers.</param>
     internal static IEnumerable<MemoryUser> List(string instanceGroup)
     {
-        var group = $"/{Path.GetFileName(instanceGroup)}/";
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(directory), CultureInfo.InvariantCulture, out var pid)
@@ -18,8 +17,14 @@ internal static class OutsidePrograms
                 continue;
             if (pid == Environment.ProcessId)
                 yield return new("orch's daemon", process.Bytes);
-            else if (KernelFile.ReadOrNull($"{directory}/cgroup")?.Contains(group, StringComparison.Ordinal) == false)
-                yield return new($"program {process.Name} outside the cluster", process.Bytes);
+            else if (KernelFile.ReadOrNull($"{directory}/cgroup") is { } groups && IsOutside(groups, instanceGroup))
+                yield return new(NameOf(process.Name), process.Bytes);
         }
     }
+
+    /// <param name="groups">A text with the paths of a process's cgroups.</param>
+    internal static bool IsOutside(string groups, string instanceGroup) =>
+        !groups.Contains($"/{Path.GetFileName(instanceGroup)}/", StringComparison.Ordinal);
+
+    internal static string NameOf(string program) => $"program {program} outside the cluster";
 }

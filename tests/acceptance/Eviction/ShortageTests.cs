@@ -15,9 +15,6 @@ public sealed class ShortageTests
         var database = (await manager.EventuallyAsync(DatabaseTask, " Running ")).Split(' ')[0];
         await manager.EventuallyAsync("service logs db", "full");
 
-        // In its first seconds, a program's arrival may itself explain a shortage.
-        await manager.EventuallyAsync("exec db.1 cat /proc/1/oom_score_adj", "^0$");
-
         // Each worker is smaller than the database, and the shell ends with 0 without them.
         await small.WithInput("FROM busybox\nRUN for i in 1 2 3 4; do dd if=/dev/zero bs=90M count=1 | sleep 5 & done; wait\n")
             .RefusedAsync("build -q -", "this node ran out of memory, and a build gives way");
@@ -46,7 +43,7 @@ public sealed class ShortageTests
         await orch.RunAsync(
             "service create --detach --init --name leak --restart-condition none --mount source=uploads,target=/up busybox:latest sh -c "
             + "'date >/up/a; while head -c 2m /dev/zero; do usleep 100000; done | dd bs=600M count=1 iflag=fullblock of=/dev/null'");
-        await orch.EventuallyAsync("node inspect --pretty host1", "ran out of memory, and service leak had to give way");
+        await orch.EventuallyAsync("node inspect --pretty host1", "ran out of memory, and service leak had to give way.* service leak \\(");
         Assert.Equal(["Running", "Running"], await orch.LinesAsync("service ps cache queue --format {{.DesiredState}}"));
     }
 

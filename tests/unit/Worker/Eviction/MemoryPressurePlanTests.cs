@@ -59,6 +59,21 @@ public sealed class MemoryPressurePlanTests
         Assert.Contains("a build and service leak had to give way", state.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(3, "service leak")]
+    [InlineData(60, "service db")]
+    public void The_peak_has_a_victim_that_has_just_ended(int seconds, string largest)
+    {
+        MemorySample? peak = null;
+        foreach (var (at, leak) in new[] { (0, 300), (1, 700), (2, 690), (3, 0), (2 + seconds, 0) })
+        {
+            MemoryUser[] users = [new("service db", 200 << 20), new("service leak", (long)leak << 20)];
+            peak = MemoryPressurePlan.KeepPeak(peak, new(TimeSpan.FromSeconds(at), 1000 << 20, 0) { Users = users });
+        }
+
+        Assert.Equal(largest, peak?.Users.MaxBy(user => user.Bytes)?.Name);
+    }
+
     private void Pass(int seconds, long available, string? victim = null)
     {
         MemoryUser[] users =

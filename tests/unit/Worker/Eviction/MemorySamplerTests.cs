@@ -53,6 +53,7 @@ public sealed class MemorySamplerTests : IDisposable
         Write("memory.swap.max", maxSwap);
         Write("memory.swap.current", "0");
         Assert.Equal((freeSwap, 7), Read(new([], root, ["memory"], false)));
+        Assert.Equal(2 * freeSwap, new MemorySampler(new([], root, ["memory"], false), root).ReadTotalSwap());
     }
 
     [Theory]
@@ -78,8 +79,9 @@ public sealed class MemorySamplerTests : IDisposable
 
     [Fact]
     public void A_process_holds_its_anonymous_memory_also_in_swap() => Assert.Equal(
-        new ProcessMemory(9, "my java", 7, 3 << 20),
-        ProcessMemory.Parse(9, "Name:\tmy java\nNSsid:\t7\t1\nRssAnon:\t    1024 kB\nRssFile:\t    9000 kB\nVmSwap:\t    2048 kB\n"));
+        new ProcessMemory(9, "my java", 7, 3 << 20) { SharedBytes = 4096 },
+        ProcessMemory.Parse(
+            9, "Name:\tmy java\nNSsid:\t7\t1\nRssAnon:\t    1024 kB\nRssFile:\t    9000 kB\nRssShmem:\t 4 kB\nVmSwap:\t    2048 kB\n"));
 
     public void Dispose() => Directory.Delete(root, recursive: true);
 

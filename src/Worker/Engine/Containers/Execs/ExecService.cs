@@ -196,7 +196,7 @@ internal sealed class ExecService : IAsyncDisposable
         var snapshot = index.Find(exec.ContainerId).Snapshot;
         var (request, container) = (exec.Request, snapshot.Container);
         var user = await FindUserAsync(container, string.IsNullOrEmpty(request.User) ? container.Config.User ?? "" : request.User, stop);
-        var host = exec.IsConsole ? OomScorePlan.ForArrival(container) : OomScorePlan.ForOwnWork(container);
+        var host = exec.IsConsole ? OomScorePlan.ForArrival(container, services.MemoryEvents) : OomScorePlan.ForOwnWork(container);
         var process = SpecPlan.Process(container.Config, host, user.Ids, services.Facts) with
         {
             ApparmorProfile = services.AppArmor.ForExec(container.HostConfig, snapshot.State.Pid),

@@ -9,6 +9,7 @@ internal sealed class MemoryEvents
     private ImmutableList<string> victims = [];
     private volatile bool hasArrivals;
     private volatile string? suspect;
+    private volatile int arrivalScore;
 
     internal Wakeup Reported { get; } = new();
 
@@ -17,6 +18,9 @@ internal sealed class MemoryEvents
 
     /// <summary>The suspect's <see cref="MemoryUser.Name"/>. The loop sets it to null if no program explains the shortage.</summary>
     internal string? Suspect { get => suspect; set => suspect = value; }
+
+    /// <summary>The <c>oom_score_adj</c> with which a program starts now. The loop measures it.</summary>
+    internal int ArrivalScore { get => arrivalScore; set => arrivalScore = value; }
 
     /// <summary>Reports a kill by the kernel for which the node's memory is to blame.</summary>
     /// <param name="victim">As in <see cref="MemoryUser.Name"/>.</param>

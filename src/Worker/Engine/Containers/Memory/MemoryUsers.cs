@@ -43,6 +43,9 @@ internal sealed class MemoryUsers(ContainerServices services, ContainerIndex ind
     internal IEnumerable<int> ListPids(MemoryUser user) => user.ConsolePids
         ?? (index.TryGet(user.Id)?.Snapshot.Container is { } container ? services.CgroupOf(user.Id, container.HostConfig).ListPids() : []);
 
+    internal long ReadLargestProcess(MemoryUser user) =>
+        ListPids(user).Select(ProcessMemory.Read).Max(process => process?.Bytes + process?.SharedBytes) ?? 0;
+
     /// <summary>
     /// Kills at once: a program that cleans up needs the memory that the node lacks. A console loses only its largest process, whose parent
     /// collects it. Killed orphans would pass to the container's first process, and PostgreSQL takes such a child for a crash of its own.

@@ -11,20 +11,25 @@ internal static class OomScorePlan
     /// <summary>The kernel chooses among these by size, as under Compose.</summary>
     internal const int Neutral = 0;
 
-    /// <summary>
-    /// The score of a program whose growth explains a shortage. Every program has it at first, because one that allocates everything at
-    /// its start is faster than any sample.
-    /// </summary>
-    internal const int Suspect = 750;
-
     /// <summary>A build or a preview.</summary>
     internal const int Disposable = 1000;
+
+    /// <summary>Measured scores end in this digit, by which a new daemon tells them from those that programs have chosen.</summary>
+    private const int LastDigit = 7;
 
     /// <summary>The time after which a program that has started is neutral.</summary>
     internal static readonly TimeSpan ArrivalTime = TimeSpan.FromSeconds(3);
 
+    /// <summary>The score that counts like this much memory, rounded down.</summary>
+    /// <param name="capacity">The node's memory and swap.</param>
+    internal static int FromShare(long bytes, long capacity)
+    {
+        var share = (int)(bytes * 1000 / capacity);
+        return share < LastDigit ? Neutral : share - ((share - LastDigit) % 10);
+    }
+
     /// <summary>The settings for the start of a container or a console. They are not stored.</summary>
-    internal static HostConfig ForArrival(StoredContainer container) => WithScore(container, Suspect);
+    internal static HostConfig ForArrival(StoredContainer container, MemoryEvents memory) => WithScore(container, memory.ArrivalScore);
 
     /// <summary>The settings for a check or a hook, which is part of the container's own work.</summary>
     internal static HostConfig ForOwnWork(StoredContainer container) => WithScore(container, Neutral);
@@ -34,16 +39,17 @@ internal static class OomScorePlan
 
     /// <summary>Null if the user keeps the score of its start.</summary>
     /// <param name="suspect">See <see cref="MemoryEvents.Suspect"/>.</param>
-    internal static int? Choose(MemoryUser user, string? suspect)
+    internal static int? Choose(MemoryUser user, string? suspect, int suspectScore)
     {
         if (user.IsDisposable || user.HasOwnScore)
             return null;
-        var isSuspect = user.Name == suspect && !user.IsExempt;
-        return isSuspect || user.IsNew ? Suspect : Neutral;
+        if (user.Name == suspect && !user.IsExempt)
+            return suspectScore;
+        return user.IsNew ? null : Neutral;
     }
 
-    /// <summary>False if the process has chosen that score itself. Release 0.14.0 gave 500 and 900 too.</summary>
-    internal static bool IsFromNode(long score) => score is Neutral or Suspect or 500 or 900;
+    /// <summary>False if the process has chosen that score itself. Release 0.14.0 gave 500, 750 and 900.</summary>
+    internal static bool IsFromNode(long score) => score % 10 == LastDigit || score is Neutral or 500 or 750 or 900;
 
     private static HostConfig WithScore(StoredContainer container, int score) =>
         WithScore(container.HostConfig, TaskLabels.IsPreview(container) ? Disposable : score);

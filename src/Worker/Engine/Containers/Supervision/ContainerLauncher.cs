@@ -82,7 +82,7 @@ internal sealed class ContainerLauncher(
         var user = User(container, layers);
         var edits = services.Cdi.Resolve(host);
         var spec = SpecPlan.Build(
-            container.Id, container.Config, OomScorePlan.ForArrival(container),
+            container.Id, container.Config, OomScorePlan.ForArrival(container, services.MemoryEvents),
             new StartFacts
             {
                 NetnsPath = sandbox?.NetnsPath ?? joined.NetnsPath,

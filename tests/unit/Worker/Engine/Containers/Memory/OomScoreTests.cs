@@ -11,20 +11,29 @@ public sealed class OomScoreTests
     [Theory]
     [InlineData(false, null, 0)]
     [InlineData(false, "service web", 0)]
-    [InlineData(false, "service queue", 750)]
-    [InlineData(true, null, 750)]
-    public void Only_a_newcomer_and_the_suspect_have_a_high_score(bool isNew, string? suspect, int score) =>
-        Assert.Equal(score, OomScorePlan.Choose(new("service queue", 1) { IsNew = isNew }, suspect));
+    [InlineData(false, "service queue", 607)]
+    [InlineData(true, "service queue", 607)]
+    [InlineData(true, null, null)]
+    public void The_suspect_gets_its_score_and_a_newcomer_keeps_that_of_its_start(bool isNew, string? suspect, int? score) =>
+        Assert.Equal(score, OomScorePlan.Choose(new("service queue", 1) { IsNew = isNew }, suspect, 607));
+
+    [Fact]
+    public void A_new_daemon_knows_every_measured_score_from_one_that_a_program_has_chosen()
+    {
+        Assert.All(Enumerable.Range(-10, 1011), share => Assert.True(OomScorePlan.IsFromNode(OomScorePlan.FromShare(share, 1000))));
+        Assert.DoesNotContain<long>([-997, 100, 300, 999, 1000], OomScorePlan.IsFromNode);
+    }
 
     [Fact]
     public void A_preview_and_a_container_with_its_own_score_keep_theirs()
     {
-        Assert.Null(OomScorePlan.Choose(new("web", 1) { IsDisposable = true }, "web"));
-        Assert.Null(OomScorePlan.Choose(new("web", 1) { HasOwnScore = true }, "web"));
+        Assert.Null(OomScorePlan.Choose(new("web", 1) { IsDisposable = true }, "web", 607));
+        Assert.Null(OomScorePlan.Choose(new("web", 1) { HasOwnScore = true }, "web", 607));
     }
 
     [Theory]
     [InlineData("t1", 1000)]
+    [InlineData("db", 1000)] // a one-off command
     [InlineData("t0", 0)] // the label is from an image that was committed from a preview
     public void A_preview_has_the_highest_score(string label, int score)
     {
@@ -37,11 +46,12 @@ public sealed class OomScoreTests
     }
 
     [Theory]
-    [InlineData(0, 750, 0)]
+    [InlineData(0, 307, 0)]
     [InlineData(-7, -7, -7)]
-    public async Task A_container_and_a_console_start_with_a_high_score_unlike_a_hook_and_inspect_shows_none(int own, int start, int hook)
+    public async Task A_container_and_a_console_start_with_a_score_unlike_a_hook_and_inspect_shows_none(int own, int start, int hook)
     {
         await using var host = await new FakeHost().StartAsync();
+        host.Containers.Memory.Events.ArrivalScore = 307;
         var scores = new List<int>();
         host.Runtime.OnExec = (_, launch) =>
         {
