@@ -23,13 +23,13 @@ internal static class KillOrderPlan
     internal static int ScoreArrival(MemorySample memory, Func<MemoryUser, long> readLargestProcess)
     {
         var allowed = Math.Max(memory.Free / 3, memory.Reserve / 4);
-        var largest = allowed;
+        var max = allowed;
         foreach (var user in memory.Users.Where(user => user is { IsDisposable: false, IsExempt: false }))
         {
-            if (user.Bytes > largest)
-                largest = Math.Max(largest, readLargestProcess(user));
+            if (user.Bytes > max)
+                max = Math.Max(max, readLargestProcess(user));
         }
 
-        return OomScorePlan.FromShare(largest - allowed, memory.Capacity);
+        return OomScorePlan.FromShare(max - allowed, memory.Capacity);
     }
 }

@@ -62,7 +62,7 @@ public sealed class MemoryPressurePlanTests
     [Theory]
     [InlineData(3, "service leak")]
     [InlineData(60, "service db")]
-    public void The_peak_has_a_victim_that_has_just_ended(int seconds, string largest)
+    public void The_peak_has_a_victim_that_has_just_ended(int seconds, string expected)
     {
         MemorySample? peak = null;
         foreach (var (at, leak) in new[] { (0, 300), (1, 700), (2, 690), (3, 0), (2 + seconds, 0) })
@@ -71,7 +71,7 @@ public sealed class MemoryPressurePlanTests
             peak = MemoryPressurePlan.KeepPeak(peak, new(TimeSpan.FromSeconds(at), 1000 << 20, 0) { Users = users });
         }
 
-        Assert.Equal(largest, peak?.Users.MaxBy(user => user.Bytes)?.Name);
+        Assert.Equal(expected, peak?.Users.MaxBy(user => user.Bytes)?.Name);
     }
 
     private void Pass(int seconds, long available, string? victim = null)
