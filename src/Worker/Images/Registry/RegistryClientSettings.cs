@@ -52,8 +52,12 @@ public sealed record RegistryClientSettings
     /// </summary>
     public TimeSpan StoreTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>Polly rejects a strategy without retries.</summary>
+    internal bool HasRetries => Attempts > 1;
+
     /// <summary>Repeats calls that do not reach a registry, until <see cref="Attempts"/> in a row have failed.</summary>
-    internal ResiliencePipeline UntilReached => new ResiliencePipelineBuilder { TimeProvider = Time }
+    internal ResiliencePipeline UntilReached => !HasRetries ? ResiliencePipeline.Empty :
+        new ResiliencePipelineBuilder { TimeProvider = Time }
         .AddRetry(new()
         {
             ShouldHandle = new PredicateBuilder().Handle<ImageException>(e => e.Fault == ImageFault.Unreachable),

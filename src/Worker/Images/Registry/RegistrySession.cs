@@ -134,7 +134,7 @@ internal sealed partial class RegistrySession : IDisposable
     private bool IsOwn(Uri address) => RedirectPlan.IsOwn(Endpoint.Address, address);
 
     /// <summary>Repeats a call while the registry is busy. After the last attempt the call returns that attempt's response.</summary>
-    private ResiliencePipeline<HttpResponseMessage> UntilFree() =>
+    private ResiliencePipeline<HttpResponseMessage> UntilFree() => !host.HasRetries ? ResiliencePipeline<HttpResponseMessage>.Empty :
         new ResiliencePipelineBuilder<HttpResponseMessage> { TimeProvider = host.Time }
         .AddRetry(new()
         {

@@ -27,6 +27,24 @@ public sealed class RegistrySessionTests : IDisposable
     public async Task A_clients_certificate_of_the_registrys_CA_is_not_accepted_from_a_server() =>
         Assert.Contains("failed certificate verification", await FailureAsync([]), StringComparison.Ordinal);
 
+    [Fact]
+    public async Task A_single_attempt_is_made_once()
+    {
+        var (settings, calls) = (new RegistryClientSettings { Attempts = 1 }, 0);
+        using var session = new RegistrySession(
+            new("localhost:1", new("http://localhost:1/"), Verified: true), [], RegistryAuth.Anonymous, settings);
+
+        await Assert.ThrowsAsync<ImageException>(async () => await settings.UntilReached.ExecuteAsync(CallAsync, Stop));
+
+        Assert.Equal(1, calls);
+
+        ValueTask CallAsync(CancellationToken stop)
+        {
+            calls++;
+            return new(session.PingAsync(stop));
+        }
+    }
+
     /// <param name="hosts">Of the server's certificate; empty: it is a client's, whose common name is the host.</param>
     private async Task<string> FailureAsync(string[] hosts)
     {
