@@ -162,10 +162,10 @@ internal sealed record AgentOptions
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
     } = TimeSpan.FromMinutes(2);
 
-    /// <summary>The time after which an idle program that has to listen fails its update.</summary>
+    /// <summary>The time after which a program that has to listen fails its update. An idle one may be waiting for a database.</summary>
     public TimeSpan MustListenTimeout
     {
         get;
         init => field = value >= TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(value));
-    } = Shared.Model.Settings.LongWaits.FromSeconds(120);
+    } = Shared.Model.Settings.LongWaits.FromSeconds(300);
 }

@@ -119,6 +119,8 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         if (call.Shell.ErrorIsTerminal && type == ProblemTypes.TaskOutOfMemory
             && culprit?.Spec.Resources?.Limits is { MemoryBytes: > 0 and var limit })
             await call.WarnAsync([$"Its limit is {Humanized.BinarySize(limit)}: raise deploy.resources.limits.memory, or --limit-memory."]);
+        if (type == ProblemTypes.TaskNeverListens)
+            await call.WarnAsync([$"{name}: {ProblemTypes.TaskNeverListens.Advice}"]);
         // A full disk or a missing folder is on one host.
         if (culprit is { Status.State: TaskState.Rejected, NodeId.Value: { Length: > 0 } id })
         {

@@ -54,8 +54,9 @@ public static partial class ProblemTypes
 
     /// <summary>The task is not killed, and gets traffic if it listens later.</summary>
     public static ProblemType TaskNeverListens { get; } = OfTasks(
-        "its log may say what it waits for. If it starts slowly, or is not meant to listen, give it a health check", "log ports", Logs)
-        .Depends(ProgramNeeds, Resources.Listener);
+        "its log may say what it waits for. If it starts slowly, or is not meant to listen, give it a health check. "
+        + "If it listens only after the old task has stopped, set update_config.order or --update-order to stop-first",
+        "log ports", Logs).Depends(ProgramNeeds, Resources.Listener);
 
     /// <summary>No task reports an error, and none serves.</summary>
     public static ProblemType TaskNotStarted { get; } = OfTasks("", "log restart", Logs);

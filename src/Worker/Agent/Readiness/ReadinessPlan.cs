@@ -3,7 +3,6 @@ using System.Globalization;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Network;
@@ -128,9 +127,10 @@ internal static class ReadinessPlan
         return !published.Overlaps(open) && !(takesAnyPort && StablePorts(open).Any(port => port.Protocol == PortProtocol.Tcp));
     }
 
-    /// <summary>Whether a program that has to listen has had its time. One that computes gets as long as any slow start.</summary>
-    internal static bool IsOverdue(TimeSpan waited, TimeSpan lastBusy, AgentOptions options) =>
-        waited >= options.MustListenTimeout && (waited - lastBusy >= IdleThreshold(options) || waited >= VerdictPlan.SlowStartGrace);
+    /// <summary>The text for a task that replaces one that listened, while it still has time.</summary>
+    internal static string HoldMessage(IReadOnlyCollection<ContainerPort> missing, AgentOptions options) =>
+        $"waiting up to {GoDuration.Format(options.MustListenTimeout)} for a program to listen on "
+        + $"{(missing.Count == 0 ? "a port" : $"port {List(missing)}")}, as the previous task did";
 
     internal static string OverdueMessage(IReadOnlyCollection<ContainerPort> missing, TimeSpan waited) =>
         $"the program has not listened on {(missing.Count == 0 ? "any port" : $"port {List(missing)}")} in "

@@ -82,10 +82,11 @@ internal sealed class ReadinessProbe(
             var missing = published is null ? null : ReadinessPlan.Missing(published, expectedPorts, listened);
             if (published is not null && ReadinessPlan.CountOpen(published, listened) is var count && count > openCount)
                 (openCount, lastOpened) = (count, Waited);
+            var isHeld = task.MustListen && ReadinessPlan.RefusesAll(published ?? [], task.RoutePorts, listened);
             if ((missing is not { IsEmpty: true } || ReadinessPlan.LacksRoutePort(task.RoutePorts, listened))
                 && ReadinessPlan.MayOpenMore(Waited, lastOpened, services.Options) && await MayStillListenAsync(stop))
             {
-                if (missing is not null && Waited >= ReportDelay && ReadinessPlan.WaitMessage(missing) is var waits && waits != reported)
+                if (missing is not null && Waited >= ReportDelay && Describe(missing) is var waits && waits != reported)
                     yield return new(reported = waits, []);
                 await Task.Delay(ReadinessPlan.PollInterval(Waited), services.Time, stop);
                 continue;
@@ -98,9 +99,9 @@ internal sealed class ReadinessProbe(
                 continue;
             }
 
-            if (task.MustListen && ReadinessPlan.RefusesAll(published ?? [], task.RoutePorts, listened))
+            if (isHeld)
             {
-                yield return await HoldAsync(missing ?? [], stop);
+                yield return Hold(missing ?? []);
                 await Task.Delay(WrongPortInterval, services.Time, stop);
                 continue;
             }
@@ -109,29 +110,26 @@ internal sealed class ReadinessProbe(
                 services.Log.NotListening(task.Task.Id, TaskContainerPlan.NameOf(task.Task), ReadinessPlan.List(missing), Waited);
             yield return new(null, expectedPorts.IsEmpty ? [] : ReadinessPlan.Reported(listened));
             yield break;
+
+            string Describe(ImmutableHashSet<ContainerPort> ports) =>
+                isHeld ? ReadinessPlan.HoldMessage(ports, services.Options) : ReadinessPlan.WaitMessage(ports);
         }
     }
 
     /// <summary>An overdue task keeps its text, so that the managers store it once.</summary>
-    private async Task<ReadinessUpdate> HoldAsync(ImmutableHashSet<ContainerPort> missing, CancellationToken stop)
+    private ReadinessUpdate Hold(ImmutableHashSet<ContainerPort> missing)
     {
-        await ReadCpuTimeAsync(stop);
-        if (ReadinessPlan.IsOverdue(Waited, lastBusy, services.Options))
+        if (Waited >= services.Options.MustListenTimeout)
             overdue ??= new(ReadinessPlan.OverdueMessage(missing, Waited), []) { IsOverdue = true };
-        return overdue ?? new(ReadinessPlan.WaitMessage(missing), []);
+        return overdue ?? new(ReadinessPlan.HoldMessage(missing, services.Options), []);
     }
 
     private async Task<bool> MayStillListenAsync(CancellationToken stop)
     {
-        await ReadCpuTimeAsync(stop);
-        return overdue is null && ReadinessPlan.MayStillListen(Waited, lastBusy, services.Options);
-    }
-
-    private async Task ReadCpuTimeAsync(CancellationToken stop)
-    {
         if (Waited >= services.Options.IdleListenTimeout - ReadinessPlan.IdleThreshold(services.Options)
             && await services.Executor.ReadCpuTimeAsync(task, stop) is var now && now > cpuTime)
             (cpuTime, lastBusy) = (now, Waited);
+        return overdue is null && ReadinessPlan.MayStillListen(Waited, lastBusy, services.Options);
     }
 
     /// <summary>Read at every check, because the service's ports may change during the wait. Null: no manager has sent them yet.</summary>

@@ -89,16 +89,10 @@ public sealed partial class NodeAgentTests
         Assert.StartsWith("the program has not listened", node.Manager.Last[TestNode.Id(1)].Err, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(119, 0, false)]
-    [InlineData(120, 0, true)]
-    [InlineData(200, 199, false)]
-    [InlineData(300, 299, true)]
-    public void A_program_that_computes_is_overdue_later(int waited, int lastBusy, bool isOverdue) => Assert.Equal(
-        isOverdue,
-        ReadinessPlan.IsOverdue(
-            TimeSpan.FromSeconds(waited), TimeSpan.FromSeconds(lastBusy),
-            new() { Node = new("node"), Description = new(), RecordsRoot = "/", Jitter = () => 0.5 }));
+    [Fact]
+    public void A_program_that_has_to_listen_gets_five_minutes_and_its_task_says_so() => Assert.Equal(
+        "waiting up to 5m0s for a program to listen on port 80/tcp, as the previous task did",
+        ReadinessPlan.HoldMessage([Http], new() { Node = new("node"), Description = new(), RecordsRoot = "/", Jitter = () => 0.5 }));
 
     [Fact]
     public async Task A_program_that_ends_before_it_listens_is_reported_with_its_exit()
