@@ -25,10 +25,16 @@ internal static class ServiceRestartCommand
                 await ServiceUpdateCommand.SendAsync(call, service, Restart(service), stop);
                 ids.Add(service.Id.Value);
                 await call.Shell.Out.WriteLineAsync(name);
+                await call.WarnAsync(ListWarnings(service.Spec));
             });
             return call.Get(detach) || ids.Count == 0 ? code : Math.Max(code, await wait.WaitAsync(ids, "orch service ls", stop));
         });
     }
+
+    private static List<string> ListWarnings(ServiceSpec spec) =>
+        spec.Mode.Replicated?.Replicas == 0 && AutoscaleOptions.Effective(spec) is null
+            ? [$"WARNING: {spec.Name} has no replicas to restart. Start one: orch service scale {ShellQuoting.Quote(spec.Name)}=1"]
+            : [];
 
     private static ServiceSpec Restart(Service service)
     {
@@ -37,8 +43,6 @@ internal static class ServiceRestartCommand
             throw new CommandException($"{spec.Name} runs on a schedule. To run it now: orch service run {name}");
         if (service.IsStopped)
             throw new CommandException($"{spec.Name} is stopped. Start it with: orch stack start {ShellQuoting.Quote(spec.Labels[StackSpec.NamespaceLabel])}");
-        if (spec.Mode.Replicated?.Replicas == 0 && AutoscaleOptions.Effective(spec) is null)
-            throw new CommandException($"{spec.Name} has no replicas. Start one: orch service scale {name}=1");
         return spec with { TaskTemplate = spec.TaskTemplate.WithPinnedImage() with { ForceUpdate = spec.TaskTemplate.ForceUpdate + 1 } };
     }
 }
