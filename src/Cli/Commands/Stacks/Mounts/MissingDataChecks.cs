@@ -63,7 +63,7 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
         }
     }
 
-    /// <summary>Only the word of all nodes refuses a deploy.</summary>
+    /// <summary>Only the word of all nodes refuses a deploy, and only that of a file that states its dialect.</summary>
     private async Task SearchNodesAsync(ComposeVolume volume, string name, CancellationToken stop)
     {
         var nodes = await NodeVolumeList.AskAsync(call.Client, name, stop);
@@ -79,6 +79,8 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
             Warnings.Add($"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it");
         else if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
             Warnings.Add($"{subject} is not on any node's disk, and starts empty unless a volume plugin on its task's node has it");
+        else if (file.Dialect is not { IsStated: true })
+            Warnings.Add($"{subject} is not on any node, and starts empty. If it should have data, correct its name and deploy again");
         else
             Problems.Add($"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"");
     }
