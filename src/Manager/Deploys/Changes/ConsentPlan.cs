@@ -41,7 +41,7 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         List<Problem> problems =
         [
             .. from loss in plan.Losses
-               where LossPlan.IsProtected(state, loss.Stack) && !IsRepair(loss)
+               where LossPlan.IsProtected(state, loss.Stack) && !IsRepair(loss) && loss.Argument(RouteLossPlan.Renamed) is null
                select new Problem("", $"stack {loss.Stack} is protected, and {Describe(loss)}"),
             .. from loss in plan.Losses
                where loss.Argument(Alternative) is not null && !LossPlan.IsProtected(state, loss.Stack)

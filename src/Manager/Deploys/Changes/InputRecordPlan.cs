@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
@@ -11,7 +12,7 @@ using Orchestrator.Shared.Model.Problems;
 namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>Makes the record of a stack's inputs after a deploy or a rollback, and finds the files that a deploy drops.</summary>
-internal static class InputRecordPlan
+internal static partial class InputRecordPlan
 {
     /// <summary>The record keeps no further and no longer names.</summary>
     private const int MaxFiles = 100, MaxNameLength = 255;
@@ -64,15 +65,25 @@ internal static class InputRecordPlan
         return ModelJson.Digest(next) == ModelJson.Digest(record) ? null : next;
     }
 
-    /// <summary>Every deploy has a first file, so a new name in that position is a rename and no loss.</summary>
+    /// <summary>
+    /// Every deploy has a first file, so a new name in that position is a rename and no loss. Nor is a file that a new one replaces whose
+    /// name differs only in a version, such as <c>release-8.yml</c> after <c>release-7.yml</c>.
+    /// </summary>
     internal static IEnumerable<ClusterProblem> ListDropped(ClusterState before, Command command)
     {
         if (command is not DeployStack { Spec.Inputs.Files: [var first, ..] files, Name: var stack })
             return [];
         var former = ListFiles(before, stack);
+        var added = files.Except(former, StringComparer.Ordinal).Select(WithoutVersion).ToHashSet(StringComparer.Ordinal);
         return former.Skip(former.Contains(first) ? 0 : 1).Except([.. files, StackInputs.Unnamed], StringComparer.Ordinal)
+            .Where(file => !added.Contains(WithoutVersion(file)))
             .Select(file => ProblemTypes.FileDropped.On(new(ProblemSubject.StackKind, stack, stack, stack), ("part", file)));
     }
+
+    private static string WithoutVersion(string file) => VersionOrCommit().Replace(file, "0");
+
+    [GeneratedRegex(@"[0-9a-f]{7,}|[0-9]+(?:\.[0-9]+)*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex VersionOrCommit();
 
     private static bool IsAvailable(ClusterState state) => ClusterCapabilities.RecordedInputs.IsAvailable(state.NodeIndex.Outdated.Values);
 

@@ -11,6 +11,9 @@ namespace Orchestrator.Manager.Deploys.Changes;
 /// </summary>
 internal static class RouteLossPlan
 {
+    /// <summary>The argument of a removed host name whose service gets a new one, with the same protections.</summary>
+    internal const string Renamed = "renamed";
+
     internal static IEnumerable<ClusterProblem> List(ClusterState before, ClusterState after) => (
         from change in after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService)
         from route in change.Before?.Routes ?? []
@@ -29,8 +32,11 @@ internal static class RouteLossPlan
         from change in after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService)
         from route in change.Before?.Routes ?? []
         where !new[] { route.Host, HostNames.WildcardFor(route.Host) }.OfType<string>().Any(after.RouteIndex.ByHost.ContainsKey)
+        let added = (change.After?.Routes ?? []).Where(next => change.Before!.Routes.All(former => former.Host != next.Host))
+        let isRenamed = added.Any(next => next.Path == route.Path && ListLost(route, next).Count == 0)
+        orderby isRenamed // a name counts as renamed only if all its routes are
         select ProblemTypes.HostRemoved.On(
-            new(ProblemSubject.Route, change.Key.Value, route.Host, change.Before!.Stack), ("part", route.Host)))
+            new(ProblemSubject.Route, change.Key.Value, route.Host, change.Before!.Stack), ("part", route.Host), (Renamed, isRenamed)))
         .DistinctBy(loss => loss.Subject, StringComparer.Ordinal);
 
     private static List<string> ListLost(HttpRoute route, HttpRoute next) => (route.Satisfy, next.Satisfy) switch

@@ -14,6 +14,10 @@ public sealed class DroppedInputTests
     [InlineData("compose.yml override.yml", "compose.yml production.yml", "override.yml")]
     [InlineData("compose.yml production.yml", "production.yml", "compose.yml")]
     [InlineData("compose.yml production.yml", "renamed.yml production.yml", null)]
+    [InlineData("compose.yml release-7.yml", "compose.yml release-8.yml", null)]
+    [InlineData("compose.yml v1.9.yml", "compose.yml v1.10.1.yml", null)]
+    [InlineData("compose.yml release-1a2b3c4.yml", "compose.yml release-fedcba9.yml", null)]
+    [InlineData("compose.yml part-1.yml part-2.yml", "compose.yml part-2.yml", "part-1.yml")]
     [InlineData("compose.yml -", "compose.yml", null)]
     [InlineData("compose.yml production.yml", "", null)]
     public async Task A_script_that_drops_a_file_goes_on_with_a_warning_and_an_event(string before, string after, string? dropped)
@@ -74,5 +78,23 @@ public sealed class DroppedInputTests
 
         Assert.Equal(isLoss ? ["no route serves shop.example"] : [], reply.Plan!.Losses.Select(loss => loss.Message));
         Assert.Equal(isLoss ? ["HostRemoved"] : [], scene.Files.Events);
+    }
+
+    [Theory]
+    [InlineData("shop.example", "store.example", true)]
+    [InlineData("shop.example, store.example", "store.example", false)]
+    [InlineData("{host: shop.example, allow: 10.0.0.0/8}", "{host: store.example, allow: 10.0.0.0/8}", true)]
+    [InlineData("{host: shop.example, allow: 10.0.0.0/8}", "store.example", false)]
+    [InlineData("shop.example, {host: shop.example, path: /admin, allow: 10.0.0.0/8}", "store.example", false)]
+    public async Task A_protected_stack_may_rename_a_host_with_its_protections(string before, string after, bool isAccepted)
+    {
+        static StackSpec Read(string routes) =>
+            FileScene.Read("services: {web: {image: 'web:1', x-orch: {routes: [" + routes + "]}}}" + Protected);
+        await scene.Files.RunAsync(Read(before));
+
+        var call = await scene.Files.DeployAsync(null, Read(after));
+
+        Assert.Equal(isAccepted ? 200 : 409, call.Status);
+        Assert.Contains("no route serves shop.example", call.Text, StringComparison.Ordinal);
     }
 }
