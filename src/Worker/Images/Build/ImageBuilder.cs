@@ -128,7 +128,7 @@ internal sealed class ImageBuilder(
 
     private static ParsedDockerfile Parsed(string text, BuildRequest request)
     {
-        var dockerfile = DockerfileParser.Parse(text);
+        var dockerfile = DockerfileParser.Parse(text, request.BuildArgs.GetValueOrDefault(DockerfileParser.CheckArgument));
         request.Events?.Report(new DockerfileRead(request.DockerfilePath, text, dockerfile.Problems, dockerfile.Warnings));
         if (dockerfile.Problems is not [var first, ..])
             return dockerfile;

@@ -11,6 +11,9 @@ internal sealed record Directives
     /// <summary>The names of lint rules that the author does not want; <c>all</c> means every one.</summary>
     public IReadOnlyList<string> SkippedChecks { get; init; } = [];
 
+    /// <summary>The check says <c>error=true</c>.</summary>
+    public bool AsksForErrors { get; init; }
+
     internal static Directives Read(string[] lines, DockerfileProblems problems)
     {
         var found = new Directives();
@@ -38,12 +41,14 @@ internal sealed record Directives
         {
             if (comment.Split('=', 2, StringSplitOptions.TrimEntries) is not ["check", var value])
                 continue;
-            foreach (var rule in new Directives().With("check", value, _ => { }).SkippedChecks)
+            foreach (var rule in ParseCheck(value).SkippedChecks)
                 yield return rule;
         }
     }
 
-    /// <remarks><c>error=true</c> has no effect: these checks differ from BuildKit's, so they could fail a build that it accepts.</remarks>
+    /// <summary>Reads the value of a <c>check</c> that is not at the top of the file. Invalid parts have no effect.</summary>
+    internal static Directives ParseCheck(string value) => new Directives().With("check", value, _ => { });
+
     private Directives With(string name, string value, Action<string> report)
     {
         if (name == "escape" && value is "`" or "\\" && name == "escape")
@@ -60,7 +65,9 @@ internal sealed record Directives
                 {
                     SkippedChecks = names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
                 };
-            else if (part.Split('=', 2, StringSplitOptions.TrimEntries) is not ["error", var text] || !bool.TryParse(text, out _))
+            else if (part.Split('=', 2, StringSplitOptions.TrimEntries) is ["error", var text] && bool.TryParse(text, out var error))
+                result = result with { AsksForErrors = error };
+            else
                 report($"invalid check directive '{part}': use skip=NAME,NAME or error=true");
         }
         return result;

@@ -14,10 +14,9 @@ internal static class DockerfileLinter
 
     private static readonly string[] harmlessWords = ["public", "file", "version"];
 
-    internal static ImmutableArray<DockerfileProblem> Check(ImmutableArray<Instruction> instructions, string[] lines, Directives directives)
+    internal static ImmutableArray<DockerfileProblem> Check(ImmutableArray<Instruction> instructions, string[] lines, string[] skipped)
     {
         var found = new DockerfileProblems(lines);
-        var skipped = directives.SkippedChecks;
         void Report(Instruction at, string rule, string message, string? part = null)
         {
             var skips = skipped.Concat(Directives.ListSkippedAbove(lines, at.Line));

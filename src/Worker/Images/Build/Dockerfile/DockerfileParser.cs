@@ -14,6 +14,12 @@ internal sealed class DockerfileParser
     /// <summary>The limit for the here-documents of one instruction.</summary>
     internal const int MaxDocuments = 1000;
 
+    /// <summary>BuildKit's build argument with a value like that of the directive <c>check</c>.</summary>
+    internal const string CheckArgument = "BUILDKIT_DOCKERFILE_CHECK";
+
+    private const string ChecksOnlyWarn =
+        $"the checks only warn, despite error=true. To fail the build, set the build argument {CheckArgument}=error=true";
+
     private static readonly ImmutableArray<string> keywords =
     [
         "ADD", "ARG", "CMD", "COPY", "ENTRYPOINT", "ENV", "EXPOSE", "FROM", "HEALTHCHECK", "LABEL", "MAINTAINER", "ONBUILD",
@@ -30,15 +36,26 @@ internal sealed class DockerfileParser
     private DockerfileParser(string[] lines, char escape, DockerfileProblems problems) =>
         (this.lines, this.escape, this.problems) = (lines, escape, problems);
 
-    internal static ParsedDockerfile Parse(string text)
+    /// <param name="check">The value of <see cref="CheckArgument"/>.</param>
+    /// <remarks>
+    /// Only that value can make errors of the checks' findings. The file's own <c>error=true</c> was written for BuildKit, whose checks
+    /// differ, so it could fail a build that BuildKit accepts.
+    /// </remarks>
+    internal static ParsedDockerfile Parse(string text, string? check = null)
     {
         var all = Lines(text);
         var found = new DockerfileProblems(all);
         var directives = Directives.Read(all, found);
         var instructions = new DockerfileParser(all, directives.Escape, found).Instructions().ToImmutableArray();
         StageSplitter.Check(instructions, found);
-        var warnings = found.IsEmpty ? DockerfileLinter.Check(instructions, all, directives) : [];
-        return new(instructions, found.InOrder, warnings);
+        if (!found.IsEmpty)
+            return new(instructions, found.InOrder, []);
+        var asked = Directives.ParseCheck(check ?? "");
+        var findings = DockerfileLinter.Check(instructions, all, [.. directives.SkippedChecks, .. asked.SkippedChecks]);
+        if (asked.AsksForErrors)
+            return new(instructions, findings, []);
+        var hasUnheededRequest = directives.AsksForErrors && !findings.IsEmpty && check is null;
+        return new(instructions, [], hasUnheededRequest ? findings.Add(new(1, 1, ChecksOnlyWarn)) : findings);
     }
 
     /// <summary>Parses the instructions that a base image brings with ONBUILD.</summary>

@@ -126,12 +126,12 @@ public sealed class DockerfileLanguageTests
             DockerfileParser.Parse(text).Warnings.Select(h => h.ToString()));
         Assert.Equal(["5:1: ConsistentInstructionCasing: Command 'maintainer' should match the case of the command majority (uppercase)"],
             DockerfileParser.Parse(
-            "#check=skip=MaintainerDeprecated;error=true\nFROM a\nRUN a\nRUN a\nmaintainer me\n").Warnings.Select(h => h.ToString()));
+            "#check=skip=MaintainerDeprecated;error=false\nFROM a\nRUN a\nRUN a\nmaintainer me\n").Warnings.Select(h => h.ToString()));
         Assert.Empty(DockerfileParser.Parse("# check=skip=all\n" + text).Warnings);
     }
 
     [Fact]
-    public void A_check_never_fails_a_build_and_can_be_skipped_for_one_instruction()
+    public void A_check_only_warns_and_can_be_skipped_for_one_instruction()
     {
         var parsed = DockerfileParser.Parse("""
             # check=error=true
@@ -143,7 +143,19 @@ public sealed class DockerfileLanguageTests
             ENV API_TOKEN=t
             """);
         Assert.Empty(parsed.Problems);
-        Assert.StartsWith("7:5: SecretsUsedInArgOrEnv", Assert.Single(parsed.Warnings).ToString(), StringComparison.Ordinal);
+        Assert.Matches(
+            "^7:5: SecretsUsedInArgOrEnv.*\n1:1: .* set the build argument BUILDKIT_DOCKERFILE_CHECK=error=true$",
+            string.Join('\n', parsed.Warnings));
+    }
+
+    [Theory]
+    [InlineData("error=true", 1, 0)]
+    [InlineData("error=false", 0, 1)]
+    [InlineData("skip=MaintainerDeprecated;error=true", 0, 0)]
+    public void The_build_argument_decides_whether_a_check_fails_the_build(string check, int problems, int warnings)
+    {
+        var parsed = DockerfileParser.Parse("# check=error=true\nFROM a\nMAINTAINER me\n", check);
+        Assert.Equal((problems, warnings), (parsed.Problems.Length, parsed.Warnings.Length));
     }
 
     [Theory]
