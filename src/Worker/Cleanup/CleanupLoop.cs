@@ -168,7 +168,11 @@ public sealed class CleanupLoop(WorkerHost host, string dataRoot, ClusterImagesC
         await host.Volumes.Sources.FreeUntilAsync(disk => !marks.IsHigh(disk) && demand.IsMetBy(disk), stop);
         var (deployed, askedAt) = (host.Images.Content.Deployed.List(), time.GetUtcNow());
         var cluster = await askCluster(isShortOfSpace: true, stop);
-        var needs = new ImageNeeds(cluster.Needed) { OldVersions = cluster.OldVersions, Marks = deployed };
+        var needs = new ImageNeeds(cluster.Needed)
+        {
+            OldVersions = cluster.OldVersions,
+            Marks = deployed.ConvertAll(mark => ObsoleteImagePlan.WithoutKeptTags(host.Images.Content.Catalog.State, mark)),
+        };
         var pass = new CleanupPass(parts, marks, cluster, needs, new(askedAt, marks.MinAge)
         {
             RemovesBuildCache = host.Settings.BuildCache is not null, DisposableTasks = cluster.DisposableTasks,

@@ -65,7 +65,7 @@ internal sealed class HistoryCleanup(WorkerHost host, ClusterImagesCall askClust
             if (!state.Images.ContainsKey(image.Id))
                 Content.Deployed.Remove(image.Id);
             else if (Content.Use.LastOf(image.Id) is var used && Content.HoldersOf(image.Id).IsEmpty
-                && ObsoleteImagePlan.MayRemove(image, mark, now - used, minAge))
+                && ObsoleteImagePlan.MayRemove(image, ObsoleteImagePlan.WithoutKeptTags(state, mark), now - used, minAge))
                 images.Add(image with { LastUsed = used });
         }
 

@@ -18,4 +18,23 @@ internal static class ObsoleteImagePlan
     internal static bool IsOnlyForDeploys(ImageSnapshot image, DeployMark mark) =>
         image.Names.Select(ImageReference.Parse).Where(name => name.Tag is not null)
             .All(tag => mark.BuiltTags.Contains(tag.Canonical, StringComparer.Ordinal));
+
+    /// <summary>
+    /// A tag that a stack file names counts as a person's, until a later image has a tag in the same repository: a stack whose tags are
+    /// commits would otherwise keep all its images.
+    /// </summary>
+    internal static DeployMark WithoutKeptTags(CatalogState state, DeployMark mark) => mark with
+    {
+        BuiltTags =
+        [
+            .. mark.BuiltTags.Where(tag => mark.DisposableTags.Contains(tag, StringComparer.Ordinal) || IsSuperseded(state, mark, tag)),
+        ],
+    };
+
+    private static bool IsSuperseded(CatalogState state, DeployMark mark, string tag)
+    {
+        var (prefix, tagged) = ($"{ImageReference.Parse(tag).Repository}:", state.Images.GetValueOrDefault(mark.ImageId)?.Tagged);
+        return state.Names
+            .Any(other => other.Key.StartsWith(prefix, StringComparison.Ordinal) && state.Images[other.Value].Tagged > tagged);
+    }
 }

@@ -88,12 +88,14 @@ internal static class BuildCommand
     }
 
     /// <summary>Builds an image of a stack file: sends the context, prints the daemon's progress, and returns the image.</summary>
+    /// <param name="flags">The parameters of <see cref="BuildExtras"/> that have no value.</param>
     internal static async Task<BuiltImage?> RunAsync(
-        Invocation call, ComposeBuild build, BuildInputs inputs, TerminalWriter output, CancellationToken stop)
+        Invocation call, ComposeBuild build, IEnumerable<string> flags, BuildInputs inputs, TerminalWriter output, CancellationToken stop)
     {
         var source = await BuildSource.FindAsync(call, build, inputs, compresses: false, stop);
         using var body = source.Body;
-        return await SendAsync(call, build, source, [.. BuildSettings.Query(build), (BuildExtras.ForDeploy, "")], output, stop);
+        var added = flags.Select(flag => (flag, (string?)""));
+        return await SendAsync(call, build, source, [.. BuildSettings.Query(build), .. added], output, stop);
     }
 
     private static async Task<BuiltImage?> SendAsync(

@@ -78,6 +78,12 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
 
     private string ImageOf(ComposeService service) => StackConversion.ImageOf(service, stack);
 
+    private List<string> ListFlags(List<ComposeService> services)
+    {
+        var hasNamedTag = file.ExpireAfter is null && services.Exists(service => service.Image is not null || service.Build!.Tags.Any());
+        return hasNamedTag ? [BuildExtras.ForDeploy] : [BuildExtras.ForDeploy, BuildExtras.DisposableTags];
+    }
+
     private bool SharesBuild(ComposeService service, ComposeService other) =>
         (IsAlwaysBuilt(other) || other.Image == service.Image) && service.Build!.MakesSameImage(other.Build!);
 
@@ -116,7 +122,7 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         try
         {
             var progress = status is null ? output : new(status);
-            var result = await BuildCommand.RunAsync(call, build with { Tags = [.. tags] }, inputs, progress, stop);
+            var result = await BuildCommand.RunAsync(call, build with { Tags = [.. tags] }, ListFlags(services), inputs, progress, stop);
             status?.Succeed();
             return result;
         }

@@ -17,6 +17,9 @@ public sealed record BuildExtras
     /// <summary>The parameter of a deploy's build. It is empty, because older daemons refuse a deployer's unknown values.</summary>
     public const string ForDeploy = "deploy";
 
+    /// <summary>The deploy has made up the tags, or they are a preview's. It is empty, like <see cref="ForDeploy"/>.</summary>
+    public const string DisposableTags = "disposable";
+
     /// <summary>Values by the name that <c>RUN --mount=type=secret,id=NAME</c> uses.</summary>
     public IReadOnlyDictionary<string, byte[]> Secrets { get; init => field = value ?? none; } = none;
 

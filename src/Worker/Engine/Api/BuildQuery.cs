@@ -84,6 +84,7 @@ internal sealed class BuildQuery
             CacheTo = [.. Caches(CacheLocation.To)],
             IsClassic = !hasSession && request.Query("classic") != "0",
             IsForDeploy = request.Http.Request.Query.ContainsKey(BuildExtras.ForDeploy),
+            HasDisposableTags = request.Http.Request.Query.ContainsKey(BuildExtras.DisposableTags),
             NoCache = request.Flag("nocache"),
             Quiet = request.Flag("q"),
             Pull = request.Flag("pull"),

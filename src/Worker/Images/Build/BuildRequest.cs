@@ -55,6 +55,9 @@ internal sealed record BuildRequest
     /// <summary>A deploy asks for the image. The build reports the digest of its sources, and the clean-up may remove the image.</summary>
     public bool IsForDeploy { get; init; }
 
+    /// <summary>No person has chosen the tags, so they do not keep the image.</summary>
+    public bool HasDisposableTags { get; init; }
+
     /// <summary>Run every step, even if the cache has its result.</summary>
     public bool NoCache { get; init; }
 

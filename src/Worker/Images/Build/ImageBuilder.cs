@@ -112,6 +112,8 @@ internal sealed class ImageBuilder(
             await new BuildExporter(content, session.Client, request.Events).RunAsync(image, outputs, stop);
         if (request.IsForPreviews)
             content.Deployed.MarkForPreviews(image.Id);
+        if (request.IsForDeploy && (request.HasDisposableTags || request.IsForPreviews))
+            content.Deployed.MarkDisposable(image.Id, tags.Select(tag => tag.Canonical));
         if (request.IsForDeploy)
             content.Deployed.MarkBuilt(image.Id, tags.Select(tag => tag.Canonical));
         progress.Report(request.IsForDeploy

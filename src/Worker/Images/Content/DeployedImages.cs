@@ -4,7 +4,11 @@ namespace Orchestrator.Worker.Images.Content;
 /// <summary>The marks of one image in <see cref="DeployedImages"/>.</summary>
 /// <param name="IsUsed">A service has named the image.</param>
 /// <param name="BuiltTags">The canonical tags that deploys gave it when they built it on this host.</param>
-internal sealed record DeployMark(string ImageId, bool IsUsed, IReadOnlyList<string> BuiltTags);
+internal sealed record DeployMark(string ImageId, bool IsUsed, IReadOnlyList<string> BuiltTags)
+{
+    /// <summary>Those of the <see cref="BuiltTags"/> that no person has chosen.</summary>
+    internal IReadOnlyList<string> DisposableTags { get; init; } = [];
+}
 
 /// <summary>
 /// Marks the built and loaded images that are on this host for the cluster's services, and not for a person. Only those are removed when no
@@ -12,7 +16,7 @@ internal sealed record DeployMark(string ImageId, bool IsUsed, IReadOnlyList<str
 /// </summary>
 internal sealed class DeployedImages(string folder)
 {
-    private const string Used = ".used", Built = ".built", ForPreviews = ".previews";
+    private const string Used = ".used", Built = ".built", Disposable = ".disposable", ForPreviews = ".previews";
 
     internal void MarkUsed(string imageId)
     {
@@ -25,8 +29,10 @@ internal sealed class DeployedImages(string folder)
     {
         if (File.Exists(PathOf(imageId, Used)))
             File.Delete(PathOf(imageId, Used));
-        Append(PathOf(imageId, Built), tags.Except(BuiltTags(imageId), StringComparer.Ordinal));
+        AddTags(imageId, Built, tags);
     }
+
+    internal void MarkDisposable(string imageId, IEnumerable<string> tags) => AddTags(imageId, Disposable, tags);
 
     /// <summary>The image keeps the build cache of previews. The mark outlasts the image, and <see cref="List"/> omits it.</summary>
     internal void MarkForPreviews(string imageId) => Append(PathOf(imageId, ForPreviews), []);
@@ -38,13 +44,17 @@ internal sealed class DeployedImages(string folder)
     internal List<DeployMark> List() =>
     [
         .. ListIds(Used).Union(ListIds(Built), StringComparer.Ordinal)
-            .Select(id => new DeployMark(id, File.Exists(PathOf(id, Used)), BuiltTags(id))),
+            .Select(id => new DeployMark(id, File.Exists(PathOf(id, Used)), ReadTags(id, Built))
+            {
+                DisposableTags = ReadTags(id, Disposable),
+            }),
     ];
 
     internal void Remove(string imageId)
     {
         File.Delete(PathOf(imageId, Used));
         File.Delete(PathOf(imageId, Built));
+        File.Delete(PathOf(imageId, Disposable));
     }
 
     internal void Clear() => List().ForEach(mark => Remove(mark.ImageId));
@@ -52,11 +62,14 @@ internal sealed class DeployedImages(string folder)
     private IEnumerable<string> ListIds(string kind) => (Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + kind) : [])
         .Select(file => Digests.Sha256 + Path.GetFileNameWithoutExtension(file));
 
-    private string[] BuiltTags(string imageId)
+    private void AddTags(string imageId, string kind, IEnumerable<string> tags) =>
+        Append(PathOf(imageId, kind), tags.Except(ReadTags(imageId, kind), StringComparer.Ordinal));
+
+    private string[] ReadTags(string imageId, string kind)
     {
         try
         {
-            return File.Exists(PathOf(imageId, Built)) ? File.ReadAllLines(PathOf(imageId, Built)) : [];
+            return File.Exists(PathOf(imageId, kind)) ? File.ReadAllLines(PathOf(imageId, kind)) : [];
         }
         catch (FileNotFoundException)
         {

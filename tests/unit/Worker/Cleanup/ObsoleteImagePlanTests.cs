@@ -1,4 +1,5 @@
 using Orchestrator.Worker.Cleanup;
+using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Tests.Unit.Worker.Cleanup;
 
@@ -17,6 +18,21 @@ public sealed class ObsoleteImagePlanTests
         goes,
         ObsoleteImagePlan.MayRemove(
             new("id", [.. Names(tags)], default), new("id", isUsed, Names(built)), TimeSpan.FromMinutes(minutes), TimeSpan.FromMinutes(2)));
+
+    [Theory]
+    [InlineData("old", "v1", "", true)]
+    [InlineData("new", "v2", "", false)]
+    [InlineData("new", "v2", "v2", true)]
+    public void The_newest_tag_that_a_file_names_keeps_its_image(string id, string tag, string disposable, bool goes)
+    {
+        var state = new CatalogState(
+            CatalogState.Empty.Names.Add(Names("v1")[0], "old").Add(Names("v2")[0], "new"),
+            CatalogState.Empty.Images.Add("old", Image("old", 1)).Add("new", Image("new", 2)));
+        var mark = ObsoleteImagePlan.WithoutKeptTags(state, new(id, IsUsed: true, Names(tag)) { DisposableTags = Names(disposable) });
+        Assert.Equal(goes, ObsoleteImagePlan.IsOnlyForDeploys(new(id, [.. Names(tag)], default), mark));
+    }
+
+    private static StoredImage Image(string id, int day) => new(id, null!, [], null!) { Tagged = DateTimeOffset.UnixEpoch.AddDays(day) };
 
     private static string[] Names(string tags) =>
         [.. tags.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(tag => $"docker.io/library/shop:{tag}")];
