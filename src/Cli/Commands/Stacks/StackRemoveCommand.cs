@@ -27,20 +27,26 @@ internal static class StackRemoveCommand
                     return;
                 }
 
-                await PrintAsync(call, await RemoveAsync(call, name, stop, call.Get(force)), stop);
+                // The flag is on by default. Only a user who gives it accepts that a slow service outlasts its dependencies.
+                var path = EngineClient.Query(PathOf(name), ("detach", call.Has(detach) && call.Get(detach) ? "1" : null));
+                await PrintAsync(call, await RemoveAsync(call, name, path, new(call, call.Get(force)), stop), stop);
                 if (!call.Get(detach))
                     await WaitUntilGoneAsync(call, name, stop);
             }));
     }
 
     /// <summary>Returns what was removed. If there is no such stack, prints that and returns nothing.</summary>
-    internal static async Task<IReadOnlyList<StackChange>> RemoveAsync(
-        Invocation call, string name, CancellationToken stop, bool isForced = false)
+    internal static Task<IReadOnlyList<StackChange>> RemoveAsync(Invocation call, string name, CancellationToken stop) =>
+        RemoveAsync(call, name, PathOf(name), new(call, isForced: false), stop);
+
+    private static string PathOf(string name) => $"/orch/stacks/{EngineClient.Name(name)}";
+
+    private static async Task<IReadOnlyList<StackChange>> RemoveAsync(
+        Invocation call, string name, string path, LossPrompt prompt, CancellationToken stop)
     {
         try
         {
-            var path = $"/orch/stacks/{EngineClient.Name(name)}";
-            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
+            var reply = await prompt.SendAsync<StackReply>(HttpMethod.Delete, path, stop);
             await PlanText.WarnAsync(call, reply.Warnings);
             return reply.Changes;
         }
@@ -75,7 +81,7 @@ internal static class StackRemoveCommand
             throw new CommandException("nothing was changed. To confirm in a script, use --force");
         try
         {
-            var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(name)}", ("volumes", "1"));
+            var path = EngineClient.Query(PathOf(name), ("volumes", "1"));
             var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
             await PlanText.WarnAsync(call, reply.Warnings);
             await PrintAsync(call, reply.Changes, stop);
@@ -98,7 +104,7 @@ internal static class StackRemoveCommand
             throw new CommandException("nothing was changed. To confirm in a script, use --force");
         try
         {
-            var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(name)}", ("preview", "1"));
+            var path = EngineClient.Query(PathOf(name), ("preview", "1"));
             var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
             await PlanText.WarnAsync(call, reply.Warnings);
             await PrintAsync(call, reply.Changes, stop);

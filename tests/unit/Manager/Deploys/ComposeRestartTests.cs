@@ -214,6 +214,14 @@ public sealed class ComposeRestartTests
         Assert.Equal(["app_web", "app_api"], DependentStops.ListWaves(lab.State, Stack).Select(wave => string.Join(' ', wave)));
     }
 
+    [Fact]
+    public void A_detached_removal_waits_for_a_service_that_states_a_grace_period()
+    {
+        static ServiceSpec With(ContainerSpec container) => OneShot("web") with { TaskTemplate = new() { ContainerSpec = container } };
+        Assert.False(DependentStops.AsksForTime(With(new() { Image = "web:1" })));
+        Assert.True(DependentStops.AsksForTime(With(new() { Image = "web:1", StopGracePeriod = TimeSpan.FromSeconds(30) })));
+    }
+
     private static ServiceSpec WithLabel(ServiceSpec spec, string name, string value) =>
         spec with { Labels = new Dictionary<string, string>(spec.Labels) { [name] = value } };
 
