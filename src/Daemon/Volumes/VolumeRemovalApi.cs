@@ -4,6 +4,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Volumes;
@@ -39,10 +40,7 @@ internal sealed class VolumeRemovalApi(
         }
 
         if (await services.HasDataOfServiceAsync(name, request.Stop))
-        {
-            throw new ApiException(409, $"remove {name}: volume is in use by a service that has no container here at present: remove that "
-                + $"service, or delete its data with \"orch volume rm --node NODE {name}\" on a manager");
-        }
+            throw RefuseDataOfService(name);
 
         if (node.Manager is not { Cluster.Current: var state } || await own.HasAsync(name, request.Stop)
             || await clusterVolumes.FindAsync(name, request.Stop) is not null)
@@ -65,6 +63,19 @@ internal sealed class VolumeRemovalApi(
                 _ => local(request),
             });
         }
+    }
+
+    /// <summary>If an operator has stopped the service, the refusal describes a loss, to which orch's client can consent.</summary>
+    private ApiException RefuseDataOfService(string name)
+    {
+        var message = $"remove {name}: volume is in use by a service that has no container here at present: remove that "
+            + $"service, or delete its data with \"orch volume rm --node NODE {name}\" on a manager";
+        if (node.Manager is not { Self: var self } || cluster.FindStoppedService(self, name) is not { } service)
+            return new(409, message);
+        if (cluster.FindProtectedStack(self, name) is not null)
+            return new(409, message);
+        var loss = $"this deletes the data of service {service} in volume {name}";
+        return new(409, message, [new("", loss) { Member = ChangePlan.LossMember, Item = self.Value }]);
     }
 
     private async Task ForgetAsync(string name, ApiRequest request)

@@ -11,7 +11,8 @@ namespace Orchestrator.Cli.Commands.Volumes;
 internal static class VolumeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "volume", "Back up, restore, move and list volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
+        "volume", "Back up, restore, move and list volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell),
+        Prune(shell), VolumeRemoveCommand.Create(shell),
         ClusterVolumeCommands.Update(shell), ClusterVolumeCommands.Release(shell),
         VolumeMoveCommand.Create(shell), VolumePromoteCommand.Create(shell), VolumeAbandonCommand.Create(shell),
         VolumeBackupCommand.Create(shell), VolumeSnapshotsCommand.Create(shell), VolumeRestoreCommand.Create(shell),
@@ -89,26 +90,6 @@ internal static class VolumeCommands
                 await call.WarnAsync([$"WARNING: {error}. The leader retries until the volume is removed."]);
             return 0;
         });
-    }
-
-    private static Command Remove(Shell shell)
-    {
-        var force = Flags.Switch("--force", "Force the removal of one or more volumes", "-f");
-        var node = Flags.Text("--node", "Remove the volumes or copies of this node (on a manager)");
-        var names = Flags.Several("VOLUME");
-        return new Command("rm", "Remove one or more volumes").Also("remove").WithAction(shell, [force, node, names], (call, stop) =>
-            call.EachAsync(call.Get(names), async name =>
-            {
-                var host = call.Get(node) switch
-                {
-                    null => "",
-                    "" => throw new CommandException("--node needs the id or the hostname of a node"),
-                    var reference => $"/orch/nodes/{EngineClient.Name(reference)}",
-                };
-                await call.Client.SendAsync(HttpMethod.Delete,
-                    EngineClient.Query($"{host}/volumes/{EngineClient.Name(name)}", ("force", call.Get(force) ? "1" : null)), stop);
-                await call.Shell.Out.WriteLineAsync(name);
-            }));
     }
 
     private static Command Prune(Shell shell)

@@ -26,6 +26,12 @@ public sealed class VolumeRemovalAccess(ISwarmNode node, TimeProvider time)
             .FirstOrDefault(stack => LossPlan.IsProtected(state, stack));
     }
 
+    /// <summary>A service that mounts this volume of the node, and that an operator has stopped or scaled to zero.</summary>
+    public string? FindStoppedService(NodeId holder, string volume) => MountedVolumeNames.ListUses(access.State, holder, [volume])
+        .Select(use => use.Service)
+        .FirstOrDefault(service => service is { IsStopped: true } or { AutoscaleStatus: null, Spec.Mode.Replicated.Replicas: 0 })
+        ?.Spec.Name;
+
     /// <summary>Whether the volume's node has reported that it does not have the data.</summary>
     public bool HasLostData(string volume) => access.State.Volumes.GetValueOrDefault(volume) is { HasLostData: true };
 
