@@ -34,6 +34,8 @@ internal static class ProblemRecordPlan
         var added = report.Problems.Where(problem => problem.IsPast && (problem.Type.IsEvent || !problem.Type.IsPast))
             .Where(problem => !records.ContainsKey(problem.Key)).Take(ProblemRecord.MaxCount - records.Count).ToList();
         var events = added.FindAll(problem => problem is { Type.IsEvent: true, NeedsPerson: true });
+        events.AddRange(added.Where(FailoverProblems.IsWatchedEffect)
+            .SelectMany(loss => FailoverProblems.ListAnnounced(report.Problems, loss)));
 
         // The alert of its node tells of a failover, unless that alert is older or never comes.
         foreach (var failover in report.Problems.Where(problem => IsNewFailover(report, problem)))

@@ -88,6 +88,8 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
         var (all, previews) = (request.Flag("all"), request.Flag("previews"));
         var listed = visible.FindAll(problem => all || (previews ? problem.NeedsRepair : problem.NeedsPerson));
         var omitted = visible.Count(problem => problem.CausedBy is null) - listed.Count(problem => problem.CausedBy is null);
+        var causes = listed.Select(problem => problem.Key).ToHashSet(StringComparer.Ordinal);
+        listed.AddRange(all ? [] : visible.Where(one => FailoverProblems.IsWatchedEffect(one) && causes.Contains(one.CausedBy!)));
         await request.ReplyAsync(new ProblemOverview
         {
             Problems = listed.ConvertAll(problem => problem.Rendered()), Omitted = omitted, Incomplete = incomplete,

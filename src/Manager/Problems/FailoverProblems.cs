@@ -56,6 +56,24 @@ internal static class FailoverProblems
         return state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Any(volume => IsLeaving(state, volume, node));
     }
 
+    /// <summary>
+    /// Scripts and alert rules look for these codes, so such a problem is listed and announced although its cause stands for it.
+    /// </summary>
+    internal static bool IsWatchedEffect(ClusterProblem problem) =>
+        (problem.Type == VolumeWritesLost || problem.Type == VolumeDiverged)
+        && problem is { CausedBy: not null, SilencedUntil: null, IsOfPreview: false };
+
+    /// <summary>The lost writes of a volume and its diverged copy. Empty if their failover is silenced.</summary>
+    internal static IEnumerable<ClusterProblem> ListAnnounced(IReadOnlyList<ClusterProblem> problems, ClusterProblem loss)
+    {
+        var isSilenced = problems.Any(
+            one => one.Type == NodeFailedOver && one.SubjectId == loss.Argument("former") && one.SilencedUntil is not null);
+        return isSilenced ? [] : problems.Where(one => IsWatchedEffect(one) && IsCopyOf(one, loss)).Prepend(loss);
+    }
+
+    private static bool IsCopyOf(ClusterProblem copy, ClusterProblem loss) =>
+        copy.Type == VolumeDiverged && loss.SubjectId == copy.SubjectId && loss.Argument("epoch") == copy.Argument("epoch");
+
     private static bool IsLoss(ClusterProblem problem) =>
         problem.Type == VolumeWritesLost && problem is { SilencedUntil: null, IsOfPreview: false };
 
@@ -105,8 +123,7 @@ internal static class FailoverProblems
         var newest = ListNewest(losses);
         var earlier = losses.Except(newest).OrderByDescending(loss => loss.Argument("until"), StringComparer.Ordinal)
             .Select(loss => $"{loss.Subject} between {loss.Argument("from")} and {loss.Argument("until")}");
-        var kept = open.Where(copy => copy.Type == VolumeDiverged && copy.Argument("node") == losses[0].Argument("node"))
-            .Where(copy => losses.Exists(loss => loss.SubjectId == copy.SubjectId && loss.Argument("epoch") == copy.Argument("epoch")));
+        var kept = open.Where(copy => copy.Argument("node") == losses[0].Argument("node") && losses.Exists(loss => IsCopyOf(copy, loss)));
         var volumes = newest.Select(loss => loss.Subject).Distinct(StringComparer.Ordinal).ToList();
         return NodeFailedOver.On(
             new(ProblemSubject.Node, node, losses[0].Argument("node") ?? node),

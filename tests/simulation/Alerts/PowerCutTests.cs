@@ -2,6 +2,7 @@ using Orchestrator.Manager.Alerts;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Tests.Simulation.Volumes.Nodes;
 
@@ -31,6 +32,7 @@ public sealed class PowerCutTests
         Assert.Equal(("NodeFailedOver", ProblemSeverity.Warning), (back.Code, back.Severity));
         Assert.Contains("in data.diverged-1, log.diverged-1 on that node", back.Advice, StringComparison.Ordinal);
         Assert.Equal([(1, 0), (0, 1)], cluster.Sent.Select(one => (one.Firing.Count, one.Resolved.Count)));
+        Assert.Equal(["VolumeDiverged data", "VolumeDiverged log", "VolumeWritesLost data", "VolumeWritesLost log"], cluster.VolumeEvents);
         Assert.Equal(1, cluster.MaxOpen);
         cluster.Db.CheckDisks();
     }
@@ -98,7 +100,12 @@ public sealed class PowerCutTests
 
         internal int MaxOpen { get; private set; }
 
-        internal List<Notification> Sent => [.. Db.Lab.State.Notifications.Values];
+        /// <summary>The notifications that have more than <see cref="VolumeEvents"/>.</summary>
+        internal List<Notification> Sent =>
+            [.. Db.Lab.State.Notifications.Values.Where(sent => sent.Resolved.Count > 0 || !sent.Firing.All(IsVolumeEvent))];
+
+        internal IEnumerable<string> VolumeEvents => Db.Lab.State.Notifications.Values.SelectMany(sent => sent.Firing).Where(IsVolumeEvent)
+            .Select(alert => $"{alert.Code} {alert.Name}").Order(StringComparer.Ordinal);
 
         /// <summary>The cut comes right after a write. The next leader remembers nothing.</summary>
         internal SimulatedNode CutLeader()
@@ -134,6 +141,8 @@ public sealed class PowerCutTests
         }
 
         public void Dispose() => Db.Dispose();
+
+        private static bool IsVolumeEvent(Alert alert) => alert is { IsEvent: true, Kind: ProblemSubject.Volume };
 
         private ProblemFinder CreateFinder() => new(() => Db.Lab.State, View, Db.Lab.Time);
 

@@ -20,6 +20,38 @@ public sealed class FailoverProblemTests
 
     private IEnumerable<string> All => scene.Node.Problems.Report().Problems.Select(one => $"{one.SeverityWord} {one.Code}").Order();
 
+    private IEnumerable<string> LinesOfNodes => scene.Lines.Where(line => line.Contains(": node ", StringComparison.Ordinal));
+
+    private IEnumerable<string> AlertsOfVolumes => scene.Sent.SelectMany(sent => sent.Firing).Where(alert => alert.Kind == "volume")
+        .Select(alert => $"{alert.Severity} {alert.Code}").Order();
+
+    [Fact]
+    public async Task Scripts_and_receivers_get_its_lost_writes_and_its_copy_once_and_a_person_reads_one_problem()
+    {
+        FailOver();
+        await using var engine = await scene.ServeAsync();
+        string[] script = ["problems", "--format", "{{.Severity}} {{.Code}}"];
+        const string Effects = "critical VolumeWritesLost\nwarning VolumeDiverged\n";
+        Assert.Equal($"warning NodeDown\n{Effects}", (await engine.RunAsync(script)).Out);
+
+        ComeBack();
+        scene.ChangeLeader();
+        scene.Obey();
+        Assert.Equal($"warning NodeFailedOver\n{Effects}", (await engine.RunAsync(script)).Out);
+        Assert.DoesNotContain("VolumeWritesLost", (await engine.RunAsync("problems")).Out, StringComparison.Ordinal);
+        Assert.Equal(["critical VolumeWritesLost", "warning VolumeDiverged"], AlertsOfVolumes);
+    }
+
+    [Theory]
+    [InlineData("NodeFailedOver")]
+    [InlineData("VolumeWritesLost")]
+    public async Task A_silence_mutes_the_event_of_its_lost_writes(string code)
+    {
+        await scene.SendAsync("POST", "/orch/problems/silence", $"{{'Code':'{code}','For':3600000000000}}");
+        FailOver();
+        Assert.DoesNotContain("critical VolumeWritesLost", AlertsOfVolumes);
+    }
+
     [Fact]
     public async Task Its_command_ends_it_with_its_lost_writes_and_leaves_the_former_copy_as_a_notice()
     {
@@ -36,7 +68,7 @@ public sealed class FailoverProblemTests
         scene.Obey();
         Assert.Equal(0, (await engine.RunAsync("problems")).Code);
         Assert.Equal(["notice DivergedCopiesKept", "notice VolumeDiverged"], All);
-        Assert.Equal(2, scene.Sent.Count);
+        Assert.Equal(3, scene.Sent.Count);
 
         Report(new() { Name = "", Id = "", Epoch = 0, FormerCopies = [] });
         scene.Obey(10);
@@ -79,7 +111,7 @@ public sealed class FailoverProblemTests
         FailOver(labels: ",orch.failover.after=5m", seconds: 400);
         scene.ChangeLeader();
         scene.Obey(120);
-        Assert.Equal(["critical: node host-1 is down", "event: node host-1 has failed over, and its services run again"], scene.Lines);
+        Assert.Equal(["critical: node host-1 is down", "event: node host-1 has failed over, and its services run again"], LinesOfNodes);
     }
 
     [Fact]
@@ -138,7 +170,7 @@ public sealed class FailoverProblemTests
         await scene.SendAsync("POST", "/orch/problems/silence", "{'Code':'NodeDown','Subject':'host-1','For':3600000000000}");
         FailOver();
         Assert.Equal(["NodeFailedOver"], scene.Codes);
-        Assert.StartsWith("event: node host-1 has failed over", Assert.Single(scene.Lines), StringComparison.Ordinal);
+        Assert.StartsWith("event: node host-1 has failed over", Assert.Single(LinesOfNodes), StringComparison.Ordinal);
     }
 
     [Fact]

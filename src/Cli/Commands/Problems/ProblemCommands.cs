@@ -24,8 +24,14 @@ internal static class ProblemCommands
         return command;
     }
 
-    /// <summary>Null if the daemon is of a released version.</summary>
+    /// <summary>The list for a person, which has effects only with <paramref name="all"/>. Null if the daemon is too old.</summary>
     internal static async Task<ProblemOverview?> ReadAsync(EngineClient client, bool all, CancellationToken stop)
+    {
+        var list = await ReadWithEffectsAsync(client, all, stop);
+        return all || list is null ? list : list with { Problems = [.. list.Problems.Where(problem => problem.CausedBy is null)] };
+    }
+
+    private static async Task<ProblemOverview?> ReadWithEffectsAsync(EngineClient client, bool all, CancellationToken stop)
     {
         try
         {
@@ -39,7 +45,8 @@ internal static class ProblemCommands
 
     private static async Task<int> ListAsync(Invocation call, string? format, bool all, CancellationToken stop)
     {
-        var list = await ReadAsync(call.Client, all, stop) ?? throw new CommandException(ProblemText.OlderManager);
+        var list = await (format is null ? ReadAsync(call.Client, all, stop) : ReadWithEffectsAsync(call.Client, all, stop))
+            ?? throw new CommandException(ProblemText.OlderManager);
         if (format is not null)
             await call.WriteAsync(Listing(call.Now), list.Problems, format);
         else
