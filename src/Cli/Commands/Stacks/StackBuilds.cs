@@ -80,7 +80,7 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
 
     private List<string> ListFlags(List<ComposeService> services)
     {
-        var hasNamedTag = file.ExpireAfter is null && services.Exists(service => service.Image is not null || service.Build!.Tags.Any());
+        var hasNamedTag = file.ExpireAfter is null && services.Exists(one => one.Image is not null || one.Build!.Tags.Count > 0);
         return hasNamedTag ? [BuildExtras.ForDeploy] : [BuildExtras.ForDeploy, BuildExtras.DisposableTags];
     }
 
