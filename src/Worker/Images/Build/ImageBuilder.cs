@@ -112,6 +112,8 @@ internal sealed class ImageBuilder(
             await new BuildExporter(content, session.Client, request.Events).RunAsync(image, outputs, stop);
         if (request.IsForPreviews)
             content.Deployed.MarkForPreviews(image.Id);
+        if (request.IsForDeploy && (request.HasDisposableTags || request.IsForPreviews))
+            content.Deployed.MarkDisposable(image.Id, tags.Select(tag => tag.Canonical));
         if (request.IsForDeploy)
             content.Deployed.MarkBuilt(image.Id, tags.Select(tag => tag.Canonical));
         progress.Report(request.IsForDeploy
@@ -128,7 +130,7 @@ internal sealed class ImageBuilder(
 
     private static ParsedDockerfile Parsed(string text, BuildRequest request)
     {
-        var dockerfile = DockerfileParser.Parse(text);
+        var dockerfile = DockerfileParser.Parse(text, request.BuildArgs.GetValueOrDefault(DockerfileParser.CheckArgument));
         request.Events?.Report(new DockerfileRead(request.DockerfilePath, text, dockerfile.Problems, dockerfile.Warnings));
         if (dockerfile.Problems is not [var first, ..])
             return dockerfile;
