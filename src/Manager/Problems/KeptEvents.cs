@@ -2,16 +2,17 @@ using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Problems;
 
-/// <summary>An event outlasts its evidence, until it is acknowledged, its volume is removed, or it is seen to be undone.</summary>
+/// <summary>An event outlasts its evidence, until it is acknowledged, its subject is removed, or it is seen to be undone.</summary>
 internal static class KeptEvents
 {
     internal static IEnumerable<ClusterProblem> List(ClusterState state) => ListLatest(state)
         .Where(record => !record.IsAcknowledged).Select(record => record.Problem!)
-        .Where(kept => (kept.Type.IsLoss || state.Volumes.ContainsKey(kept.SubjectId)) && !IsUndone(state, kept));
+        .Where(kept => kept.Type.IsLoss ? IsChanging(state, kept.Stack) || !HasEnded(state, kept) : IsOpenOnVolume(state, kept));
 
     /// <summary>A loss replaces an earlier one with the same words. The leader then removes the record that is no longer listed.</summary>
     private static IEnumerable<ProblemRecord> ListLatest(ClusterState state) => state.ProblemRecords.Values
@@ -20,12 +21,34 @@ internal static class KeptEvents
             record => record.Problem is { Type.IsLoss: true } loss ? $"{loss.Code} {loss.Stack} {loss.Line}" : record.Key,
             StringComparer.Ordinal);
 
-    private static bool IsUndone(ClusterState state, ClusterProblem kept) => kept.Code switch
+    private static bool IsOpenOnVolume(ClusterState state, ClusterProblem kept) => state.Volumes.TryGetValue(kept.SubjectId, out var volume)
+        && !(kept.Type == ProblemTypes.VolumeWritesLost && HasWrites(volume, kept));
+
+    private static bool HasEnded(ClusterState state, ClusterProblem loss)
     {
-        nameof(ProblemTypes.VolumeWritesLost) => HasWrites(state.Volumes[kept.SubjectId], kept),
-        nameof(ProblemTypes.VolumeUnmounted) => !IsChanging(state, kept.Stack) && ListUsers(state, kept).Any(user => Mounts(user, kept)),
-        _ => false,
-    };
+        if (loss.Stack is { } stack && WasRemoved(state, stack, loss.Since))
+            return true;
+        if (loss.Kind != ProblemSubject.Service)
+            return loss.Type == ProblemTypes.VolumeUnmounted && ListUsers(state, loss).Any(user => Mounts(user, loss));
+        if (state.ServiceIndex.Named(loss.Subject) is not { PendingDelete: false } service)
+            return true;
+        var replicas = ReplicaCount.WhenStarted(service).ToString(CultureInfo.InvariantCulture);
+        return loss.Type == ProblemTypes.ReplicasReset && loss.Argument("replicas") != replicas;
+    }
+
+    /// <summary>A script can deploy another stack of that name before the leader has removed the record.</summary>
+    private static bool WasRemoved(ClusterState state, string stack, DateTimeOffset? since)
+    {
+        if (state.ServiceIndex.InStack(stack).All(service => service.PendingDelete))
+            return true;
+        var first = state.StackHistories.GetValueOrDefault(stack)?.Revisions is [{ Stamp.Cause: RevisionCause.Create } created, ..]
+            ? created.Stamp.At
+            : DateTimeOffset.MinValue;
+
+        // A first deploy makes its version only after its migrations.
+        var deploys = state.Deploys.GetValueOrDefault(stack) is { } last ? last.Earlier.Prepend(last.Status) : [];
+        return deploys.Select(deploy => deploy.StartedAt).Append(first).Min() > since;
+    }
 
     /// <summary>Nothing was lost, or the volume has gone on from the copy that the former primary has kept of that epoch.</summary>
     private static bool HasWrites(OwnedVolume volume, ClusterProblem loss)

@@ -14,6 +14,8 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     /// <summary>The request names what it removes, so a volume that stays behind is no surprise.</summary>
     private bool IsRemoval => command is RemoveService or RemoveStack;
 
+    private bool IsOfFile => command is DeployStack || ChangeSteps.IsFromFile(before, command);
+
     internal IEnumerable<ClusterProblem> List() =>
     [
         .. IsRemoval ? [] : volumes.List(), .. RouteLossPlan.List(before, after), .. ListReplicas(),
@@ -33,14 +35,13 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     internal static bool IsProtected(ClusterState state, string? stack) =>
         stack is not null && state.Deploys.GetValueOrDefault(stack)?.IsProtected == true;
 
-    /// <summary>Another scaling, or the rollback of the last one, is as much the operator's choice as the first.</summary>
+    /// <summary>Another scaling, the rollback of the last one, or a new number in the file is as much a choice as the first.</summary>
     private IEnumerable<ClusterProblem> ListReplicas() =>
-        from change in command is UpdateService && !ChangeSteps.IsFromFile(before, command)
-            ? []
-            : after.Services.ChangesSince(before.Services)
+        from change in command is UpdateService && !IsOfFile ? [] : after.Services.ChangesSince(before.Services)
         where change is { Before: { ScaledFrom: not null, AutoscaleStatus: null }, After: { PendingDelete: false, AutoscaleStatus: null } }
         let former = ReplicaCount.WhenStarted(change.Before!)
-        where former != ReplicaCount.WhenStarted(change.After!)
-        select ProblemTypes.ReplicasReset.On(
-            ProblemSubject.For(change.After!), ("former", former), ("replicas", ReplicaCount.WhenStarted(change.After!)));
+        let replicas = ReplicaCount.WhenStarted(change.After!)
+        let isNewInFile = IsOfFile && replicas != change.Before!.ScaledFrom
+        where former != replicas && !isNewInFile
+        select ProblemTypes.ReplicasReset.On(ProblemSubject.For(change.After!), ("former", former), ("replicas", replicas));
 }

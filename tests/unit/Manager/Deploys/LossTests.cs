@@ -155,6 +155,37 @@ public sealed class LossTests
     }
 
     [Fact]
+    public async Task A_new_number_in_the_file_is_no_loss_and_ends_the_event_of_the_former_one()
+    {
+        await scene.RunAsync(FileScene.Read(Base));
+        await scene.ScaleAsync(null, "shop_web", 3);
+        await scene.RunAsync(FileScene.Read(Base));
+        Assert.Equal(["ReplicasReset"], scene.Events);
+        await scene.ScaleAsync(null, "shop_web", 3);
+
+        var reply = await scene.RunAsync(FileScene.Read(Base, "services: {web: {deploy: {replicas: 2}}}"), "&ask=1");
+
+        Assert.Empty(reply.Plan!.Losses);
+        Assert.Empty(scene.Events);
+    }
+
+    [Fact]
+    public async Task No_loss_outlives_its_stack_or_returns_with_another_stack_of_that_name()
+    {
+        await scene.RunAsync(FileScene.Read(Base, Copies, Admin + "basic_auth: vault}]}}}"));
+        await scene.ScaleAsync(null, "shop_web", 3);
+        await scene.RunAsync(FileScene.Read(Base));
+        Assert.Equal(["ReplicasReset", "RouteUnprotected", "StandbysRemoved"], scene.Events.Order(StringComparer.Ordinal));
+
+        await scene.Users.AdminAsync("DELETE", "/orch/stacks/shop");
+        scene.Users.Run();
+        Assert.Empty(scene.Events);
+
+        await scene.RunAsync(FileScene.Read(Base, Copies));
+        Assert.Empty(scene.Events);
+    }
+
+    [Fact]
     public async Task A_protected_stack_refuses_every_way_to_take_something_away_until_it_is_forced()
     {
         await scene.RunAsync(FileScene.Read(Base));
