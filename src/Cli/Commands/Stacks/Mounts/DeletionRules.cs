@@ -16,23 +16,30 @@ internal enum Deletion
 
     /// <summary>The file stays, and a warning names it.</summary>
     Withheld,
+
+    /// <summary>The file stays, and a warning names it: its whole folder is absent, and this repository does not know it.</summary>
+    Unconfirmed,
     OfTrackedFile,
     OfUntrackedFile,
 }
 
 /// <summary>Decides what it means that the checkout lacks a file which the cluster has. The first rule that applies decides.</summary>
-/// <param name="wasCommitted">Whether any commit has had the name. It reads the whole history, so it is asked last.</param>
-internal sealed class DeletionRules(SourceState source, GitStatus git, Predicate<string> isSynced, Predicate<string> wasCommitted)
+/// <remarks>The questions about former names read the whole history, so they come last.</remarks>
+internal sealed class DeletionRules(SourceState source, GitStatus git, Predicate<string> isSynced)
 {
+    private HashSet<string> OfAncestors => field ??= git.ListFormer();
+
+    private HashSet<string> OfAnyCommit => field ??= git.ListFormer("--all", "--reflog");
+
     internal Deletion Decide(FileEntry missing)
     {
         var wasSentOnce = missing.Origin == FileOrigin.Ignored && !isSynced(missing.Name);
         if (wasSentOnce || source == SourceState.AbsentFile)
             return Deletion.None;
         if (source == SourceState.AbsentFolder)
-            return IsDeletedByCommit(missing.Name) ? Deletion.OfTrackedFile : Deletion.None;
+            return DecideInAbsentFolder(missing);
         var isOfProject = missing.Tracking == FileTracking.Tracked || isSynced(missing.Name);
-        if (isOfProject || wasCommitted(missing.Name))
+        if (isOfProject || OfAncestors.Contains(missing.Name))
             return Deletion.OfTrackedFile;
 
         // No other checkout has what the first deploy has brought untracked, so its absence says nothing.
@@ -40,5 +47,17 @@ internal sealed class DeletionRules(SourceState source, GitStatus git, Predicate
         return cameWithFirstDeploy ? Deletion.Withheld : Deletion.OfUntrackedFile;
     }
 
-    private bool IsDeletedByCommit(string name) => !git.IsTracked(name) && wasCommitted(name);
+    /// <summary>Another repository or a submodule that was not fetched lacks the folder too, so only a commit proves a deletion.</summary>
+    private Deletion DecideInAbsentFolder(FileEntry missing)
+    {
+        var isOnlyMissingLocally = git.IsCheckout && git.IsTracked(missing.Name);
+        if (isOnlyMissingLocally)
+            return Deletion.None;
+        if (OfAncestors.Contains(missing.Name))
+            return Deletion.OfTrackedFile;
+        var wasSentFromGit = missing.Tracking == FileTracking.Tracked && !isSynced(missing.Name);
+        if (!wasSentFromGit || !git.IsOfCommit)
+            return Deletion.None;
+        return OfAnyCommit.Contains(missing.Name) ? Deletion.OfTrackedFile : Deletion.Unconfirmed;
+    }
 }

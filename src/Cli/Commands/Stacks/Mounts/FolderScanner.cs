@@ -42,6 +42,9 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     /// <summary>The untracked files of the first deploy that this checkout lacks.</summary>
     internal List<string> Kept { get; } = [];
 
+    /// <summary>See <see cref="Deletion.Unconfirmed"/>.</summary>
+    internal List<string> Unconfirmed { get; } = [];
+
     /// <summary>The mounted entries that now belong to another user than the project, and than when they were sent.</summary>
     internal SortedSet<string> Chowned { get; } = new(StringComparer.Ordinal);
 
@@ -109,12 +112,15 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
             return missing;
         var untracked = missing.Select(entry => entry.Name).Where(name => !IsNamedByProject(name));
         ignored.UnionWith(Git.ListIgnored(untracked.Where(name => before[name].Origin != FileOrigin.Ignored)));
-        var committed = new Lazy<HashSet<string>>(Git.ListFormer);
-        var rules = new DeletionRules(source, Git, IsSynced, name => committed.Value.Contains(name));
+        var rules = new DeletionRules(source, Git, IsSynced);
         var deletions = missing.Where(entry => !ignored.Contains(entry.Name)).ToLookup(rules.Decide);
-        Kept.AddRange(deletions[Deletion.Withheld].Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name));
+        Kept.AddRange(ListFiles(Deletion.Withheld));
+        Unconfirmed.AddRange(ListFiles(Deletion.Unconfirmed));
         var tracked = deletions[Deletion.OfTrackedFile].Select(entry => entry with { Tracking = FileTracking.Tracked });
         return [.. tracked, .. deletions[Deletion.OfUntrackedFile]];
+
+        IEnumerable<string> ListFiles(Deletion kind) =>
+            deletions[kind].Where(entry => entry.Kind != FileEntryKind.Directory).Select(entry => entry.Name);
     }
 
     private SourceState FindSourceState()

@@ -40,6 +40,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             .Select(one => new VolumeQuery(one.Folder.Record.Volume!) { Changes = one.Changes, AsksForWrites = true });
         var writes = await AskAsync(queries, stop);
         prepared.FindAll(one => one.Scan.IsMirrored).ForEach(ReportIgnoredDeletions);
+        Warnings.AddRange(prepared.Where(one => one.Scan.Unconfirmed.Count > 0 && ListSynced(one.Folder) is not [])
+            .Select(one => new FolderText(one.Folder).Unconfirmed(one.Scan.Unconfirmed)));
         return prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
     }
 

@@ -43,6 +43,10 @@ internal sealed class FolderText(PlannedFolder folder)
         $"this checkout is missing {List(names.Select(PlaceOf))}, which the volume {Volume} keeps because it may be data. "
         + $"\"x-orch: {{sync: []}}\" on the mount of {folder.Place} silences this warning; a path listed in sync would be deleted";
 
+    internal string Unconfirmed(IEnumerable<string> names) =>
+        $"the services keep {List(names.Select(PlaceOf))}, because this checkout has no file in {folder.Place}, and no commit that had "
+        + $"them. To delete them, commit an empty {folder.Place}/.gitkeep; \"x-orch: {{sync: []}}\" on the mount silences this warning";
+
     internal string Dropped(IEnumerable<string> names) =>
         $"the services no longer get {List(names.Select(PlaceOf))}, which this checkout does not have";
 

@@ -50,6 +50,9 @@ internal sealed class GitStatus
 
     internal bool IsCheckout { get; }
 
+    /// <summary>The files are those of a commit, with or without its repository.</summary>
+    internal bool IsOfCommit => IsCheckout || TracksAll;
+
     /// <summary>The path is in a repository, and this machine has no Git.</summary>
     internal bool IsMissing { get; }
 
@@ -85,8 +88,9 @@ internal sealed class GitStatus
     }
 
     /// <summary>The names that any commit of this checkout's history has had, with their directories.</summary>
-    internal HashSet<string> ListFormer() =>
-        WithDirectories(List("log", "--no-show-signature", "--format=", "--name-only", "--no-renames", "--relative") ?? []);
+    /// <param name="revisions">The options of <c>git log</c> that choose other commits than the ancestors of HEAD.</param>
+    internal HashSet<string> ListFormer(params string[] revisions) =>
+        WithDirectories(List(["log", .. revisions, "--no-show-signature", "--format=", "--name-only", "--no-renames", "--relative"]) ?? []);
 
     private static IEnumerable<string> ListAbove(string? path)
     {

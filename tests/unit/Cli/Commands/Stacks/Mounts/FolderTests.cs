@@ -162,6 +162,34 @@ public sealed class FolderTests : MountScene
     }
 
     [Theory]
+    [InlineData("git checkout -q HEAD~", "")]
+    [InlineData("git reset -q --hard HEAD~", "")]
+    [InlineData("git checkout -q HEAD~", ":ro")]
+    public async Task An_older_commit_without_the_folder_deletes_the_tracked_files(string script, string mode)
+    {
+        await CommitPluginAsync(Site.Replace(":/site", $":/site{mode}", StringComparison.Ordinal));
+        await GitAsync(script);
+        var output = await DeployAsync(Site.Replace(":/site", $":/site{mode}", StringComparison.Ordinal));
+        Assert.Contains("1 deleted", output, StringComparison.Ordinal);
+        Assert.Empty(await FilesOfAsync(MountsOf("web")[0]));
+    }
+
+    [Fact]
+    public async Task A_repository_that_never_had_the_folder_names_its_tracked_files_until_it_has_the_folder()
+    {
+        await CommitPluginAsync(Site);
+        await GitAsync("rm -rf .git site");
+        await CommitAsync();
+        Assert.Contains("WARNING: the services keep ./site/plugins/broken", await DeployAsync(Site), StringComparison.Ordinal);
+        Assert.Equal(["plugins/broken=1"], await FilesOfAsync(MountsOf("web")[0]));
+
+        Write("site/.gitkeep", "");
+        await CommitAsync();
+        await DeployAsync(Site);
+        Assert.Equal([".gitkeep="], await FilesOfAsync(MountsOf("web")[0]));
+    }
+
+    [Theory]
     [InlineData("read_only: true")]
     [InlineData("x-orch: {sync: [.env]}")]
     public async Task A_checkout_without_an_ignored_file_that_follows_it_is_warned(string keys)
@@ -295,10 +323,22 @@ public sealed class FolderTests : MountScene
         Assert.Equal([$"/site=bind:{At("site")}"], Describe("web"));
     }
 
-    private async Task CommitAsync()
+    /// <summary>Deploys a commit that adds the folder's only file.</summary>
+    private async Task CommitPluginAsync(string compose)
     {
-        const string Script = "git init -q; git add -A; git -c user.name=test -c user.email=test@example.invalid commit -qm change";
-        using var git = Process.Start("env", ["-C", At(""), "GIT_CONFIG_GLOBAL=/dev/null", "sh", "-ec", Script]);
+        Write("readme", "1");
+        await CommitAsync();
+        Write("site/plugins/broken", "1");
+        await CommitAsync();
+        await DeployAsync(compose);
+    }
+
+    private Task CommitAsync() =>
+        GitAsync("git init -q; git add -A; git -c user.name=test -c user.email=test@example.invalid commit -qm change");
+
+    private async Task GitAsync(string script)
+    {
+        using var git = Process.Start("env", ["-C", At(""), "GIT_CONFIG_GLOBAL=/dev/null", "sh", "-ec", script]);
         await git.WaitForExitAsync(TestContext.Current.CancellationToken);
         Assert.Equal(0, git.ExitCode);
     }
