@@ -15,7 +15,7 @@ public sealed record PortMismatch
     /// <summary>The closed ports on which the program listens only on the container's loopback address, or in the other family.</summary>
     public IReadOnlyList<string> LocalOnly { get; init => field = value ?? []; } = [];
 
-    /// <summary>Every published port is closed.</summary>
+    /// <summary>Every published port is closed, and no route reaches the program on another one.</summary>
     public bool IsTotal { get; init; }
 
     /// <summary>An update has changed a closed port's target, and the program still listens on the former one.</summary>

@@ -29,12 +29,16 @@ internal static class PortMonitor
         if (published.IsEmpty && ReadinessPlan.LacksRoutePort(task.RoutePorts, open))
             return new(await FindLocalOnlyAsync(services, task, stop), ReadinessPlan.Reported(open));
         var closed = published.Except(open);
+        var localOnly = closed.IsEmpty ? closed : closed.Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop));
+
+        // A route without a port reaches the program on another one. That excuses only ports that no task has tried to serve.
+        var isMistaken = !localOnly.IsEmpty || closed.Overlaps(ReadinessPlan.Read(task.OthersListen));
         var mismatch = closed.IsEmpty ? await FindIpv4OnlyAsync(services, task, table, stop) : new PortMismatch
         {
             Closed = ReadinessPlan.Names(closed),
             Open = ReadinessPlan.Names(ReadinessPlan.StablePorts(open).Union(published.Intersect(open))),
-            LocalOnly = ReadinessPlan.Names(closed.Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop))),
-            IsTotal = closed.Count == published.Count,
+            LocalOnly = ReadinessPlan.Names(localOnly),
+            IsTotal = closed.Count == published.Count && (isMistaken || ReadinessPlan.RefusesAll(published, task.RoutePorts, open)),
             IsOnFormerTarget = ReadinessPlan.ChangedTargets(task.Task, table).Any(c => closed.Contains(c.Own) && open.Contains(c.Former)),
         };
         return new(mismatch, isAsked || task.Task.Slot <= ReportingSlots ? ReadinessPlan.Reported(open) : []);

@@ -87,6 +87,21 @@ public sealed class PortMonitorTests
     }
 
     [Fact]
+    public async Task A_closed_published_port_is_not_total_if_a_route_reaches_the_program_and_no_earlier_task_has_opened_it()
+    {
+        await using var node = new TestNode(listenTimeout: TimeSpan.FromMilliseconds(20));
+        node.Host.Networks.Listened = _ => [new(PortProtocol.Tcp, 3000)];
+        node.Manager.Send(complete: true, [Routed(1), Routed(2) with { OthersListen = ["80/tcp"] }], TestNode.Table(1));
+        await FakeHost.UntilAsync(() => Mismatch(1) is not null && Mismatch(2) is not null, "both report the port");
+        Assert.Equal(new() { Closed = ["80/tcp"], Open = ["3000/tcp"] }, Mismatch(1));
+        Assert.True(Mismatch(2)!.IsTotal);
+
+        static TaskAssignment Routed(int number) => TestNode.Assign(number) with { RoutePorts = new() { HasUnnamed = true } };
+
+        PortMismatch? Mismatch(int number) => node.Manager.Last.GetValueOrDefault(TestNode.Id(number))?.PortMismatch;
+    }
+
+    [Fact]
     public async Task A_task_reports_a_port_that_is_published_later_until_its_program_opens_it()
     {
         await using var node = new TestNode();
