@@ -1,5 +1,6 @@
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Tests.Simulation.Histories;
 
@@ -7,20 +8,28 @@ namespace Orchestrator.Tests.Simulation.Histories;
 internal sealed class VolumeCopies(string repository)
 {
     private readonly Dictionary<string, string> primaries = [];
+    private readonly Dictionary<string, string?> savedImages = [];
 
     internal void BackUp(string volume)
     {
         FileTree.Delete(Directory.CreateDirectory($"{repository}/{volume}").FullName);
         CopyEntries(primaries[volume], $"{repository}/{volume}");
+        savedImages[volume] = FolderVersion.ReadComplete(primaries[volume]);
     }
 
     /// <summary>Gives the directory of a new primary the data of its epoch. A backup lacks the attributes of the top folder.</summary>
     internal void Fill(OwnedVolume record, string top)
     {
         if (record.Origin.Kind == VolumeOriginKind.Restore)
+        {
             CopyEntries($"{repository}/{record.Name}", top);
+            FolderVersion.WriteRestored(top, savedImages[record.Name]);
+        }
         else if (record.Origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover)
+        {
             Copy(primaries[record.Name], top);
+        }
+
         primaries[record.Name] = top;
     }
 

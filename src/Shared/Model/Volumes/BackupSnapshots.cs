@@ -113,6 +113,9 @@ public sealed record BackupSnapshot
     /// <summary>The owner and mode of the top folder, which restic does not keep: <c>999:999:700</c>.</summary>
     public string Root { get => field ?? ""; init; } = "";
 
+    /// <summary>The image of the project's files that the volume had. Only the node that restores the snapshot needs it.</summary>
+    [JsonIgnore] public string? Files { get; init; }
+
     /// <summary>The id as restic prints it.</summary>
     [JsonIgnore]
     public string ShortId => Id[..Math.Min(8, Id.Length)];

@@ -76,6 +76,7 @@ public sealed class BackupReader(ResticClient restic, string name)
         }
 
         FolderAccess.Apply(folder, snapshot.Root);
+        FolderVersion.WriteRestored(folder, snapshot.Files);
     }
 
     /// <summary>Passes on a file of a snapshot, or a folder as a tar archive. restic verifies each part before it writes it.</summary>

@@ -74,7 +74,7 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
         var snapshot = await Task.Run(() => template with
         {
             Time = instant, SortedAt = SortAfter(known, instant), SizeBytes = TreeSize.Measure(folder, stop),
-            StoredBytes = VolumeSender.MeasureSize(folder), Root = FolderAccess.Read(folder),
+            StoredBytes = VolumeSender.MeasureSize(folder), Root = FolderAccess.Read(folder), Files = FolderVersion.ReadComplete(folder),
         }, stop);
 
         // restic would look for a parent with the same path, which differs from node to node. It reads each file whose inode or ctime has

@@ -29,6 +29,7 @@ internal static class ResticOutput
             snapshot.StoredBytes is { } stored ? string.Create(CultureInfo.InvariantCulture, $"stored={stored}") : null,
             snapshot.SortedAt is { } at ? string.Create(CultureInfo.InvariantCulture, $"sorted={at.ToUnixTimeSeconds()}") : null,
             snapshot.BeganEmpty ? BeganEmptyTag : null, snapshot.Fingerprint is { } state ? $"state={state}" : null,
+            snapshot.Files is { } image ? $"files={image}" : null,
         ];
         return string.Join(',', tags.OfType<string>());
     }
@@ -80,6 +81,7 @@ internal static class ResticOutput
             Fingerprint = Value("state") is { Length: > 0 } state ? state : null,
             Node = Value("node"),
             Root = Value("root"),
+            Files = Value("files") is { Length: > 0 } image ? image : null,
             SizeBytes = long.TryParse(Value("size"), NumberStyles.None, CultureInfo.InvariantCulture, out var size) ? size : 0,
             StoredBytes = long.TryParse(Value("stored"), NumberStyles.None, CultureInfo.InvariantCulture, out var stored) ? stored : null,
             BeganEmpty = tags.Contains(BeganEmptyTag),

@@ -3,6 +3,7 @@ using System.Text;
 using Orchestrator.Files;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 
@@ -12,25 +13,23 @@ namespace Orchestrator.Worker.Engine.Containers.Paths;
 /// </summary>
 internal static class FolderMarks
 {
-    private const string ImageAttribute = "trusted.orch.files";
-    private const string UnfinishedAttribute = "trusted.orch.unfinished";
     private const string FillAttribute = "trusted.orch.filled";
     private const string FileAttribute = "trusted.orch.sent";
     private const string SettledAttribute = "trusted.orch.settled";
 
     /// <summary>The image whose files the volume has got last. Empty: it was filled from a node's path.</summary>
-    internal static string? ReadImage(string top) => Read(top, ImageAttribute);
+    internal static string? ReadImage(string top) => Read(top, FolderVersion.ImageAttribute);
 
-    internal static void WriteImage(string top, string image) => Write(top, ImageAttribute, image);
+    internal static void WriteImage(string top, string image) => Write(top, FolderVersion.ImageAttribute, image);
 
-    /// <summary>The image that the volume has in full; null also while an update has changed only some files.</summary>
-    internal static string? ReadCompleteImage(string top) => IsUnfinished(top) || ReadImage(top) is not [_, ..] image ? null : image;
+    /// <summary>The image that the volume had at its backup; null once the restored volume has got a version.</summary>
+    internal static string? ReadRestoredImage(string top) => ReadImage(top) is null ? Read(top, FolderVersion.RestoredAttribute) : null;
 
-    internal static bool IsUnfinished(string top) => Read(top, UnfinishedAttribute) == "1";
+    internal static bool IsUnfinished(string top) => Read(top, FolderVersion.UnfinishedAttribute) == "1";
 
     internal static void SetUnfinished(string top, bool isUnfinished)
     {
-        Write(top, UnfinishedAttribute, isUnfinished ? "1" : "0");
+        Write(top, FolderVersion.UnfinishedAttribute, isUnfinished ? "1" : "0");
         FileOps.SyncDirectory(top);
     }
 

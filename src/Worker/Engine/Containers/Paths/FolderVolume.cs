@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 
@@ -41,7 +42,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         {
             if (Trials.Image is { } tried && tried != order.Trial)
                 Trials.End();
-            var isTriedInPlace = order.Trial is not null && FolderMarks.ReadCompleteImage(top) == order.Trial;
+            var isTriedInPlace = order.Trial is not null && FolderVersion.ReadComplete(top) == order.Trial;
             if (!isTriedInPlace)
                 conflicts.AddRange(await UpdateAsync(order, stop));
             conflicts.AddRange(await MergeTrialsAsync(order.Stack, isMounted: order.Detached.Count > 0, stop));
@@ -55,7 +56,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
 
         return new()
         {
-            Number = order.Number, Image = FolderMarks.ReadCompleteImage(top), Error = error,
+            Number = order.Number, Image = FolderVersion.ReadComplete(top), Error = error,
             HasTrialCopy = Trials.Image is not null || Trials.ListEnded().Length > 0,
             Conflicts = [.. conflicts.Take(VolumeFilesStatus.MaxNames)],
         };
@@ -186,7 +187,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
     /// <returns>The conflicts that a rollback has left.</returns>
     private async Task<List<string>> UpdateAsync(VolumeFiles order, CancellationToken stop)
     {
-        var present = FolderMarks.ReadCompleteImage(top);
+        var present = FolderVersion.ReadComplete(top);
         if (present == order.Image)
             return [];
         using var image = await images.OpenPackedAsync(order.Image, order.Stack, stop);
@@ -272,14 +273,17 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
 
     private async Task<WriteScanner> RecoverAsync(string stack, IReadOnlyList<string> versions, CancellationToken stop)
     {
-        var manifests = new List<FileManifest>();
+        var (manifests, restored) = (new List<FileManifest>(), FolderMarks.ReadRestoredImage(top));
+
+        // Anybody who can write to the repository can have chosen that name.
+        var saved = versions.Contains(restored, StringComparer.Ordinal) ? await FindManifestAsync(restored, stack, stop) : null;
         foreach (var version in versions.Union([FolderMarks.ReadImage(top)], StringComparer.Ordinal))
         {
             if (await FindManifestAsync(version, stack, stop) is { } manifest)
                 manifests.Add(manifest);
         }
 
-        return new(new(top), await Task.Run(() => ManifestRecovery.Recover(new(top), manifests), stop), time);
+        return new(new(top), await Task.Run(() => ManifestRecovery.Recover(new(top), manifests, saved), stop), time);
     }
 
     private async Task<FileManifest?> FindManifestAsync(string? image, string stack, CancellationToken stop)

@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 
@@ -78,7 +79,7 @@ public sealed class FolderVolumes(
     private async Task UpdateUnownedAsync(string name, string stack, string service, string image)
     {
         var top = store.MountpointOf(name);
-        if (FolderMarks.ReadCompleteImage(top) is not null && FolderMarks.HasStarted(top, service, image))
+        if (FolderVersion.ReadComplete(top) is not null && FolderMarks.HasStarted(top, service, image))
             return;
         var status = await this[name].ApplyAsync(new() { Number = 0, Stack = stack, Image = image }, CancellationToken.None);
         if (status.Error is { } error)

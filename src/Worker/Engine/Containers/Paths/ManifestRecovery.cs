@@ -7,7 +7,8 @@ namespace Orchestrator.Worker.Engine.Containers.Paths;
 internal static class ManifestRecovery
 {
     /// <param name="versions">Oldest first. They identify links, and the files that release 0.13.0 has sent without a mark.</param>
-    internal static FileManifest Recover(FolderTree volume, IReadOnlyList<FileManifest> versions)
+    /// <param name="saved">The version at the backup, if it is known. The application has deleted its missing files.</param>
+    internal static FileManifest Recover(FolderTree volume, IReadOnlyList<FileManifest> versions, FileManifest? saved = null)
     {
         var known = versions.SelectMany(version => version.Entries).Distinct().ToLookup(entry => entry.Name, StringComparer.Ordinal);
         var found = volume.Walk("").Select(file => Identify(volume, file.Name, file.Status, [.. known[file.Name]])).OfType<FileEntry>();
@@ -15,7 +16,7 @@ internal static class ManifestRecovery
         // The first deploy's data was in the volume from its beginning. If it is missing, the application has deleted it.
         var tracked = known.Where(same => same.Any(entry => entry.Tracking != FileTracking.Unknown)).Select(same => same.Key);
         var first = versions.Take(1).SelectMany(version => version.Entries).ExceptBy(tracked, entry => entry.Name, StringComparer.Ordinal);
-        return FileManifest.From(found.UnionBy(first, entry => entry.Name, StringComparer.Ordinal));
+        return FileManifest.From(found.UnionBy((saved?.Entries ?? []).Concat(first), entry => entry.Name, StringComparer.Ordinal));
     }
 
     /// <summary>For another stack's data. A file that it lacks was never sent, so the application has not deleted it.</summary>

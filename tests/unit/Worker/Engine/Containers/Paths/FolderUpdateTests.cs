@@ -89,6 +89,15 @@ public sealed class FolderUpdateTests : IDisposable
         Assert.Equal(["code"], ManifestRecovery.Recover(new(work["volume"]), []).Entries.Select(entry => entry.Name));
     }
 
+    [Fact]
+    public void A_restore_adds_the_files_of_later_versions_and_none_that_the_application_had_deleted()
+    {
+        Prepare("code=1 plugin/ plugin/main=1", "code=1 later=1 plugin/ plugin/main=1", "code=1");
+        var (saved, deployed) = (Manifest("before", FileTracking.Tracked), Manifest("after", FileTracking.Tracked));
+        var recovered = ManifestRecovery.Recover(new(work["volume"]), [saved, deployed], saved);
+        Assert.Equal(["later"], deployed.ChangesSince(recovered).Select(change => change.Name));
+    }
+
     [Theory]
     [InlineData("mountpoint/", true)]
     [InlineData("d/a=2", false)]
