@@ -6,9 +6,9 @@ namespace Orchestrator.Tests.Acceptance.Apps;
 internal static class AppTasks
 {
     /// <summary>A cluster whose manager host1 gets no task, so that every host with a task can fail.</summary>
-    internal static async Task<LabCluster> UpAsync()
+    internal static async Task<LabCluster> UpAsync(string? program = null)
     {
-        var lab = await LabCluster.UpAsync(3, "--managers", "1");
+        var lab = await LabCluster.UpAsync(program ?? OrchBinary.Path, 3, "--managers", "1");
         try
         {
             await lab.Orch().RunAsync("node update --availability pause host1");

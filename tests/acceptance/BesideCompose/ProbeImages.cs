@@ -8,22 +8,23 @@ namespace Orchestrator.Tests.Acceptance.BesideCompose;
 /// <summary>The images of all cases: busybox with the programs of the folder <c>Probe</c>, and the same with <c>VOLUME /data</c>.</summary>
 internal static class ProbeImages
 {
-    internal static async Task LoadAsync(IReadOnlyList<CommandRunner> clients)
+    /// <param name="programs">The files of further programs.</param>
+    internal static async Task LoadAsync(IReadOnlyList<CommandRunner> clients, params string[] programs)
     {
         var plain = new ImageConfig { Cmd = ["serve"], Env = ["PATH=/bin", "BAKED=image"] };
         var withVolume = plain with { Volumes = ImmutableSortedDictionary<string, EmptyJsonObject>.Empty.Add("/data", new()) };
         using var folder = new ScratchFolder();
         foreach (var (name, config) in new[] { ("probe", plain), ("probe-volume", withVolume) })
         {
-            File.WriteAllBytes(folder.At(name), Archive($"localhost:1/{name}:latest", config, BusyboxLayer, BuildLayer()));
+            File.WriteAllBytes(folder.At(name), Archive($"localhost:1/{name}:latest", config, BusyboxLayer, BuildLayer(programs)));
             await Task.WhenAll(clients.Select(client => client.RunAsync($"load --input {folder.At(name)}")));
         }
     }
 
-    private static (TarEntry Entry, byte[] Content)[] BuildLayer() =>
+    private static (TarEntry Entry, byte[] Content)[] BuildLayer(string[] programs) =>
     [
         Folder("bin"),
-        .. Directory.EnumerateFiles($"{Section.Folder}/Probe")
+        .. Directory.EnumerateFiles($"{Section.Folder}/Probe").Concat(programs)
             .Select(file => TextFile($"bin/{Path.GetFileName(file)}", File.ReadAllText(file), "755")),
         Folder("etc"),
         TextFile("etc/passwd", "root:x:0:0::/root:/bin/sh\napp:x:1000:1000::/home/app:/bin/sh\n"),

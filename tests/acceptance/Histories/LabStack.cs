@@ -20,9 +20,16 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
 
     public StringBuilder Transcript { get; } = new();
 
-    internal static async Task<IStackDriver> StartAsync(int workers)
+    internal CommandRunner Observer { get; } = lab.Observer();
+
+    /// <summary>The commands of <see cref="Transcript"/>.</summary>
+    internal List<(string Line, int ExitCode)> Commands { get; } = [];
+
+    internal static async Task<IStackDriver> StartAsync(int workers) => await StartAsync(OrchBinary.Path, workers);
+
+    internal static async Task<LabStack> StartAsync(string program, int workers)
     {
-        var lab = workers > 0 ? await AppTasks.UpAsync() : await LabCluster.UpAsync(1);
+        var lab = workers > 0 ? await AppTasks.UpAsync(program) : await LabCluster.UpAsync(program, 1);
         try
         {
             foreach (var host in lab.Hosts)
@@ -41,6 +48,7 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
     {
         var result = await orch.TryAsync(line);
         Transcript.Append($"$ orch {line}\n{result.Output}{result.Error}(exit code {result.ExitCode})\n");
+        Commands.Add((line, result.ExitCode));
         return result;
     }
 
@@ -55,7 +63,7 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
         return await TryAsync($"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app");
     }
 
-    public async Task<int?> ReadNumberAsync() => (await orch.TryAsync("stack history --format {{.Version}} app")).Output
+    public async Task<int?> ReadNumberAsync() => (await Observer.TryAsync("stack history --format {{.Version}} app")).Output
         .Split('\n', StringSplitOptions.RemoveEmptyEntries).Max(line => (int?)int.Parse(line, CultureInfo.InvariantCulture));
 
     public async Task<string> DescribeProblemsAsync() => (await TryAsync("problems")).Output;
@@ -104,7 +112,7 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
     /// <summary>Null if the service has no container now.</summary>
     private async Task<Observation?> ReadContainerAsync(string service)
     {
-        var result = await orch.TryAsync(Exec(service, $$"""
+        var result = await Observer.TryAsync(Exec(service, $$"""
             echo $RELEASE ${SECRET##*-} / $PUSHED
             echo $(sed -n "s|^[^ ]* /app/\([^ ]*\) [^ ]* ro[, ].*|\1|p" /proc/mounts)
             for file in $(find /app -type f); do echo ${file#/app/}:$(cat $file); done
@@ -127,15 +135,15 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
     }
 
     public Task WriteAsync(string service, string path, string content) =>
-        orch.EventuallyAsync(Exec(service, $"echo {content} >/app/{path}"));
+        Observer.EventuallyAsync(Exec(service, $"echo {content} >/app/{path}"));
 
-    public Task ActAsync(FileAct act) => orch.EventuallyAsync(Exec("web", LabSite.FormatRequest(act)));
+    public Task ActAsync(FileAct act) => Observer.EventuallyAsync(Exec("web", LabSite.FormatRequest(act)));
 
     public async Task CrashAsync(string service)
     {
-        var began = await orch.EventuallyAsync(Exec(service, StartTime));
+        var began = await Observer.EventuallyAsync(Exec(service, StartTime));
         await Shell.EventuallyAsync(
-            $"the crash of {service}", () => orch.TryAsync(Exec(service, $"[ $({StartTime}) = {began} ]; kill -USR1 1")),
+            $"the crash of {service}", () => Observer.TryAsync(Exec(service, $"[ $({StartTime}) = {began} ]; kill -USR1 1")),
             result => result.ExitCode != 0);
     }
 

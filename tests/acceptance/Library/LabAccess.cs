@@ -11,7 +11,10 @@ internal static class LabAccess
 {
     /// <summary>The command line on this machine, as a client of the host's daemon.</summary>
     internal static CommandRunner Orch(this LabCluster lab, string host = "host1") =>
-        new([OrchBinary.Path, "-H", $"unix://{lab.Socket(host)}"]);
+        new([lab.Program, "-H", $"unix://{lab.Socket(host)}"]);
+
+    /// <summary>Today's command line, for commands that only look. A released program is no native build, and starts slowly.</summary>
+    internal static CommandRunner Observer(this LabCluster lab) => new([OrchBinary.Path, "-H", $"unix://{lab.Socket("host1")}"]);
 
     internal static CommandRunner Inside(this LabCluster lab, string host) => new([.. lab.Command("exec", host, "--")]);
 

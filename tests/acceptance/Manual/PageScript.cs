@@ -16,15 +16,21 @@ internal static partial class PageScript
         CommandRunner shell, string name, ScratchFolder work, Func<string, string>? translate = null)
     {
         var page = await File.ReadAllTextAsync(Checkout.At(name));
-        var script = From(page);
-        await File.WriteAllTextAsync(work.At("page.sh"), translate?.Invoke(script) ?? script);
-        string[] command = [.. shell.Prefix, "sh", "-c", $"bash {work.At("page.sh")} 2>&1"];
-        var ran = await Shell.RunAsync(command[0], command[1..], limit: TimeSpan.FromMinutes(6));
+        var ran = await TryAsync(shell, page, work, translate);
         TestContext.Current.TestOutputHelper?.WriteLine($"{name}:\n{ran.Output}");
         Assert.True(ran.ExitCode == 0, $"{name} ended with {ran.ExitCode}:\n{string.Join('\n', ran.Output.Split('\n').TakeLast(30))}");
         var unprinted = string.Join('\n', FindUnprinted(page, ran.Output));
         Assert.True(unprinted.Length == 0, $"{name} shows lines that its commands have not printed:\n{unprinted}");
         return ran.Output;
+    }
+
+    /// <summary>Runs the commands of a page's text, up to the first that fails.</summary>
+    internal static async Task<ShellResult> TryAsync(CommandRunner shell, string page, ScratchFolder work, Func<string, string>? translate)
+    {
+        var script = From(page);
+        await File.WriteAllTextAsync(work.At("page.sh"), translate?.Invoke(script) ?? script);
+        string[] command = [.. shell.Prefix, "sh", "-c", $"bash {work.At("page.sh")} 2>&1"];
+        return await Shell.RunAsync(command[0], command[1..], limit: Wait.Timeout);
     }
 
     private static string From(string page)

@@ -42,18 +42,19 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
     {
         await CommandRunner.Machine.WithInput($"""
             mkdir {work.At("release")} && cd {work.At("release")}
-            mv "$(ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=deb '{Checkout.At("scripts/package")}' '{OrchBinary.Path}')" .
+            mv "$(ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=deb '{Checkout.At("scripts/package")}' '{lab.Program}')" .
             sha256sum *.deb >SHA256SUMS
             """).RunAsync("bash -e");
         return $"ORCH_RELEASE={work.At("release")}";
     }
 
     /// <summary>Runs a page's commands in a directory of the workstation, and returns what they print.</summary>
-    internal Task<string> FollowAsync(string page, string directory, string variable) => PageScript.FollowAsync(
-        Workstation.With($"env -C {directory} {variable}"), page, work,
-        script => script.Replace(
-            "--acme-directory letsencrypt", $"--acme-directory https://acme.example:14000/dir --acme-ca {authority.ServerCertificate}",
-            StringComparison.Ordinal));
+    internal Task<string> FollowAsync(string page, string directory, string variable) =>
+        PageScript.FollowAsync(Workstation.With($"env -C {directory} {variable}"), page, work, UseLabAuthority);
+
+    /// <summary>Runs the commands of a page's text in a directory of the workstation. They may fail.</summary>
+    internal Task<ShellResult> TryAsync(string text, string directory, string variable) =>
+        PageScript.TryAsync(Workstation.With($"env -C {directory} {variable}"), text, work, UseLabAuthority);
 
     /// <summary>Follows the guide's first page, and then these pages in the folder that it has made.</summary>
     internal async Task FollowGuideAsync(string variable, params string[] pages)
@@ -63,12 +64,16 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
             await FollowAsync($"docs/guide/{page}.md", "/var/root/shop", variable);
     }
 
+    private string UseLabAuthority(string script) => script.Replace(
+        "--acme-directory letsencrypt", $"--acme-directory https://acme.example:14000/dir --acme-ca {authority.ServerCertificate}",
+        StringComparison.Ordinal);
+
     /// <summary>The reader's clone and key, and a mirror with the packages of the guide that this machine lacks.</summary>
     private Task<string> MakeFilesAsync() => CommandRunner.Machine.WithInput($$"""
         cd {{work.Path}}
         chmod 755 .
         mkdir -p clone mirror/partial
-        ln -s '{{Path.GetDirectoryName(OrchBinary.Path)}}' program
+        ln -s '{{Path.GetDirectoryName(lab.Program)}}' program
         ln -s ../program/orch clone/orch
         ln -s /bin/true clone/test
         ssh-keygen -q -t ed25519 -N '' -f id_ed25519

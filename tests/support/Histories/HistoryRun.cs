@@ -12,6 +12,9 @@ internal sealed record Failure(ImmutableArray<Step> History, Violation Violation
     public override string ToString() => $"{Violation.Symptom} after '{string.Join(' ', History)}': {Violation.Detail}";
 }
 
+/// <summary>The observations after an operation, and the invariant that it has broken.</summary>
+internal sealed record StepResult(int Number, Step Step, IReadOnlyCollection<Observation> Observations, Violation? Violation);
+
 /// <summary>Carries each step out in a cluster and in the model, and compares the two after it.</summary>
 /// <remarks>An operation that has no subject does nothing, so that every part of a history is a history too.</remarks>
 internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
@@ -19,6 +22,7 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
     private readonly StackModel model = new();
     private readonly InputModel inputs = new();
     private readonly HashSet<SourceKind> deployedKinds = [];
+    private readonly Dictionary<string, Observation> lastSeen = [];
     private Project project = new();
     private int number;
     private (string Target, string Volume, ImmutableDictionary<string, DataFile> Data)? backup;
@@ -26,13 +30,17 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
 
     /// <summary>Null if every invariant has held.</summary>
     /// <param name="start">Makes a cluster with that many workers. Without any, the manager runs the tasks.</param>
-    internal static async Task<Failure?> RunAsync(ImmutableArray<Step> history, Func<int, Task<IStackDriver>> start, SiteModel site)
+    /// <param name="afterOperation">The next step waits for it.</param>
+    internal static async Task<Failure?> RunAsync(
+        ImmutableArray<Step> history, Func<int, Task<IStackDriver>> start, SiteModel site, Func<StepResult, Task>? afterOperation = null)
     {
         await using var stack = await start(history.Any(step => step.Topics.HasFlag(Topics.Nodes)) ? 2 : 0);
         var run = new HistoryRun(stack, site);
         foreach (var step in history)
         {
             await run.TakeAsync(step);
+            if (step.Operate is not null && afterOperation is not null)
+                await afterOperation(new(run.number, step, run.lastSeen.Values, run.violation));
             if (run.violation is { } found)
                 return new(history[..run.number], found, stack.Transcript.ToString());
         }
@@ -233,6 +241,7 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
     private async Task TakeAsync(Step step)
     {
         stack.Transcript.AppendLine($"# step {++number}: {step}");
+        lastSeen.Clear();
         project = step.Edit?.Invoke(project, new(number, model)) ?? project;
         if (step.Operate is null)
             return;
@@ -267,6 +276,7 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
 
             if (seen is null)
                 return new(symptom, $"{service} does not run: {await stack.DescribeProblemsAsync()}");
+            lastSeen[service] = seen;
             if (Judge(seen) is { } found)
                 return found;
             observations.Add(seen);

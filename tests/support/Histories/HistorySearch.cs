@@ -18,11 +18,10 @@ internal sealed class HistorySearch(Func<int, Task<IStackDriver>> start)
         return CheckAllAsync([.. chosen.Select(seed => ($"seed {seed}", HistoryGenerator.Generate(seed)))]);
     }
 
-    internal Task CheckRegressionsAsync() => CheckAllAsync(
-    [
-        .. File.ReadLines(Checkout.At("tests/support/Histories/regressions.txt")).Where(line => line is [not '#', ..])
-            .Select(text => (text, Steps.Parse(text))),
-    ]);
+    internal static IEnumerable<string> ReadRegressions() =>
+        File.ReadLines(Checkout.At("tests/support/Histories/regressions.txt")).Where(line => line is [not '#', ..]);
+
+    internal Task CheckRegressionsAsync() => CheckAllAsync([.. ReadRegressions().Select(text => (text, Steps.Parse(text)))]);
 
     /// <summary>The history of each known fault must meet that fault, and break no invariant otherwise.</summary>
     internal async Task CheckKnownFaultsAsync()

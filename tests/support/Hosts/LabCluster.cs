@@ -21,11 +21,15 @@ internal sealed class LabCluster : IAsyncDisposable
     private readonly UnhandledExceptions exceptions = new();
     private readonly IDisposable admission;
 
-    private LabCluster(LabPaths paths, IDisposable admission)
+    private LabCluster(LabPaths paths, IDisposable admission, string program)
     {
         this.paths = paths;
         this.admission = admission;
+        Program = program;
     }
+
+    /// <summary>The binary that runs the lab's commands, and therefore its daemons.</summary>
+    internal string Program { get; }
 
     /// <summary>The parent of the lab's directory; tests may put files there.</summary>
     internal string Root => paths.Root;
@@ -43,9 +47,11 @@ internal sealed class LabCluster : IAsyncDisposable
     internal string Cgroup => paths.Cgroup;
 
     /// <summary>Raises hosts and waits until they are one cluster (<c>--apart</c> among the flags: until their daemons answer).</summary>
-    internal static async Task<LabCluster> UpAsync(int hosts, params string[] flags)
+    internal static Task<LabCluster> UpAsync(int hosts, params string[] flags) => UpAsync(OrchBinary.Path, hosts, flags);
+
+    internal static async Task<LabCluster> UpAsync(string program, int hosts, params string[] flags)
     {
-        var lab = await PlanAsync(hosts: hosts);
+        var lab = await PlanAsync(hosts: hosts, program: program);
         try
         {
             (await lab.LabAsync("up", [$"{hosts}", .. flags])).Succeeded();
@@ -61,13 +67,13 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>A lab that is not up yet.</summary>
     /// <param name="beside">A lab whose root it shares; null: a root of its own, because <c>lab down</c> deletes an empty one.</param>
     /// <param name="hosts">The number for which <see cref="LabBudget"/> admits it.</param>
-    internal static async Task<LabCluster> PlanAsync(LabCluster? beside = null, int hosts = 3)
+    internal static async Task<LabCluster> PlanAsync(LabCluster? beside = null, int hosts = 3, string? program = null)
     {
         Assert.SkipWhen(OrchHost.SkipReason is not null, OrchHost.SkipReason ?? "");
         await Swept.Value;
         var id = string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId}x{Interlocked.Increment(ref s_labs)}");
         var own = new LabPaths(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}");
-        return new(own, await LabBudget.Machine.AdmitAsync(hosts));
+        return new(own, await LabBudget.Machine.AdmitAsync(hosts), program ?? OrchBinary.Path);
     }
 
     /// <summary>Runs <c>orch lab VERB</c> on this lab.</summary>
@@ -75,11 +81,11 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         if (verb is "stop" or "shutdown" or "down")
             ReadLogs();
-        return Shell.RunAsync(OrchBinary.Path, Words(verb, arguments), environment: Plain);
+        return Shell.RunAsync(Program, Words(verb, arguments), environment: Plain);
     }
 
     /// <summary>The command line of <c>orch lab VERB</c> on this lab, the program first.</summary>
-    internal string[] Command(string verb, params string[] arguments) => [OrchBinary.Path, .. Words(verb, arguments)];
+    internal string[] Command(string verb, params string[] arguments) => [Program, .. Words(verb, arguments)];
 
     /// <summary>Runs the command line against a host's daemon, from the machine.</summary>
     internal Task<ShellResult> OrchAsync(string host, params string[] arguments) =>
@@ -162,7 +168,9 @@ internal sealed class LabCluster : IAsyncDisposable
             DeleteIfUnused(paths.Root);
         }
 
-        exceptions.AssertNone();
+        // A released program's faults cannot be mended any more.
+        if (Program == OrchBinary.Path)
+            exceptions.AssertNone();
     }
 
     /// <summary>A proxy's log is in its host's memory, so it has to be read before the power is cut.</summary>
