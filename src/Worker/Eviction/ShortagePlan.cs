@@ -58,6 +58,7 @@ internal static class ShortagePlan
     }
 
     /// <summary>Whether the node is nearly out of memory, and programs that it protects wait for memory much of the time.</summary>
+    /// <remarks>The rest of the host's stalls proves no wait: it includes the kernel's reclaim in the background.</remarks>
     /// <param name="except">The name of users whose own waits do not count.</param>
     internal static bool IsShort(MemoryStalls stalls, string? except = null)
     {
@@ -65,10 +66,7 @@ internal static class ShortagePlan
         var ofProtected = memory.Users.Where(user => user is { IsDisposable: false, IsAtOwnLimit: false } && user.Name != except)
             .Sum(user => stalls.OfUsers.GetValueOrDefault(user.Key));
 
-        // Waits overlap, so this is a lower bound for the programs outside containers.
-        var ofOutside = Math.Max(0, stalls.OfHost - stalls.OfUsers.Values.Sum());
-
         // Swap is there to slow a node down instead of ending its programs, so a node with swap may wait more, and for longer.
-        return memory.Available < memory.Reserve && Math.Min(stalls.OfHost, ofProtected + ofOutside) >= (memory.HasSwap ? 0.5 : 0.3);
+        return memory.Available < memory.Reserve && Math.Min(stalls.OfHost, ofProtected) >= (memory.HasSwap ? 0.5 : 0.3);
     }
 }

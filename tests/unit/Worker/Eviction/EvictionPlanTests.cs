@@ -8,7 +8,7 @@ public sealed class EvictionPlanTests
 
     [Theory]
     [InlineData("db", 0.9, 0, true)]
-    [InlineData("outside", 0.9, 0, true)]
+    [InlineData("kswapd", 0.9, 0, false)] // the host's stalls include the reclaim in the background
     [InlineData("db", 0.2, 0, false)]
     [InlineData("leak", 0.9, 0, false)] // it harms only itself
     [InlineData("db", 0.4, 2000, false)] // swap does its work

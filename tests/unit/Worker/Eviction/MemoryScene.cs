@@ -19,7 +19,7 @@ internal sealed class MemoryScene
 
     internal long Swap { get; init; }
 
-    /// <summary>The share of time in which each user waits. The name "outside" stands for the other programs.</summary>
+    /// <summary>The share of time in which each user waits. Another name adds only to the stalls of the host.</summary>
     internal Dictionary<string, double> Waits { get; } = [];
 
     internal string? Suspect => growth.Suspect?.Name;
