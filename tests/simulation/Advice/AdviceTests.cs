@@ -51,13 +51,13 @@ public sealed class AdviceTests
     }
 
     [Fact]
-    public async Task A_restart_of_a_service_without_replicas_fails_and_names_the_command_that_starts_it()
+    public async Task A_restart_of_a_service_without_replicas_succeeds_and_names_the_command_that_starts_it()
     {
         await using var lab = await AdviceLab.StartAsync();
         await lab.DeployWebAsync("deploy: {replicas: 0}");
-        var refusal = await lab.TryAsync(["service", "restart", "app_web"]);
-        Assert.Equal(1, refusal.ExitCode);
-        await lab.RunAsync(refusal.Error.Split(": orch ")[1].Trim());
+        var restart = await lab.TryAsync(["service", "restart", "app_web"]);
+        Assert.Equal(0, restart.ExitCode);
+        await lab.RunAsync(restart.Error.Split(": orch ")[1].Trim());
         Assert.Single(lab.State.Tasks.Scan(), task => task.Status.State == TaskState.Running);
     }
 
