@@ -66,7 +66,10 @@ public sealed record DeployStep(DeployState State, IReadOnlyList<DeployedService
 
 public sealed record DeployedService(string Name, [property: JsonPropertyName("ID")] ServiceId Id)
 {
-    /// <summary>Filled in for the response about a failed deploy; never stored.</summary>
+    /// <summary>
+    /// Filled in for the response about a failed deploy; never stored. After the failure of an early step, the last step has the services
+    /// that do not run the previous version.
+    /// </summary>
     public RunningVersions? Running { get; init; }
 
     /// <summary>The step only waits for the service.</summary>

@@ -148,10 +148,13 @@ internal sealed class StackLab : TimeProvider
             .ToDictionary(item => item.Name, _ => Ids.Next()),
     };
 
+    internal StackRollbackPlan PlanRollback(int? to = null) =>
+        StackRollbackPlan.Create(State, VersionVerdicts.Read(State, Stack), to, Now, Ids.Next);
+
     /// <summary>The request of <c>orch stack rollback</c>.</summary>
     internal Outcome RollBack(int? to = null)
     {
-        var command = StackRollbackPlan.Create(State, VersionVerdicts.Read(State, Stack), to, Now).Command;
+        var command = PlanRollback(to).Command;
         return Apply(command with { ServiceIds = Rollback(command.Number).ServiceIds });
     }
 

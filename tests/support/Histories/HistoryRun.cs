@@ -49,6 +49,9 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
         var earlier = await stack.ReadNumberAsync();
         var result = await stack.DeployAsync(sent, (only is null ? "" : $"--only {only}") + (pulls ? "--pull" : ""));
         await RecordMigrationAsync(sent, result);
+        var keepsRelease = model.MayRun(sent.Release, only);
+        if (keepsRelease && result.ExitCode == 0 && earlier is { } former && await stack.ReadNumberAsync() is { } made && made != former)
+            inputs.RecordVersionOfSameRelease(former, made);
         violation = InputModel.JudgeOutput(result) ?? model.RecordDeploy(sent, only, result);
         if (result.ExitCode == 0)
             violation ??= inputs.RecordDeploy(sent, only is null ? sent.Services : [only], pulls, model.IsRegistryAway);
@@ -106,13 +109,14 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
 
     internal async Task RollBackAsync()
     {
+        var present = await stack.ReadNumberAsync();
         var result = await stack.TryAsync("stack rollback app");
         var hasNoTarget = Regex.IsMatch(result.Error, "stack app (?:not found|does not have a previous version|has no earlier release)");
         if (hasNoTarget)
             return;
         var target = Regex.Match(result.Output, @"(?<=^Rolling app back to version )\d+");
         int? version = target.Success ? int.Parse(target.Value, CultureInfo.InvariantCulture) : null;
-        violation = InputModel.JudgeOutput(result) ?? inputs.RecordRollback(version) ?? model.RecordRollback(version, result);
+        violation = InputModel.JudgeOutput(result) ?? inputs.RecordRollback(version, present) ?? model.RecordRollback(version, result);
     }
 
     internal async Task RemoveAsync()

@@ -30,9 +30,6 @@ internal static class DeployOutcomePlan
     internal static IReadOnlyList<string> Describe(string stack, DeployStatus deploy)
     {
         var previous = string.Create(CultureInfo.InvariantCulture, $"version {deploy.PreviousVersion}");
-        var prepared = deploy.Steps.Where(step => step is { State: DeployState.Preparing, StartedAt: not null })
-            .SelectMany(step => step.Services).Where(service => !service.IsUnchanged);
-        var except = string.Join(", ", prepared.Select(service => service.Name)) is { Length: > 0 } names ? $" except {names}" : "";
         return deploy switch
         {
             { State: DeployState.RolledBack, KeptWriters: [_, ..] kept } =>
@@ -43,15 +40,9 @@ internal static class DeployOutcomePlan
             ],
             { State: DeployState.RolledBack } => [$"The deploy of {stack} has failed, and all services were rolled back to {previous}."],
             { Step.State: DeployState.RollingBack } => [$"The rollback of {stack} has failed. See: {StatusCommand(stack)}"],
-            { Step.IsEarly: true } =>
-            [
-                $"The deploy of {stack} has failed while {DeployText.Word(deploy.Step.State)}. "
-                + (deploy.PreviousVersion is null ? $"No service was started{except}."
-                    : $"No service was changed{except}: {previous} is still running."),
-                .. DescribeRepair(deploy),
-            ],
-            _ => DescribeVersions(stack, deploy) is [_, ..] lines ? lines
-                : [$"The deploy of {stack} has failed. See: {StatusCommand(stack)}"],
+            { Step.IsEarly: true } => [.. DescribeEarlyFailure(stack, deploy), .. DescribeRepair(deploy)],
+            _ when DescribeVersions(stack, deploy) is [_, ..] lines => lines,
+            _ => [$"The deploy of {stack} has failed. See: {StatusCommand(stack)}", .. SuggestRollback(stack, deploy)],
         };
     }
 
@@ -82,6 +73,36 @@ internal static class DeployOutcomePlan
             ? [$"The migration ran before {names} had started. If it needs one of them, add that service to the migration's depends_on."]
             : [];
     }
+
+    /// <summary>A manager of release 0.14.0 does not list the services that are down, so a failed preparation promises nothing.</summary>
+    private static List<string> DescribeEarlyFailure(string stack, DeployStatus deploy)
+    {
+        var prepared = deploy.Steps.Where(step => step is { State: DeployState.Preparing, StartedAt: not null })
+            .SelectMany(step => step.Services).Where(service => !service.IsUnchanged).ToList();
+        var except = prepared.Count > 0 ? $" except {Names(prepared)}" : "";
+        var failed = $"The deploy of {stack} has failed while {DeployText.Word(deploy.Step.State)}.";
+        if (deploy.PreviousVersion is not { } previous)
+            return [$"{failed} No service was started{except}."];
+        var off = deploy.Steps[^1].Services.Where(service => service.Running is not null).ToList();
+        var isFailedMigration = deploy.Step is { State: DeployState.Migrating, Failure.IsTakenOver: false };
+        if (isFailedMigration && prepared.Count + off.Count == 0)
+            return [string.Create(CultureInfo.InvariantCulture, $"{failed} No service was changed: version {previous} is still running.")];
+        List<string> lines = [$"{failed} No service was changed{except}."];
+        lines.AddRange(off.Select(service => service.Running is { New: 0, Previous: 0, Other: 0 }
+            ? $"{service.Name} is DOWN."
+            : string.Create(CultureInfo.InvariantCulture, $"{service.Name} is set to a later version than {previous}.")));
+        if (prepared.Count > 0 || off.Exists(service => service.Running!.HasNewSpec))
+            lines.AddRange(SuggestRollback(stack, deploy));
+        return lines;
+
+        static string Names(List<DeployedService> services) => string.Join(", ", services.Select(service => service.Name));
+    }
+
+    /// <summary>The result of a deploy that was taken over is that of the later one.</summary>
+    private static IEnumerable<string> SuggestRollback(string stack, DeployStatus deploy) =>
+        deploy is { PreviousVersion: not null, Failure.IsTakenOver: false }
+            ? [$"To roll back: orch stack rollback {ShellQuoting.Quote(stack)}"]
+            : [];
 
     /// <summary>A console of the failed migration has its files, which the tools for a repair of the schema's state need.</summary>
     private static IEnumerable<string> DescribeRepair(DeployStatus deploy) =>

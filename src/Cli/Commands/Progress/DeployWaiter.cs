@@ -137,6 +137,8 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
         foreach (var failure in status.Steps.Select(step => step.Failure).OfType<DeployFailure>())
             await services.Verdicts().ExplainAsync(failure, stop);
         await call.WarnAsync(DeployOutcomePlan.DescribeUnstarted(status, Created));
+        if (status.State == DeployState.RolledBack)
+            await services.Verdicts().WriteSkippedMigrationsAsync(status, stop);
         await call.WarnAsync(DeployOutcomePlan.Describe(stack, status));
         return false;
     }

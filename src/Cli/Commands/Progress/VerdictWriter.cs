@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
@@ -78,6 +79,18 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             await WriteDetailsAsync(failure.Service ?? task.ServiceId.Value, task.Spec, task, null, stop);
         else
             await WriteLastLinesAsync(failure.Service ?? id.Value, new(), id, stop);
+    }
+
+    /// <summary>An automatic rollback holds each migration to which it has given an earlier spec.</summary>
+    internal async Task WriteSkippedMigrationsAsync(DeployStatus deploy, CancellationToken stop)
+    {
+        var ran = deploy.Steps.Where(step => step is { State: DeployState.Migrating, StartedAt: not null })
+            .SelectMany(step => step.Services).Select(service => ("id", service.Id.Value)).ToList();
+        if (ran.Count == 0)
+            return;
+        var query = EngineClient.Query("/services", ("filters", EngineClient.Filters(Flags.Filters(null, [.. ran]))));
+        var skipped = (await ReadOptionalAsync<Service>(query, stop)).Where(service => service.Migration?.Hold == MigrationHold.Completed);
+        await call.WarnAsync(skipped.Select(service => SkippedMigration.Describe(service.Spec)).OfType<string>());
     }
 
     /// <summary>The problems of labels are left out: the manager's response to the change has named them.</summary>

@@ -60,8 +60,8 @@ const progressOf = (deploy, step, distance) => step.Failure ? { word: 'failed', 
         : distance === 0 && !hasEnded(deploy) ? { word: 'running', tone: 'starts' } : { word: 'done', tone: 'runs' };
 
 function serviceOf({ Name: name, ID: id, Running: running }, deploy, stack) {
-    const versions = [[running?.New, deploy.Version], [running?.Previous, deploy.PreviousVersion]]
-        .filter(([tasks]) => tasks > 0).map(([tasks, version]) => `${count(tasks, 'task')} of version ${version}`);
+    const versions = [[running?.New, deploy.Version], [running?.Previous, deploy.PreviousVersion]].filter(([tasks]) => tasks > 0)
+        .map(([tasks, version]) => `${count(tasks, 'task')} of ${version ? `version ${version}` : 'a later version'}`);
     return [
         live.services.has(id) ? serviceLink(name, shortName(name, stack)) : shortName(name, stack),
         running && !running.IsJob && h('span.soft', ` (${versions.join(', ') || 'no task receives traffic'})`),

@@ -7,6 +7,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
@@ -29,6 +30,12 @@ internal sealed class DeployApi(ClusterAccess access)
             return [];
         if (deploy.Status.Step.State == DeployState.Updating && deploy.PhaseIn(state) == DeployPhase.Recoverable)
             deploy = deploy.WithStep(deploy.Status.Step with { Services = WithVersions(state, deploy) });
+        if (deploy.Status is { State: DeployState.Failed, Step.IsEarly: true, Steps: var steps })
+        {
+            var update = steps[^1] with { Services = ListOffPreviousVersion(state, deploy) };
+            deploy = deploy with { Status = deploy.Status with { Steps = [.. steps.SkipLast(1), update] } };
+        }
+
         return [.. deploy.Earlier.Prepend(deploy.Status).Select(status => isRedacted ? Redact(status) : status)];
     }
 
@@ -51,19 +58,39 @@ internal sealed class DeployApi(ClusterAccess access)
             if (state.Services.GetValueOrDefault(member.Id) is not { } service
                 || deployed.GetValueOrDefault(key)?.Service?.Spec is not { } spec)
                 return null;
-            var old = previous.GetValueOrDefault(key)?.Service?.Spec;
-            var hasNewSpec = SpecEquivalence.HasSameTasks(spec, service.Spec);
-            var versions = new RunningVersions(0, 0, 0, hasNewSpec) { IsJob = service.Spec.Mode.IsJob };
-            foreach (var counts in state.Tasks.IndexFor(member.Id).Templates.Where(counts => counts.Tasks.Serving > 0))
-            {
-                var (running, tasks) = (spec with { TaskTemplate = counts.Template }, counts.Tasks.Serving);
-                versions = SpecEquivalence.HasSameTasks(spec, running) ? versions with { New = versions.New + tasks }
-                    : old is not null && SpecEquivalence.HasSameTasks(old, running) ? versions with { Previous = versions.Previous + tasks }
-                    : versions with { Other = versions.Other + tasks };
-            }
-
-            return versions;
+            return CountVersions(state, service, spec, previous.GetValueOrDefault(key)?.Service?.Spec);
         }
+    }
+
+    /// <summary>The services that have another spec than in the previous version, or that should serve and do not.</summary>
+    private static List<DeployedService> ListOffPreviousVersion(ClusterState state, StoredDeploy deploy) =>
+    [
+        .. from item in deploy.Before
+           let service = item.Service is null ? null : state.ServiceIndex.Named(item.Name)
+           where service is { Spec.Mode.IsJob: false } && !Migrations.Includes(state, service)
+           let counts = state.Tasks.IndexFor(service.Id).Counts
+           let hasNewSpec = !SpecEquivalence.HasSameTasks(item.Service!.Spec, service.Spec)
+           let isDown = counts is { Serving: 0, Complete: 0 } && ReplicaCount.WhenStarted(service) > 0
+           where hasNewSpec || isDown
+           let running = CountVersions(state, service, service.Spec, item.Service!.Spec) with { HasNewSpec = hasNewSpec }
+           select new DeployedService(item.Name, service.Id) { Running = running },
+    ];
+
+    private static RunningVersions CountVersions(ClusterState state, Service service, ServiceSpec spec, ServiceSpec? old)
+    {
+        var versions = new RunningVersions(0, 0, 0, SpecEquivalence.HasSameTasks(spec, service.Spec)) { IsJob = service.Spec.Mode.IsJob };
+        foreach (var counts in state.Tasks.IndexFor(service.Id).Templates.Where(counts => counts.Tasks.Serving > 0))
+        {
+            var (running, tasks) = (spec with { TaskTemplate = counts.Template }, counts.Tasks.Serving);
+            if (SpecEquivalence.HasSameTasks(spec, running))
+                versions = versions with { New = versions.New + tasks };
+            else if (old is not null && SpecEquivalence.HasSameTasks(old, running))
+                versions = versions with { Previous = versions.Previous + tasks };
+            else
+                versions = versions with { Other = versions.Other + tasks };
+        }
+
+        return versions;
     }
 
     private static DeployStatus Redact(DeployStatus status) => status with

@@ -67,11 +67,8 @@ internal sealed class HistoryApi(ClusterAccess access)
     private StackRollbackPlan PlanStackRollback(ApiRequest request)
     {
         var (history, state) = (ReadStack(request), access.State);
-        var values = new KeptValuePlan(state, history, ClusterAccess.NewId);
         var plan = StackRollbackPlan.Create(
-            state, values.History, request.OptionalNumber("to") is { } asked ? ToNumber(asked) : null, access.Now);
-        var number = plan.Command.Number;
-        plan = new(plan.Command with { KeptValues = values.For(number) }, [.. plan.Warnings, .. values.ListNotices(number)]);
+            state, history, request.OptionalNumber("to") is { } asked ? ToNumber(asked) : null, access.Now, ClusterAccess.NewId);
         var ids = history.ItemsAt(plan.Command.Number).Values.Where(m => m.Service is not null && state.ServiceIndex.Named(m.Name) is null)
             .ToDictionary(m => m.Name, _ => ClusterAccess.NewId(), StringComparer.Ordinal);
         return plan with { Command = plan.Command with { ServiceIds = ids, Constraints = ConstraintsOf(request) } };

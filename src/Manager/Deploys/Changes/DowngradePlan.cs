@@ -9,25 +9,35 @@ using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
-/// <summary>Finds the services beside the application that a stack's rollback would give an earlier image on their data.</summary>
+/// <summary>Finds the services that a stack's rollback would give an earlier image on their data.</summary>
 internal sealed class DowngradePlan(ClusterState before, ClusterState after)
 {
-    internal IEnumerable<ClusterProblem> ListLosses() => List().Where(found => found.HasData).Select(found => found.Problem);
+    /// <summary>The application's earlier image is the purpose of a rollback, so it needs no consent.</summary>
+    internal IEnumerable<ClusterProblem> ListLosses() =>
+        List().Where(found => found is { HasData: true, IsApplication: false }).Select(found => found.Problem);
 
-    /// <summary>A program may write only when it stops, so a volume without data is still named.</summary>
-    internal IEnumerable<string> ListNotices() => List().Where(found => !found.HasData).Select(found =>
-        $"WARNING: service {found.Problem.Subject} gets an earlier image; it has written nothing in {found.Problem.Argument("data")} so far");
+    internal IEnumerable<string> ListNotices() => List().Select(Describe).OfType<string>();
+
+    /// <summary>A program may write only when it stops, so a volume without data is still named. A database can have a build too.</summary>
+    private static string? Describe(Downgrade found) => found switch
+    {
+        { HasData: false, IsApplication: false } => $"WARNING: service {found.Problem.Subject} gets an earlier image; "
+            + $"it has written nothing in {found.Problem.Argument("data")} so far",
+        { HasData: true, IsApplication: true } => $"WARNING: service {found.Problem.Subject} gets an earlier image on "
+            + $"{found.Problem.Argument("data")}. If the newer image has upgraded those files, deploy it again, or restore a backup",
+        _ => null,
+    };
 
     private static string ImageOf(Service service) => ImageNames.For(service.Spec.TaskTemplate);
 
-    private IEnumerable<(ClusterProblem Problem, bool HasData)> List()
+    private IEnumerable<Downgrade> List()
     {
         foreach (var (_, old, service) in after.Services.ChangesSince(before.Services))
         {
             if (old is null || service is not { PendingDelete: false })
                 continue;
             var replacesServingImage = ImageOf(old) != ImageOf(service) && IsServing(old);
-            if (!replacesServingImage || RunsApplication(old))
+            if (!replacesServingImage)
                 continue;
             var records = StoredMounts.Read(before, StackNames.FromLabels(old.Spec.Labels) ?? "");
             var unwritten = records.Where(record => record.IsWritten == false).Select(record => record.Volume ?? record.NodePath).ToList();
@@ -36,7 +46,7 @@ internal sealed class DowngradePlan(ClusterState before, ClusterState after)
                 continue;
             var problem = ProblemTypes.DatabaseDowngraded.On(
                 ProblemSubject.For(service), ("image", ImageNames.Shorten(ImageOf(service))), ("data", WrittenData.Describe(data)));
-            yield return (problem, !unwritten.Contains(data));
+            yield return new(problem, HasData: !unwritten.Contains(data), RunsApplication(old));
         }
     }
 
@@ -53,4 +63,6 @@ internal sealed class DowngradePlan(ClusterState before, ClusterState after)
         // A database lets no second program write its files.
         return same.Exists(other => other.Id != service.Id && WrittenData.BySpec(other).Intersect(WrittenData.BySpec(service)).Any());
     }
+
+    private sealed record Downgrade(ClusterProblem Problem, bool HasData, bool IsApplication);
 }

@@ -1,5 +1,4 @@
 using System.Text;
-using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
@@ -36,15 +35,14 @@ internal sealed class KeptValuePlan
         present = [.. StackHistory.ReadItems(state, history.Name).SelectMany(Find)];
         ofImages = (history.Inputs?.Fields ?? []).Where(field => field.Key == SpecValues.ImageKey).SelectMany(field => field.Spans)
             .Select(span => span.Name).ToHashSet(StringComparer.Ordinal);
-        var refilled = history.Inputs is not { Fields.Count: > 0 } ? history : history with
+        History = history.Inputs is not { Fields.Count: > 0 } ? history : history with
         {
             Base = [.. history.Base.Select(Refill)],
             Revisions = [.. history.Revisions.Select(revision => revision with { Changes = [.. revision.Changes.Select(Refill)] })],
         };
-        History = HaveValuesFailed(refilled) ? history : refilled;
     }
 
-    /// <summary>The history from which a rollback chooses its version.</summary>
+    /// <summary>The history with today's values in all versions.</summary>
     internal StackHistory History { get; }
 
     /// <summary>Null if the version has today's values already.</summary>
@@ -60,30 +58,80 @@ internal sealed class KeptValuePlan
         };
     }
 
-    /// <summary>Names the variables that do not go back with the version.</summary>
-    internal IEnumerable<string> ListNotices(int number)
+    /// <summary>For a rollback that keeps today's values: names the variables that do not go back with the version.</summary>
+    internal IEnumerable<string> DescribeKept(int number)
     {
-        var former = recorded.ItemsAt(number);
-        var names = (from item in For(number)?.Items ?? []
-                     from text in Find(former[item.Key])
-                     from span in text.Filled.Spans
-                     where FindValue(text.Field, span.Name) is { } value && value != text.Filled.ValueOf(span)
-                     select span.Name).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
-        if (names.Count > 0)
-            yield return $"the stack keeps today's value of the stored {string.Join(", ", names)}";
-        foreach (var item in For(number)?.Items.Where(item => item.Service is not null) ?? [])
+        const string Then = ", and deploy that version's files";
+        if (ListNames(ListOtherValues(number).Select(old => old.Name)) is [_, ..] names)
+            yield return $"the stack keeps today's value of the stored {string.Join(", ", names)}. To change that, run {Set(names)}{Then}";
+        foreach (var (service, added, removed) in ListOtherSets(number))
         {
-            var (old, kept) = (ListEntries(former[item.Key].Service!.Spec).Keys, ListEntries(item.Service!.Spec).Keys);
-            if (kept.Except(old).ToList() is [_, ..] added)
-                yield return $"{item.Name} keeps the stored {string.Join(", ", added)}, which that version did not have";
-            if (old.Except(kept).ToList() is [_, ..] removed)
-                yield return $"{item.Name} does not get the removed {string.Join(", ", removed)} back";
+            if (added.Count > 0)
+            {
+                yield return $"{service} keeps the stored {string.Join(", ", added)}, which that version did not have. "
+                    + $"To change that, run {Remove(added)}{Then}";
+            }
+
+            if (removed.Count > 0)
+            {
+                yield return $"{service} does not get the removed {string.Join(", ", removed)} back. "
+                    + $"To change that, run {Set(removed)}{Then}";
+            }
         }
     }
 
-    /// <summary>A deploy that has changed only stored values, and has failed, shows that these values are the cause.</summary>
-    private static bool HaveValuesFailed(StackHistory refilled) => refilled.Revisions is [.., { Stamp.Verdict: VersionVerdict.Failed }]
-        && RollbackTarget.FindLastWorked(refilled) is { } worked && ReleaseContent.IsSame(refilled, worked, refilled.NewestNumber);
+    /// <summary>For a rollback to the version's own values: names the stored variables that the next deploy would apply again.</summary>
+    internal IEnumerable<string> DescribeStillStored(int number)
+    {
+        var (stored, sets) = (EnvironmentList.ByName(state.StackEnvs.GetValueOrDefault(recorded.Name)?.Env ?? []), ListOtherSets(number));
+        var changed = ListOtherValues(number).Where(old => stored.GetValueOrDefault(old.Name) != old.Value).Select(old => old.Name);
+        if (ListNames(changed.Concat(sets.SelectMany(set => set.Removed).Except(stored.Keys, StringComparer.Ordinal))) is [_, ..] names)
+        {
+            yield return $"WARNING: the services get the earlier value of {string.Join(", ", names)}, but that value is not stored. "
+                + $"Before the next deploy, run {Set(names)}";
+        }
+
+        if (ListNames(sets.SelectMany(set => set.Added).Where(stored.ContainsKey)) is [_, ..] added)
+        {
+            yield return $"WARNING: the services no longer get {string.Join(", ", added)}, which is still stored. "
+                + $"Before the next deploy, run {Remove(added)}";
+        }
+    }
+
+    private static List<string> ListNames(IEnumerable<string> names) =>
+        [.. names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+
+    private string Set(List<string> names) => Command("set", names.Select(name => $"{name}=VALUE"));
+
+    private string Remove(List<string> names) => Command("rm", names);
+
+    private string Command(string verb, IEnumerable<string> arguments) =>
+        $"\"orch stack env {verb} {ShellQuoting.Quote(recorded.Name)} {string.Join(' ', arguments)}\"";
+
+    /// <summary>The version's values that differ from today's.</summary>
+    private IEnumerable<(string Name, string Value)> ListOtherValues(int number)
+    {
+        var former = recorded.ItemsAt(number);
+        return from item in For(number)?.Items ?? []
+               from text in Find(former[item.Key])
+               from span in text.Filled.Spans
+               where FindValue(text.Field, span.Name) is { } value && value != text.Filled.ValueOf(span)
+               select (span.Name, text.Filled.ValueOf(span));
+    }
+
+    /// <summary>The names that today's set of stored variables adds to each of the version's services, or removes from it.</summary>
+    private List<(string Service, List<string> Added, List<string> Removed)> ListOtherSets(int number)
+    {
+        var former = recorded.ItemsAt(number);
+        return
+        [
+            .. from item in For(number)?.Items ?? []
+               where item.Service is not null
+               let old = ListEntries(former[item.Key].Service!.Spec).Keys
+               let kept = ListEntries(item.Service!.Spec).Keys
+               select (item.Name, ListNames(kept.Except(old, StringComparer.Ordinal)), ListNames(old.Except(kept, StringComparer.Ordinal))),
+        ];
+    }
 
     private IEnumerable<FilledField> Find(StackItem item)
     {

@@ -1,19 +1,29 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
-/// <summary>Says what a change does to a stack's stop, to a replaced network, and to the data of a stack that is removed.</summary>
+/// <summary>Says what a change does to a stack's stop and networks, and which data a removal or a rollback leaves.</summary>
 internal static class StackNotices
 {
     internal static IEnumerable<string> List(ClusterState before, ClusterState after, Command command) =>
         command is RemoveStack remove
             ? ListKept(before, remove.Name).Concat(ListSharedNetworks(after, remove.Name))
-            : ListStopped(before, after).Concat(ListStarted(before, after)).Concat(ListReplacedNetworks(before, after));
+            : ListStopped(before, after).Concat(ListStarted(before, after)).Concat(ListReplacedNetworks(before, after))
+                .Concat(ListSkippedMigrations(before, after, command));
+
+    /// <summary>A migration whose tasks stay the same would write the same files.</summary>
+    private static IEnumerable<string> ListSkippedMigrations(ClusterState before, ClusterState after, Command command) => (
+        from change in !MigrationSteps.IsRollback(command) ? [] : after.Services.ChangesSince(before.Services)
+        where change.After is { PendingDelete: false, IsPruned: false } && Migrations.Includes(after, change.After)
+        where change.Before is null || !SpecEquivalence.HasSameTasks(change.Before.Spec, change.After!.Spec)
+        select SkippedMigration.Describe(change.After!.Spec)).OfType<string>().Order(StringComparer.Ordinal);
 
     private static IEnumerable<string> ListSharedNetworks(ClusterState after, string stack) =>
         from network in after.Networks.Values

@@ -76,7 +76,7 @@ internal static class MigrationSteps
     };
 
     /// <summary>The only spec that a turn of the control plane gives to a service is the service's previous spec.</summary>
-    private static bool IsRollback(Command command) =>
+    internal static bool IsRollback(Command command) =>
         command is RestoreStack or RestoreService or UpdateService { Rollback: true } or Turn or RollBackService
             or AdvanceDeploy { Action: not DeployAction.Continue };
 

@@ -7,13 +7,19 @@ internal sealed class InputModel
     internal const string SecretPrefix = "hush-hush-";
 
     /// <summary>The value of the last deploy that succeeded, by service. No later container has an older one.</summary>
-    private readonly Dictionary<string, int> deployedSecrets = [];
+    private Dictionary<string, int> deployedSecrets = [];
     private readonly HashSet<int> failedVersions = [];
 
     /// <summary>The image that the database must run; null while the last command leaves that open.</summary>
     private int? expectedImage;
 
+    /// <summary>The last deploy that has made a version without a new release. Only a rollback right after it gives values back.</summary>
+    private (int Earlier, int Made, Dictionary<string, int> Secrets)? valueDeploy;
+
     internal int Secret { get; set; }
+
+    /// <summary>Called before <see cref="RecordDeploy"/>.</summary>
+    internal void RecordVersionOfSameRelease(int earlier, int made) => valueDeploy = (earlier, made, new(deployedSecrets));
 
     /// <summary>The number of the step that last moved the tag.</summary>
     internal int Tag { get; set; }
@@ -42,8 +48,11 @@ internal sealed class InputModel
 
     internal void RecordFailedVersion(int number) => failedVersions.Add(number);
 
-    internal Violation? RecordRollback(int? number)
+    /// <param name="present">The stack's version before the rollback.</param>
+    internal Violation? RecordRollback(int? number, int? present)
     {
+        if (valueDeploy is var (earlier, made, secrets) && (earlier, made) == (number, present))
+            deployedSecrets = secrets;
         Forget();
         return number is { } target && failedVersions.Contains(target) ? new("H:target", $"version {target} has failed") : null;
     }
@@ -51,6 +60,7 @@ internal sealed class InputModel
     internal void RecordRemoval()
     {
         failedVersions.Clear();
+        valueDeploy = null;
         Forget();
     }
 

@@ -36,6 +36,11 @@ internal sealed class StackModel
     /// <summary>The service must run, and the claim is true of every version that it may have.</summary>
     internal bool Holds(string service, Predicate<Project> claim) => allowed[service].TrueForAll(one => one.Runs(service) && claim(one));
 
+    /// <summary>Whether the services of a deploy may have this release already.</summary>
+    /// <param name="only">The service of <c>--only</c>.</param>
+    internal bool MayRun(int release, string? only) => Running.Where(service => (only ?? service) == service)
+        .All(service => allowed[service].Exists(version => version.Release == release));
+
     internal bool MustFailOver()
     {
         var hasCopies = Running.All(service => Holds(service, version => version.HasCopies));

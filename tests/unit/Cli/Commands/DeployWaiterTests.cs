@@ -68,6 +68,22 @@ public sealed class DeployWaiterTests
     }
 
     [Fact]
+    public async Task An_automatic_rollback_names_the_volume_of_the_migration_that_it_skips()
+    {
+        const string Held = """
+            [{"ID":"svc1svc1svc1svc1svc1svc1s","Migration":{"Hold":"completed"},"Spec":{"Name":"hello_collect",
+              "TaskTemplate":{"ContainerSpec":{"Image":"web:1","Mounts":[{"Type":"volume","Source":"hello_static","Target":"/s"}]}}}}]
+            """;
+        var failed = Step("updating", ""","Failure":{"Message":"hello_web: task: non-zero exit (1)"}""");
+        await using var engine = await StartAsync($"[{Deploy(7, "rolled_back", Step("migrating"), failed, Step("rolling_back"))}]");
+        engine.On("GET /services", (http, _) =>
+            http.Response.WriteAsync($"{http.Request.Query["filters"]}".Contains("\"id\"", StringComparison.Ordinal) ? Held : "[]"));
+        Assert.Contains(
+            "stay in volume hello_static. To run it with this version: orch service restart hello_collect\n",
+            (await DeployAsync(engine)).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_second_deploy_names_the_first_and_is_sent_again_when_that_has_ended()
     {
         var done = Deploy(7, "done", Step("updating"));

@@ -2,6 +2,7 @@ using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Volumes;
@@ -78,6 +79,39 @@ public sealed class KeptSettingTests
         Deploy(1, "orch.copies=1", routes: [Office]);
         RollBack(to: 1);
         Assert.Equal((Follows, 0), (Settings, lab.Service("web").Spec.Orch!.Routes[0].Allow.Count));
+    }
+
+    [Fact]
+    public void Without_an_earlier_release_a_rollback_undoes_the_protection_of_a_route()
+    {
+        Deploy(1, Follows, routes: [Office]);
+        Deploy(1, Follows, routes: [Site with { Allow = ["192.0.2.0/24"] }]);
+        RollBack();
+        Assert.Equal(Office.Allow, lab.Service("web").Spec.Orch!.Routes[0].Allow);
+    }
+
+    [Fact]
+    public void Without_an_earlier_release_a_rollback_ends_no_backups_and_names_the_command_that_does()
+    {
+        Deploy(1, Follows);
+        Deploy(1, Backups, password: 1, routes: [Office]);
+        Assert.EndsWith(
+            "run \"orch stack rollback app --to 1\"", Assert.Throws<ApiException>(() => lab.RollBack()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_rollback_that_keeps_a_protection_names_the_command_that_takes_it_back()
+    {
+        Deploy(1, Follows, routes: [Office]);
+        Deploy(2, Follows, routes: [Office]);
+        Assert.Empty(lab.PlanRollback().Warnings);
+        Deploy(2, Follows, routes: [Site with { Allow = ["192.0.2.0/24"] }]);
+        Assert.Equal(
+            ["app_web keeps today's protection of its routes. To take back the settings too: orch stack rollback app --to 1"],
+            lab.PlanRollback().Warnings);
+        RollBack();
+        RollBack(to: 1);
+        Assert.Equal(Office.Allow, lab.Service("web").Spec.Orch!.Routes[0].Allow);
     }
 
     [Fact]

@@ -144,7 +144,8 @@ public sealed class MigrationRunTests
         lab.Report(lab.State.Tasks.OfService(lab.Service("search").Id).Single(task => task.IsServing), TaskState.Failed);
         lab.Pass(90);
         Assert.Equal(("", expected), (lab.Serving("search"), Deploy(File(2))));
-        Assert.True(isGuessed || DeployOutcomePlan.Describe(Stack, lab.Status)[0].Contains("No service was changed: ", StringComparison.Ordinal));
+        if (!isGuessed)
+            Assert.EndsWith("No service was changed.", DeployOutcomePlan.Describe(Stack, lab.Status)[0], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,7 +1,9 @@
 using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Doubles;
@@ -70,11 +72,93 @@ public sealed class RollbackDataTests
     {
         Deploy(Database(8), WebServer("web", 1));
         Deploy(Database(9), WebServer("web", 2));
-        var rollback = lab.Rollback(1);
-        var plan = new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, rollback), rollback).Build();
         Assert.Equal(
             "service app_db runs its earlier image db:8 on volume app_data, whose files the newer image may have upgraded",
-            Assert.Single(plan.Losses).Message);
+            Assert.Single(PlanRollback().Losses).Message);
+    }
+
+    [Fact]
+    public void An_earlier_image_of_a_service_with_a_build_gets_a_warning_and_needs_no_consent()
+    {
+        var labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = Stack, [StackSpec.BuildLabel] = "db" };
+        Deploy(Database(8) with { Labels = labels }, WebServer("web", 1) with { Labels = labels });
+        Deploy(Database(9) with { Labels = labels }, WebServer("web", 2) with { Labels = labels });
+        var plan = PlanRollback();
+        Assert.Empty(plan.Losses);
+        Assert.StartsWith(
+            "WARNING: service app_db gets an earlier image on volume app_data.", Assert.Single(plan.Notices), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "run")]
+    [InlineData(false, "restart")]
+    public void A_rollback_names_the_volume_of_a_skipped_migration_and_the_command_that_runs_it(bool isJob, string verb)
+    {
+        foreach (var version in new[] { 1, 2 })
+        {
+            var job = Migration(version);
+            var migration = isJob ? job : WebServer("migrate", version) with { TaskTemplate = job.TaskTemplate };
+            Deploy(WithData(migration, "static"), WebServer("web", version, "serve", Needs("migrate", DependencyCondition.Completed)));
+        }
+
+        Assert.Equal(
+            "WARNING: a rollback runs no migration, so the files that app_migrate has written stay in volume app_static. "
+            + $"To run it with this version: orch service {verb} app_migrate",
+            Assert.Single(PlanRollback().Notices));
+    }
+
+    [Fact]
+    public void A_rollback_is_silent_about_a_migration_that_it_does_not_change()
+    {
+        Deploy(WithData(Migration(1), "static"), WebServer("web", 1));
+        Deploy(WithData(Migration(1), "static"), WebServer("web", 2));
+        Assert.Empty(PlanRollback().Notices);
+    }
+
+    [Fact]
+    public void Without_an_earlier_release_a_rollback_undoes_a_change_of_only_a_migration()
+    {
+        Deploy(Migration(1), WebServer("web", 1));
+        Deploy(Migration(2), WebServer("web", 1));
+        Assert.Empty(PlanRollback().Notices);
+        Assert.Null(lab.RollBack().Refusal);
+        Assert.Equal((DeployState.RolledBack, "1"), (lab.Finish(), VersionOf(lab.Service("migrate").Spec.TaskTemplate)));
+    }
+
+    [Fact]
+    public void A_database_that_fails_before_the_migration_is_called_down_also_by_the_next_deploy_and_the_rollback_repairs_it()
+    {
+        Deploy(Database(15), Migration(1, "work 3 0", Needs("db")), WebServer("web", 1));
+        foreach (var version in new[] { 2, 3 })
+        {
+            ServiceSpec[] file = [WithData(WebServer("db", 17, "hang")), Migration(version, "work 3 0", Needs("db")), WebServer("web", 1)];
+            Assert.Null(lab.Apply(lab.Request(new() { Services = file })).Refusal);
+            Assert.Equal(DeployState.Failed, lab.Finish(maxSeconds: 1200));
+            var lines = LastLines();
+            Assert.DoesNotContain("still running", lines[0], StringComparison.Ordinal);
+            Assert.Equal(["app_db is DOWN.", "To roll back: orch stack rollback app"], lines.Skip(1));
+        }
+
+        Assert.Null(lab.RollBack().Refusal);
+        Assert.Equal((DeployState.RolledBack, "15"), (lab.Finish(), lab.Serving("db")));
+    }
+
+    [Theory]
+    [InlineData(false, "No service was changed: version 1 is still running.")]
+    [InlineData(true, "No service was changed.")]
+    public void A_failed_migration_says_that_the_previous_version_runs_only_if_it_does(bool followsFailedUpdate, string words)
+    {
+        Deploy(Migration(1), WebServer("web", 1));
+        if (followsFailedUpdate)
+        {
+            lab.Apply(lab.Request(new() { Services = [Migration(2), WebServer("web", 2, "crash")] }));
+            Assert.Equal(DeployState.Failed, lab.Finish());
+        }
+
+        lab.Apply(lab.Request(new() { Services = [Migration(3, "work 1 1"), WebServer("web", 3)] }));
+        Assert.Equal(DeployState.Failed, lab.Finish());
+        Assert.EndsWith(words, LastLines()[0], StringComparison.Ordinal);
+        Assert.Equal(followsFailedUpdate, LastLines().Contains("To roll back: orch stack rollback app", StringComparer.Ordinal));
     }
 
     [Fact]
@@ -141,6 +225,14 @@ public sealed class RollbackDataTests
         container = container with { Mounts = [.. container.Mounts, folder] };
         return spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container } };
     }
+
+    private ChangePlan PlanRollback()
+    {
+        var rollback = lab.Rollback(1);
+        return new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, rollback), rollback).Build();
+    }
+
+    private IReadOnlyList<string> LastLines() => DeployOutcomePlan.Describe(Stack, DeployApi.List(lab.State, Stack, isRedacted: false)[0]);
 
     private DeployState Deploy(params ServiceSpec[] services)
     {

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Deploys.State.Versions;
@@ -67,7 +66,7 @@ public sealed class RollbackTargetTests
         Assert.Equal(DeployState.RolledBack, Deploy(3, "crash", DeployFailureAction.Rollback));
         Assert.EndsWith(
             "To go back further: orch stack rollback app --to 1",
-            Assert.Single(StackRollbackPlan.Create(lab.State, VersionVerdicts.Read(lab.State, Stack), null, lab.Now).Warnings),
+            Assert.Single(lab.PlanRollback().Warnings),
             StringComparison.Ordinal);
         Assert.Equal(("2", "1"), (RollBack(), RollBack()));
     }

@@ -52,7 +52,7 @@ public sealed class StoredValueTests
     public async Task A_rollback_takes_back_the_code_and_keeps_the_values()
     {
         await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
-        foreach (var release in new[] { 1, 2, 3 })
+        foreach (var release in new[] { 1, 2 })
             await scene.DeployAsync(Release(release));
         await scene.StoreAsync("PASSWORD=second");
         await scene.DeployAsync(Release(3));
@@ -63,7 +63,10 @@ public sealed class StoredValueTests
             var reply = await scene.RollBackAsync();
 
             Assert.Equal(release, reply.RestoredVersion);
-            Assert.Equal(["the stack keeps today's value of the stored PASSWORD"], reply.Warnings);
+            Assert.Equal(
+                "the stack keeps today's value of the stored PASSWORD. "
+                + "To change that, run \"orch stack env set shop PASSWORD=VALUE\", and deploy that version's files",
+                Assert.Single(reply.Warnings));
             Assert.Equal($"URL=db://app:second@db/{release}", Url);
             Assert.Equal(["serve", "--password=second", "first"], scene.Web.Args);
             Assert.Equal("second", scene.DataOf(scene.Web.Secrets[0].SecretId));
@@ -71,11 +74,68 @@ public sealed class StoredValueTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_rollback_right_after_a_deploy_of_values_undoes_only_that(bool isScaledSince)
+    {
+        await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
+        await scene.DeployAsync(Release(1));
+        await scene.DeployAsync(Release(2));
+        await scene.StoreAsync("PASSWORD=mistyped");
+        await scene.DeployAsync(Release(2));
+        if (isScaledSince)
+            await scene.Files.ScaleAsync(null, "shop_web", 3);
+
+        var reply = await scene.RollBackAsync();
+
+        Assert.Equal((2, "URL=db://app:first@db/2", "first"), (reply.RestoredVersion, Url, scene.DataOf(scene.Web.Secrets[0].SecretId)));
+        Assert.Equal(isScaledSince ? 3UL : 2UL, scene.Files.State.ServiceIndex.Named("shop_web")!.Spec.Mode.Replicated!.Replicas);
+        Assert.Equal(
+            "WARNING: the services get the earlier value of PASSWORD, but that value is not stored. "
+            + "Before the next deploy, run \"orch stack env set shop PASSWORD=VALUE\"",
+            Assert.Single(reply.Warnings));
+        Assert.Equal((1, "URL=db://app:first@db/1"), ((await scene.RollBackAsync()).RestoredVersion, Url));
+    }
+
+    [Fact]
+    public async Task A_rollback_that_returns_to_a_deploy_of_values_is_not_followed_by_their_undoing()
+    {
+        await RotateAsync();
+        await scene.DeployAsync(Release(3));
+
+        Assert.Equal((3, "URL=db://app:second@db/2"), ((await scene.RollBackAsync()).RestoredVersion, Url));
+        Assert.Equal((1, "URL=db://app:second@db/1"), ((await scene.RollBackAsync()).RestoredVersion, Url));
+    }
+
+    [Theory]
+    [InlineData(2, "URL=db://app:first@db/2")]
+    [InlineData(1, "URL=db://app:second@db/1")]
+    public async Task Only_the_version_right_before_a_deploy_of_values_is_named_for_its_values(int number, string expected)
+    {
+        await RotateAsync();
+        await scene.SendAsync<StackReply>("POST", FormattableString.Invariant($"/rollback?to={number}"));
+        Assert.Equal(expected, Url);
+    }
+
+    [Fact]
+    public async Task A_rollback_right_after_an_added_variable_takes_it_away_and_says_that_it_is_still_stored()
+    {
+        await scene.DeployAsync(WithEnvFile(1), "compose.yml");
+        await scene.StoreAsync("MODE=mistyped");
+        await scene.DeployAsync(WithEnvFile(1), "compose.yml");
+
+        var reply = await scene.RollBackAsync();
+
+        Assert.Equal(["RELEASE=1"], scene.Web.Env);
+        Assert.EndsWith("run \"orch stack env rm shop MODE\"", Assert.Single(reply.Warnings), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_rollback_reaches_the_earlier_code_with_the_set_of_variables_that_an_env_file_has_today()
     {
         await scene.StoreAsync("PASSWORD=first", "OLD=leaked");
-        foreach (var release in new[] { 1, 2, 3 })
+        foreach (var release in new[] { 1, 2 })
             await scene.DeployAsync(WithEnvFile(release), "compose.yml");
         await scene.StoreAsync("NEW=added", "PASSWORD=second");
         await scene.Files.SendAsync(null, "POST", "/orch/stacks/shop/env", new StackEnvChange { Remove = ["OLD"] });
@@ -88,7 +148,8 @@ public sealed class StoredValueTests
 
             Assert.Equal(release, reply.RestoredVersion);
             Assert.Equal(["NEW=added", "PASSWORD=second", $"RELEASE={release}"], scene.Web.Env);
-            Assert.Contains("shop_web does not get the removed OLD back", reply.Warnings);
+            Assert.Matches("shop_web does not get the removed OLD back.*env set shop OLD=VALUE", string.Join('\n', reply.Warnings));
+            Assert.Matches("shop_web keeps the stored NEW.*env rm shop NEW", string.Join('\n', reply.Warnings));
             var (spec, stored) = (await scene.SendAsync<StackSpec>("GET", ""), await scene.SendAsync<StackEnv>("GET", "/env"));
             Assert.DoesNotMatch("added|second", EditorFile.Write(spec, "shop", stored, id => scene.Files.State.Networks[new(id)].Name));
         }
@@ -101,7 +162,6 @@ public sealed class StoredValueTests
     public async Task The_first_stored_variable_reaches_only_a_version_that_would_take_it(string keys, string expected)
     {
         await scene.DeployAsync($"services: {{web: {{image: 'web:1', {keys}}}}}", "compose.yml");
-        await scene.DeployAsync(WithEnvFile(2), "compose.yml");
         await scene.StoreAsync("NEW=added");
         await scene.DeployAsync(WithEnvFile(2), "compose.yml");
 
@@ -218,6 +278,16 @@ public sealed class StoredValueTests
 
         Assert.NotEmpty((await scene.SendAsync<StackEnv>("GET", "/env", "ci")).Inputs!.Fields);
         Assert.Null((await scene.SendAsync<StackEnv>("GET", "/env", "eve")).Inputs);
+    }
+
+    /// <summary>Version 3 has only another password than version 2.</summary>
+    private async Task RotateAsync()
+    {
+        await scene.StoreAsync("PASSWORD=first", "HOST=shop.example");
+        await scene.DeployAsync(Release(1));
+        await scene.DeployAsync(Release(2));
+        await scene.StoreAsync("PASSWORD=second");
+        await scene.DeployAsync(Release(2));
     }
 
     private static string WithEnvFile(int number) => $$"""

@@ -69,7 +69,7 @@ internal static class ReleaseContent
         bool IsMigration(ServiceSpec spec) => spec.Orch?.RunsBeforeDeploy == true || awaited.Contains(spec.Name);
     }
 
-    private static bool IsSame(List<StackItem> old, List<StackItem> now) =>
+    internal static bool IsSame(List<StackItem> old, List<StackItem> now) =>
         old.Count == now.Count && old.Zip(now).All(pair => IsSame(pair.First, pair.Second));
 
     /// <summary>Each version gets the settings that only the other one has.</summary>

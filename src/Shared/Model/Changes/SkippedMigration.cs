@@ -1,0 +1,22 @@
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Shared.Model.Changes;
+
+/// <summary>Names the files that a rollback leaves at the newer version, because it gives a migration its spec and runs none.</summary>
+public static class SkippedMigration
+{
+    /// <summary>Null if the migration can write no volume and no path of a node.</summary>
+    public static string? Describe(ServiceSpec migration)
+    {
+        var volumes = VolumeMounts.All(migration.TaskTemplate)
+            .Where(mount => DataServices.IsWritable(mount) && !PathMounts.IsPlacement(mount)).Select(mount => $"volume {mount.Source}");
+        var written = volumes.Concat(NodePaths.Written(migration.TaskTemplate)).Distinct(StringComparer.Ordinal).ToList();
+        if (written.Count == 0)
+            return null;
+        var command = $"orch service {(migration.Mode.IsJob ? "run" : "restart")} {ShellQuoting.Quote(migration.Name)}";
+        return $"WARNING: a rollback runs no migration, so the files that {migration.Name} has written stay in "
+            + $"{string.Join(" and ", written)}. To run it with this version: {command}";
+    }
+}
