@@ -126,16 +126,13 @@ public sealed class RollbackDataTests
     }
 
     [Fact]
-    public void A_database_that_fails_before_the_migration_is_called_down_also_after_a_retry_and_the_rollback_repairs_it()
+    public void A_database_that_fails_before_the_migration_is_called_down_also_by_the_next_deploy_and_the_rollback_repairs_it()
     {
         Deploy(Database(15), Migration(1, "work 3 0", Needs("db")), WebServer("web", 1));
-        var file = new StackSpec
+        foreach (var version in new[] { 2, 3 })
         {
-            Services = [WithData(WebServer("db", 17, "hang")), Migration(1, "work 3 0", Needs("db")), WebServer("web", 1)],
-        };
-        for (var attempt = 0; attempt < 2; attempt++)
-        {
-            Assert.Null(lab.Apply(lab.Request(file)).Refusal);
+            ServiceSpec[] file = [WithData(WebServer("db", 17, "hang")), Migration(version, "work 3 0", Needs("db")), WebServer("web", 1)];
+            Assert.Null(lab.Apply(lab.Request(new() { Services = file })).Refusal);
             Assert.Equal(DeployState.Failed, lab.Finish(maxSeconds: 1200));
             var lines = LastLines();
             Assert.DoesNotContain("still running", lines[0], StringComparison.Ordinal);
