@@ -16,7 +16,7 @@ internal sealed record DeployedStack(string Name, IReadOnlyList<ServiceSpec> Ser
 
     internal StackRelease Release { get; } = StackReleases.FromServices(Services);
 
-    /// <summary>What its last deploy has read. It is fetched only where it can override a rule of <see cref="Release"/>.</summary>
+    /// <summary>The inputs of its last deploy. They are fetched only where they can override a rule of <see cref="Release"/>.</summary>
     internal StackInputs? Inputs { get; init; }
 
     /// <summary>The service with this key in the file; null if it is new.</summary>

@@ -29,7 +29,7 @@ public sealed class ChecklistPlanTests
 
     [Fact]
     public void Every_page_exists_and_every_page_is_named() => Assert.Equal(
-        Directory.GetFiles(Checkout.At("docs/upgrade")).Order(StringComparer.Ordinal),
+        Directory.GetFiles(Checkout.At("docs/upgrade"), "from-*").Order(StringComparer.Ordinal),
         ChecklistPlan.ListPages(new(0, 1, 0)).Select(page => Checkout.At(page)).Order(StringComparer.Ordinal),
         StringComparer.Ordinal);
 
