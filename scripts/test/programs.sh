@@ -40,11 +40,11 @@ prepare_acceptance() {
     use_release_binary
 }
 
-# The tests in Upgrade all need it, and others name it.
+# The tests in Upgrade and Oracle all need it, and others name it.
 needs_released_version() { # FOLDER/CLASS…
     local class
     for class in "$@"; do
-        [[ $class != Upgrade/* ]] || return 0
+        [[ $class != Upgrade/* && $class != Oracle/* ]] || return 0
         ! grep -qs ReleasedBinary "tests/acceptance/$class".*cs || return 0
     done
     return 1
