@@ -55,7 +55,7 @@ internal sealed class Comparison(AcceptedDifferences accepted, TimeSpan timeout)
             errors.Enqueue(error);
     }
 
-    /// <summary>What a run has not observed before its stop is no difference.</summary>
+    /// <summary>An observation that a run lacks because it has stopped is no difference.</summary>
     private static List<string> CompareSeen(Checkpoint then, Checkpoint now)
     {
         if ((then.Stop ?? now.Stop) is null)
