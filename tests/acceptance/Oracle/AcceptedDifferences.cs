@@ -9,7 +9,8 @@ internal sealed class AcceptedDifferences(IReadOnlyList<Section> sections)
 
     private const string FileName = $"{Folder}/differences.txt", Placeholder = "WHAT THE RELEASE DID TO ITS USER";
 
-    private static readonly string[] Harms = ["harmed data", "stopped a healthy program", "reported something false"];
+    private static readonly string[] Harms =
+        ["harmed data", "stopped a healthy program", "reported something false", "broke what an earlier release did"];
 
     internal static AcceptedDifferences Read() => new([.. Section.Read(Checkout.At(FileName))]);
 
