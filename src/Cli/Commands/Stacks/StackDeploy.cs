@@ -7,6 +7,7 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -88,6 +89,7 @@ internal static class StackDeploy
             var lifetime = PreviewDeploy.ReadLifetime(call, expire, call.Get(name));
             var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), call.Get(name), lifetime, stop);
             var stack = Name(call.Get(name) ?? file.Name);
+            await RequireRunKeyAsync(call, file, stop);
             file = file with { Commit = await StackCommit.FindAsync(call, folder, stop) };
             var options = new DeployOptions
             {
@@ -161,6 +163,15 @@ internal static class StackDeploy
             Problem[] advice = isPortTaken ? [new("", PortAdvice)] : [];
             throw new EngineException(refused.Status, refused.Message, [.. refused.Problems.Select(locations.Locate), .. advice]);
         }
+    }
+
+    /// <summary>An older manager would drop the setting without a word, and run a seed again.</summary>
+    private static async Task RequireRunKeyAsync(Invocation call, ComposeFile file, CancellationToken stop)
+    {
+        var (name, needed, _) = ClusterCapabilities.CompletedServices;
+        var user = file.Services.FirstOrDefault(service => service.RunsAtEveryDeploy is not null);
+        if (user is not null && await call.Client.ReadReleaseAsync(stop) < needed)
+            throw new CommandException($"{user.At}: {name} needs orch {needed} on every manager: upgrade them first");
     }
 
     internal static string Name(string? name)

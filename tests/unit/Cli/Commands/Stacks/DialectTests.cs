@@ -89,6 +89,7 @@ public sealed class DialectTests : MountScene
     [InlineData("on-change", false)]
     public async Task A_service_with_the_key_run_ends_in_every_dialect_and_its_recovered_file_has_the_key(string run, bool reruns)
     {
+        DaemonVersion = "0.15.0";
         await DeployAsync($"x-orch: {{dialect: swarm}}\nservices: {{worker: {{image: web, x-orch: {{run: {run}}}}}}}");
         Assert.Equal((reruns, RestartCondition.OnFailure), (Worker.Orch!.RunsAtEveryDeploy, Worker.TaskTemplate.RestartPolicy?.Condition));
         Assert.Contains($"run: {run}", ComposeWriter.Write(RecoveredFile.Build(Spec, "app", name => name)), StringComparison.Ordinal);
@@ -98,9 +99,11 @@ public sealed class DialectTests : MountScene
     [InlineData("restart: always", "", "give it \"restart: on-failure\"")]
     [InlineData("deploy: {mode: replicated-job}", "", "remove its mode or this key")]
     [InlineData("", "depends_on: {worker: {condition: service_completed_successfully}}", "remove its x-orch.run")]
+    [InlineData("", "", "needs orch 0.15.0 on every manager")]
     public async Task The_key_run_is_refused_where_it_cannot_work(string worker, string web, string advice)
     {
         const string Keys = "image: web, x-orch: {run: every-deploy}";
+        DaemonVersion = "0.14.0";
         var ran = await TryAsync($"services: {{worker: {{{Keys}, {worker}}}, web: {{image: web, {web}}}}}");
         Assert.Equal(1, ran.Code);
         Assert.Contains(advice, ran.Error, StringComparison.Ordinal);

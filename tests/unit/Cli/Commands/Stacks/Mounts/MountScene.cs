@@ -23,6 +23,8 @@ public abstract class MountScene : IAsyncLifetime
 
     private protected string? OutdatedNodes { get; set; }
 
+    private protected string DaemonVersion { get; set; } = "";
+
     private protected int Uploads => engine.Calls.Count(call => call.Call == "POST /orch/stacks/app/files");
 
     public async ValueTask InitializeAsync()
@@ -34,7 +36,8 @@ public abstract class MountScene : IAsyncLifetime
             .On("GET /orch/stacks/app/files", async (http, _) =>
                 await ReplyAsync(http, await images.Files.ReadManifestAsync(http.Request.Query["image"]!, "app", http.RequestAborted)))
             .On("GET /orch/stacks/app", (http, _) => ReplyAsync(http, Spec))
-            .On("GET /version", "{}").On("GET /services", "[]").On("GET /orch/volumes", "[]")
+            .On("GET /version", (http, _) => http.Response.WriteAsync($$"""{"Version":"{{DaemonVersion}}"}"""))
+            .On("GET /services", "[]").On("GET /orch/volumes", "[]")
             .On("GET /images/db:latest/json", """{"Id":"sha256:0","Config":{"Volumes":{"/var/lib/db":{}}}}""")
             .On("GET /images/web:latest/json", """{"Id":"sha256:0"}""")
             .On("PUT /orch/stacks/app", (http, body) =>
