@@ -118,7 +118,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         foreach (var same in actions[FileAction.Conflict].GroupBy(change => change.After is null, change => change.Name))
             Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : DescribeConflict(folder, [.. same]))}");
         if (ListSynced(folder) is not [])
-            ReportHeld(prepared, actions[FileAction.Hold].Where(change => !change.IsOfDirectory && !equal.Contains(change.Name)));
+            ReportHeld(prepared, [.. actions[FileAction.Hold].Where(one => !one.IsOfDirectory && !equal.Contains(one.Name))], writes);
         if (scan.Chowned.Count > 0)
             Warnings.Add(text.Chowned(scan.Chowned));
 
@@ -146,11 +146,13 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         return new FolderText(folder).Conflict(names, project.Locate(folder.Place), holders.Count > 1 ? changed.Hostname : null);
     }
 
-    private void ReportHeld(PreparedFolder prepared, IEnumerable<FileChange> held)
+    /// <summary>The advice prefers a file that looks like code: <c>sync</c> of a local run's database would endanger the data.</summary>
+    private void ReportHeld(PreparedFolder prepared, List<FileChange> held, FolderWrites writes)
     {
+        var code = held.ExceptBy(writes.Conflicts, change => change.Name, StringComparer.Ordinal).FirstOrDefault(prepared.Scan.IsCode);
         var (text, isDeletion) = (new FolderText(prepared.Folder), held.ToLookup(change => change.After is null, change => change.Name));
         if (prepared.Scan.Held.Concat(isDeletion[false]).Order(StringComparer.Ordinal).ToList() is [_, ..] edited)
-            Warnings.Add(text.Held(edited));
+            Warnings.Add(text.Held(edited, code?.Name ?? edited[0]));
         if (prepared.Scan.Kept.Concat(isDeletion[true]).Order(StringComparer.Ordinal).ToList() is [_, ..] missing)
             Warnings.Add(text.Kept(missing));
     }

@@ -32,9 +32,10 @@ internal sealed class FolderText(PlannedFolder folder)
         }
     }
 
-    internal string Held(IReadOnlyList<string> names)
+    /// <param name="example">The name that the advice lists in <c>sync</c>.</param>
+    internal string Held(IReadOnlyList<string> names, string example)
     {
-        var synced = folder.Record.FileName is null && names[0].Length > 0 ? names[0] : ".";
+        var synced = folder.Record.FileName is null && example.Length > 0 ? example : ".";
         return $"changes to {List(names.Select(PlaceOf))} are not uploaded, because they may be data. If they are code, add "
             + $"\"x-orch: {{sync: [{synced}]}}\" to the mount of {folder.Place}; \"sync: []\" silences this warning";
     }

@@ -124,6 +124,19 @@ public sealed class FolderTests : MountScene
     }
 
     [Fact]
+    public async Task After_a_local_run_the_advice_names_the_code_and_not_the_database()
+    {
+        Write("site/app.py", "1");
+        await DeployAsync(Site);
+        Write("site/app.db", "\0");
+        Write("site/app.py", "2");
+
+        var writes = new FolderWrites { Conflicts = ["app.db"], Beside = ["app.db", "app.py"] };
+        Nodes[0] = Nodes[0] with { Volumes = [new("app_site") { HasContent = true, Writes = writes }] };
+        Assert.Contains("{sync: [app.py]}", await DeployAsync(Site), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_edit_of_code_beside_a_write_is_sent_only_if_the_node_responds()
     {
         Write("site/a", "1");
