@@ -30,6 +30,7 @@ internal sealed class LossPlan(ClusterState before, ClusterState after, Command 
     [
         .. IsRemoval ? volumes.List().Select(loss => loss.Rendered().Message!) : [],
         .. command is RestoreStack ? new DowngradePlan(before, after).ListNotices() : [],
+        .. command is RestoreService or UpdateService { Rollback: true } ? new DowngradePlan(before, after).ListWithData() : [],
     ];
 
     internal static bool IsProtected(ClusterState state, string? stack) =>

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Paths;
@@ -75,6 +76,17 @@ public sealed class RollbackDataTests
         Assert.Equal(
             "service app_db runs its earlier image db:8 on volume app_data, whose files the newer image may have upgraded",
             Assert.Single(PlanRollback().Losses).Message);
+    }
+
+    [Fact]
+    public void The_rollback_of_one_service_warns_of_an_earlier_image_on_its_data()
+    {
+        Deploy(Database(8));
+        Deploy(Database(9));
+        var rollback = new RestoreService(lab.Service("db").Id, 1) { At = lab.Now };
+        var plan = new DifferencePlan(lab.State, CommandApplier.DryRun(lab.State, rollback), rollback).Build();
+        Assert.Empty(plan.Losses);
+        Assert.Contains("app_db gets an earlier image on volume app_data", Assert.Single(plan.Notices), StringComparison.Ordinal);
     }
 
     [Fact]
