@@ -19,7 +19,12 @@ internal sealed class EndedTasks(ClusterState state, Service service)
         return [.. ListSlots().Where(slot => reruns || !hasReleaseRules || !IsCompleted(slot)).SelectMany(slot => slot)];
     }
 
-    private static bool IsCompleted(IReadOnlyList<ServiceTask> slot) => slot[^1].Status.State == TaskState.Complete;
+    /// <summary>A server that has exited with 0 has only stopped.</summary>
+    private bool IsCompleted(IReadOnlyList<ServiceTask> slot)
+    {
+        var isServer = service.Spec is { EndpointSpec.Ports.Count: > 0, Orch: not { RunsAtEveryDeploy: false } };
+        return !isServer && slot[^1].Status.State == TaskState.Complete;
+    }
 
     private IEnumerable<IReadOnlyList<ServiceTask>> ListSlots()
     {

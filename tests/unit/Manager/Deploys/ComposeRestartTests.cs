@@ -93,6 +93,20 @@ public sealed class ComposeRestartTests
     }
 
     [Fact]
+    public void A_server_that_has_exited_with_zero_is_started_by_the_next_deploy()
+    {
+        var server = From(StackRelease.V15, OneShot("server", "work 1 0")) with
+        {
+            EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = 8080 }] },
+        };
+        Deploy(server);
+        lab.Pass(20);
+        lab.Started.Clear();
+        Deploy(server);
+        Assert.Contains("server:1", lab.Started);
+    }
+
+    [Fact]
     public void A_completed_service_of_a_new_stack_runs_again_when_it_changes()
     {
         Deploy(From(StackRelease.V15, OneShot("seed", "work 1 0")));
