@@ -25,7 +25,7 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
     private readonly Dictionary<string, Observation> lastSeen = [];
     private Project project = new();
     private int number;
-    private (string Target, string Volume, ImmutableDictionary<string, DataFile> Data)? backup;
+    private (string Volume, VolumeSnapshot Snapshot)? backup;
     private Violation? violation;
 
     /// <summary>Null if every invariant has held.</summary>
@@ -202,15 +202,15 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
         if (!isCovered || await stack.FindVolumeAsync(target) is not { } volume)
             return;
         await stack.BackUpAsync(volume);
-        backup = (target, volume, model.Files.Data);
+        backup = (volume, model.Files.TakeSnapshot(target));
     }
 
     internal async Task RestoreAsync()
     {
-        if (backup is not var (target, volume, data) || !(await ListVolumesAsync()).Contains(volume))
+        if (backup is not var (volume, snapshot) || !(await ListVolumesAsync()).Contains(volume))
             return;
         await stack.RestoreAsync(volume);
-        model.Files.RecordRestore(target, data);
+        model.Files.RecordRestore(snapshot);
         backup = null;
     }
 

@@ -13,6 +13,14 @@ internal static class KnownFaults
 {
     internal static ImmutableArray<KnownFault> All { get; } =
     [
+        new("A failover of an unwritten folder resets its owners and modes",
+            "mount-site deploy app-chowns app-chmods power-cut", ResetsAttributeAtFailover),
+    ];
+
+    /// <summary>Those of the last release, whose histories go on beside today's.</summary>
+    internal static ImmutableArray<KnownFault> Released { get; } =
+    [
+        .. All,
         new("A file that a migration deletes or renames in an unwritten folder stays",
             "mount-site setup-service deploy add-installer migration-deletes deploy", KeepsRemovedFile),
         new("A migration's chown and chmod in an unwritten folder are lost",
@@ -21,8 +29,6 @@ internal static class KnownFaults
             "mount-site deploy app-opens edit-site migration-appends deploy", ReplacesOpenFile),
         new("A migration's write in an unwritten folder resets the file's mode",
             "mount-site deploy app-chmods edit-site migration-appends deploy", ResetsModeOfReplacedFile),
-        new("A failover of an unwritten folder resets its owners and modes",
-            "mount-site deploy app-chowns app-chmods power-cut", ResetsAttributeAtFailover),
     ];
 
     private static bool KeepsRemovedFile(Difference difference, Expectation expected)

@@ -121,7 +121,7 @@ internal static class StackDeploy
         {
             Output = output, AsksRegistries = images.AsksRegistries, KnownVolumes = images.Volumes,
         };
-        spec = await mounts.PrepareAsync(spec, selection, stop) with { DataFrom = options.DataFrom };
+        spec = await mounts.PrepareAsync(spec with { DataFrom = options.DataFrom }, selection, stop);
         var path = EngineClient.Query(
             selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack)), ("steps", "1"),
             ("plan", "1"), ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));

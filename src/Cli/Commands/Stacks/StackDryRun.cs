@@ -23,7 +23,7 @@ internal static class StackDryRun
         {
             Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, KnownVolumes = images.Volumes, IsDryRun = true,
         };
-        spec = await mounts.PrepareAsync(spec, selection, stop) with { DataFrom = options.DataFrom };
+        spec = await mounts.PrepareAsync(spec with { DataFrom = options.DataFrom }, selection, stop);
         var path = EngineClient.Query(
             selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack)),
             ("plan", "1"), ("force", options.Force ? "1" : null));

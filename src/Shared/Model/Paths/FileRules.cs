@@ -14,6 +14,9 @@ public sealed record FolderWrites
 
     /// <summary>The deletions anywhere below a directory where the application has written a file or made a directory with files.</summary>
     public IReadOnlyList<string> Below { get; init => field = value ?? []; } = [];
+
+    /// <summary>The application has written anywhere in the volume. It is looked up only for changes of the first deploy's files.</summary>
+    public bool HasData { get; init; }
 }
 
 public enum FileAction
@@ -35,6 +38,9 @@ public sealed class FileRules(FolderWrites writes, Predicate<FileChange> isCode)
     private readonly HashSet<string> beside = [.. writes.Beside];
     private readonly HashSet<string> below = [.. writes.Below];
 
+    /// <summary>The project is a Git checkout, so the untracked files of its first deploy are known to be data.</summary>
+    public bool IsCheckout { get; init; }
+
     /// <param name="changes">Each has Git's present word. Ignored files are not among them.</param>
     public ILookup<FileAction, FileChange> ForDeploy(IReadOnlyList<FileChange> changes)
     {
@@ -51,12 +57,26 @@ public sealed class FileRules(FolderWrites writes, Predicate<FileChange> isCode)
                 return FileAction.Apply;
             if (hasUntrackedConflict || beside.Contains(change.Name))
                 return FileAction.Hold;
+            var changesFirstData = IsCheckout && change is { Before.Tracking: FileTracking.Unknown, IsOfDirectory: false };
+            if (changesFirstData && writes.HasData)
+                return FileAction.Hold;
             var deletesFirstFile = change is { Before.Tracking: FileTracking.Unknown, After: null };
             return deletesFirstFile && below.Contains(change.Name) ? FileAction.Hold : FileAction.Apply;
         });
     }
 
-    /// <summary>For the way to a version that the stack has had: in a rollback, after a failed step, and after a restore.</summary>
+    /// <summary>
+    /// Only tracked files follow the version, and the others are the snapshot's. One that a later deploy has sent may be code, so its user
+    /// learns of it. The first deploy's may be a local run's database, which nobody should be told to copy.
+    /// </summary>
+    public FileAction ForRestore(FileChange change)
+    {
+        if (change.Has(FileTracking.Tracked))
+            return ForRollback(change);
+        return change.After is { Tracking: FileTracking.Untracked, Origin: FileOrigin.Project } ? FileAction.Conflict : FileAction.Hold;
+    }
+
+    /// <summary>For the way to a version that the stack has had: in a rollback, and after a failed step.</summary>
     public FileAction ForRollback(FileChange change)
     {
         if (change is { Before.Origin: FileOrigin.Application } and ({ After: null } or { Before.Tracking: FileTracking.Tracked }))

@@ -69,7 +69,8 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType VolumeFilesDiffer { get; } = Add(new(
-        Warning, "volume {name} differs from the deployed files", "{name} keeps {files}, which the application has written")
+        Warning, "volume {name} differs from the deployed files",
+        "{name} keeps {files} as the application or a restore has left them")
     {
         Advice = "copy the project's files over them with \"orch volume cp FILE {name}:PATH\", or copy them into the project and deploy",
         Command = "orch volume inspect {name}",

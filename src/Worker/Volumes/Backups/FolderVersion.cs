@@ -22,7 +22,7 @@ public static class FolderVersion
     /// <param name="image">Null if the snapshot names none.</param>
     public static void WriteRestored(string top, string? image)
     {
-        if (image is not null)
-            ExtendedAttributes.Set(top, RestoredAttribute, Encoding.UTF8.GetBytes(image));
+        using var directory = FileOps.OpenDirectory(top);
+        ExtendedAttributes.SetIfSupported(directory, ".", RestoredAttribute, Encoding.UTF8.GetBytes(image ?? ""));
     }
 }

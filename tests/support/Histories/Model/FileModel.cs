@@ -12,6 +12,12 @@ internal sealed class FileModel
     private readonly DataSources sources = new();
     private readonly Dictionary<string, string> lastSeen = [];
 
+    /// <summary>By service.</summary>
+    private readonly Dictionary<string, Observation> lastObservations = [];
+
+    /// <summary>From a restore until the next deploy, rollback or write.</summary>
+    private VolumeSnapshot? restored;
+
     /// <summary>The files that the application has written, and the data that came with a target's first deploy.</summary>
     internal ImmutableDictionary<string, DataFile> Data { get; private set; } = ImmutableDictionary<string, DataFile>.Empty;
 
@@ -26,6 +32,7 @@ internal sealed class FileModel
     /// <param name="delivered">The mounts that the deploy has reported as running.</param>
     internal void RecordDeploy(Project project, IReadOnlyList<ProjectMount> delivered)
     {
+        restored = null;
         sources.RecordDeploy(project, delivered);
         foreach (var mount in delivered.Where(mount => !deployedTargets.Contains(mount.Target)))
         {
@@ -37,17 +44,28 @@ internal sealed class FileModel
         sent.UnionWith(project.MountedFiles);
     }
 
-    internal void RecordRollback(Project version) => sources.RecordRollback(version);
+    internal void RecordRollback(Project version)
+    {
+        restored = null;
+        sources.RecordRollback(version);
+    }
 
     internal void RecordWrite(string path, string content, IEnumerable<Project> versions)
     {
+        restored = null;
         var replaced = Data.GetValueOrDefault(path) is { IsWritten: true } earlier ? earlier.Replaced : lastSeen.GetValueOrDefault(path);
         Add(path, new DataFile(content) { IsWritten = true, Replaced = replaced }, versions);
     }
 
-    internal void RecordRestore(string target, ImmutableDictionary<string, DataFile> snapshot) => Data = Data
-        .RemoveRange(Data.Keys.Where(path => Targets.FromPath(path) == target))
-        .AddRange(snapshot.Where(file => Targets.FromPath(file.Key) == target));
+    internal VolumeSnapshot TakeSnapshot(string target) => new(target, Data, lastObservations[Targets.Writer(target)]);
+
+    internal void RecordRestore(VolumeSnapshot snapshot)
+    {
+        restored = snapshot;
+        Data = Data
+            .RemoveRange(Data.Keys.Where(path => Targets.FromPath(path) == snapshot.Target))
+            .AddRange(snapshot.Data.Where(file => Targets.FromPath(file.Key) == snapshot.Target));
+    }
 
     /// <summary>Takes an observation that broke no rule. Data that a deploy was allowed to replace is not expected again.</summary>
     internal void Accept(Observation seen)
@@ -56,6 +74,7 @@ internal sealed class FileModel
             .Where(file => Targets.Writer(Targets.FromPath(file.Key)) == seen.Service)
             .Where(file => seen.Files.GetValueOrDefault(file.Key) != file.Value.Content);
         Data = Data.RemoveRange(replaced.Select(file => file.Key));
+        lastObservations[seen.Service] = seen;
         foreach (var (path, content) in seen.Files.Where(file => Targets.Writer(Targets.FromPath(file.Key)) == seen.Service))
             lastSeen[path] = content;
     }
@@ -82,6 +101,9 @@ internal sealed class FileModel
             return path == $"{Targets.Site}/{SiteFiles.Index}" ? Expect('C', released, found) : null;
         if (version.HasOwnCode)
             return version.IsIgnored(path) ? null : Expect('C', released, found);
+        var followsSnapshot = mount.Target == restored?.Target && !version.IsTracked(path) && !version.IsSynced(path);
+        if (followsSnapshot)
+            return Expect('R', restored!.Seen.Files.GetValueOrDefault(path), found);
         if (data is { IsWritten: true })
         {
             if (found != data.Content)
@@ -129,6 +151,9 @@ internal sealed class FileModel
 
     private static string Quote(string? content) => content is null ? "no file" : $"'{content}'";
 }
+
+/// <param name="Seen">The files of the target's writer at the backup.</param>
+internal sealed record VolumeSnapshot(string Target, ImmutableDictionary<string, DataFile> Data, Observation Seen);
 
 internal sealed record DataFile(string Content)
 {

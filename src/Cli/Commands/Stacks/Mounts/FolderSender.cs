@@ -45,6 +45,20 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         return prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
     }
 
+    /// <summary>A volume that gets another stack's backup takes only the tracked files of its first deploy.</summary>
+    internal void ReportUnusedFiles(IEnumerable<PreparedFolder> prepared, string source)
+    {
+        foreach (var (folder, _, changes) in prepared.Where(one => one.Folder is { IsNew: true, Record.Volume: not null }))
+        {
+            var untracked = changes.Where(IsUntrackedFile).Select(change => change.Name).ToList();
+            if (untracked.Count > 0 && ListSynced(folder) is not [])
+                Warnings.Add(new FolderText(folder).Unused(untracked, source));
+        }
+
+        static bool IsUntrackedFile(FileChange change) =>
+            change is { IsOfDirectory: false, After: { Origin: FileOrigin.Project, Tracking: not FileTracking.Tracked } };
+    }
+
     /// <param name="isDryRun">Sends nothing, and gives a changed path a digest that stands for its next one.</param>
     /// <returns>Null if the path has no files in the cluster, and gets none.</returns>
     internal async Task<SentFolder?> SendAsync(PreparedFolder prepared, bool isDryRun, CancellationToken stop)
@@ -77,6 +91,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         {
             Conflicts = [.. all.SelectMany(one => one.Conflicts)], Equal = [.. all.SelectMany(one => one.Equal)],
             Beside = [.. all.SelectMany(one => one.Beside)], Below = [.. all.SelectMany(one => one.Below)],
+            HasData = all.Exists(one => one.HasData),
         };
     }
 
@@ -113,7 +128,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var (folder, scan, changes) = prepared;
         var (writes, text, at) = (Join(statuses, changes), new FolderText(folder), FindStated(folder)?.At);
         // Without a response, nothing would show a local run by its conflict.
-        var rules = new FileRules(writes, change => statuses.Count > 0 && scan.IsCode(change));
+        var rules = new FileRules(writes, change => statuses.Count > 0 && scan.IsCode(change)) { IsCheckout = scan.Git.IsCheckout };
         var (actions, equal) = (rules.ForDeploy(changes), writes.Equal.ToHashSet(StringComparer.Ordinal));
         foreach (var same in actions[FileAction.Conflict].GroupBy(change => change.After is null, change => change.Name))
             Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : DescribeConflict(folder, [.. same]))}");

@@ -40,6 +40,10 @@ internal sealed class FolderText(PlannedFolder folder)
             + $"\"x-orch: {{sync: [{synced}]}}\" to the mount of {folder.Place}; \"sync: []\" silences this warning";
     }
 
+    internal string Unused(IEnumerable<string> names, string source) =>
+        $"if {source} has a backup of {folder.Place}, the services get its files in place of {List(names.Select(PlaceOf))}, which Git does "
+        + $"not track. If those are code, list them in \"x-orch: {{sync: […]}}\" on the mount; \"sync: []\" silences this warning";
+
     internal string Kept(IEnumerable<string> names) =>
         $"this checkout is missing {List(names.Select(PlaceOf))}, which the volume {Volume} keeps because it may be data. "
         + $"\"x-orch: {{sync: []}}\" on the mount of {folder.Place} silences this warning; a path listed in sync would be deleted";

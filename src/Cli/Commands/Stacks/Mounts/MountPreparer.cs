@@ -101,6 +101,8 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
             : (await ResolveForOlderManagerAsync(spec, deployed, stop)).Preview;
         var sender = new FolderSender(cluster, project, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
         var prepared = await sender.PrepareAsync(preview.Folders, stop);
+        if (spec.DataFrom is { } source)
+            sender.ReportUnusedFiles(prepared, source);
         Demand(preview.Problems.Union(sender.Problems, StringComparer.Ordinal));
         var sent = new List<SentFolder>();
         foreach (var one in prepared)

@@ -22,7 +22,7 @@ internal static class FolderMarks
 
     internal static void WriteImage(string top, string image) => Write(top, FolderVersion.ImageAttribute, image);
 
-    /// <summary>The image that the volume had at its backup; null once the restored volume has got a version.</summary>
+    /// <summary>The image that the volume had at its backup, or empty; null unless it is restored and has got no version since.</summary>
     internal static string? ReadRestoredImage(string top) => ReadImage(top) is null ? Read(top, FolderVersion.RestoredAttribute) : null;
 
     internal static bool IsUnfinished(string top) => Read(top, FolderVersion.UnfinishedAttribute) == "1";

@@ -55,6 +55,21 @@ internal static class FolderOwners
         return FileOps.OpenDirectory(parent, leaf);
     }
 
+    /// <summary>Makes a missing directory, and gives it the owner and the mode of another.</summary>
+    internal static void EnsureDirectoryLike(FolderTree volume, string name, FileStatus like)
+    {
+        using var directory = EnsureDirectory(volume, name);
+        FileOps.ChangeOwner(directory, ".", like.Uid, like.Gid);
+        FileOps.ChangeMode(directory, ".", like.Permissions);
+    }
+
+    /// <summary>For a copy whose files have the owners of the volume's.</summary>
+    internal static void CopyOwner(string top, string copy)
+    {
+        if (ExtendedAttributes.Get(top, OwnerAttribute) is { } owner)
+            ExtendedAttributes.Set(copy, OwnerAttribute, owner);
+    }
+
     /// <summary>Through a descriptor: chmod(2) would follow a link that a running container has just put in the file's place.</summary>
     internal static void ChangeMode(SafeFileHandle parent, string leaf, uint mode)
     {

@@ -23,16 +23,6 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
 
     private string Staging => Path.Combine(Path.GetDirectoryName(top)!, "staged-files");
 
-    /// <summary>Puts a version into an empty directory.</summary>
-    internal static bool Copy(PackedFiles image, string into)
-    {
-        image.CopyTo(into);
-        foreach (var entry in image.Manifest.Entries)
-            FolderMarks.WriteSent($"{into}/{entry.Name}", entry);
-        FolderMarks.WriteImage(into, image.Name);
-        return true;
-    }
-
     /// <summary>Carries out the leader's order. It can be repeated.</summary>
     internal async Task<VolumeFilesStatus> ApplyAsync(VolumeFiles order, CancellationToken stop)
     {
@@ -82,12 +72,14 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         return isWritten;
     }
 
-    /// <summary>Whether any of these files is there, and differs from the volume's version.</summary>
+    /// <summary>Whether any of these files differs from the volume's version, or is missing.</summary>
     internal async Task<bool> DiffersAsync(string stack, IReadOnlyList<string> names, CancellationToken stop)
     {
         using var held = await busy.AcquireAsync(stop);
         var scanner = await FindScannerAsync(stack, stop);
-        return names.Any(file => new FolderTree(top).Status(file) is { } status && scanner?.IsWritten(file, status) != false);
+        return names.Any(file => new FolderTree(top).Status(file) is { } status
+            ? scanner?.IsWritten(file, status) != false
+            : scanner?.Has(file) == true);
     }
 
     internal async Task<FolderVolumeStatus> InspectAsync(VolumeQuery query, string stack, CancellationToken stop)
@@ -113,6 +105,16 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         return status with { Conflicts = NamesOf(actions[FileAction.Conflict]), Held = NamesOf(actions[FileAction.Hold]) };
     }
 
+    /// <summary>Puts a version into an empty directory.</summary>
+    private static bool Copy(PackedFiles image, string into)
+    {
+        image.CopyTo(into);
+        foreach (var entry in image.Manifest.Entries)
+            FolderMarks.WriteSent($"{into}/{entry.Name}", entry);
+        FolderMarks.WriteImage(into, image.Name);
+        return true;
+    }
+
     private static List<string> ListConflicts(FolderUpdate update) => [.. update.FindConflicts().Take(VolumeFilesStatus.MaxNames)];
 
     private static List<string> NamesOf(IEnumerable<FileChange> changes) =>
@@ -123,6 +125,9 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
 
     private static ILookup<FileAction, FileChange> PlanRollback(WriteScanner scanner, List<FileChange> changes) =>
         changes.Select(scanner.FromSettled).ToLookup(new FileRules(scanner.Compare(changes), scanner.IsText).ForRollback);
+
+    private static ILookup<FileAction, FileChange> PlanRestore(WriteScanner scanner, List<FileChange> changes) =>
+        changes.Select(scanner.FromSettled).ToLookup(new FileRules(scanner.Compare(changes), scanner.IsText).ForRestore);
 
     /// <summary>Ignored files differ only between versions that began with different first deploys. Beside data they stay.</summary>
     private static List<FileChange> ListChanges(WriteScanner scanner, FileManifest target)
@@ -163,35 +168,36 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         }
 
         using var image = await images.OpenPackedAsync(order.Trial!, order.Stack, stop);
-        await EditAsync(() => Trials.Begin(image, Staging));
+        await EditAsync(() => Trials.Begin(image.Name, ListChanges(scanner, image.Manifest), image.Open, Staging));
     }
 
     private async Task<List<string>> MergeTrialsAsync(string stack, bool isMounted, CancellationToken stop)
     {
-        var renamed = new List<string>();
+        var conflicts = new List<string>();
         foreach (var ended in Trials.ListEnded())
         {
             var sent = await FindManifestAsync(FolderMarks.ReadImage(ended), stack, stop) ?? ManifestRecovery.Recover(new(ended), []);
             var scanner = await FindScannerAsync(stack, stop) ?? await RecoverAsync(stack, [], stop);
             await EditAsync(() =>
             {
-                renamed.AddRange(Trials.Merge(ended, new(new(ended), sent, time), scanner, Staging));
+                conflicts.AddRange(Trials.Merge(ended, new(new(ended), sent, time), scanner, Staging));
                 if (!isMounted)
-                    Directory.Move(ended, $"{Staging}/ended");
+                    Trials.Discard(ended, Staging);
             });
         }
 
-        return renamed;
+        return conflicts;
     }
 
-    /// <returns>The conflicts that a rollback has left.</returns>
+    /// <returns>The conflicts that a rollback or a restore has left.</returns>
     private async Task<List<string>> UpdateAsync(VolumeFiles order, CancellationToken stop)
     {
         var present = FolderVersion.ReadComplete(top);
         if (present == order.Image)
             return [];
         using var image = await images.OpenPackedAsync(order.Image, order.Stack, stop);
-        if (present is null && !Directory.EnumerateFileSystemEntries(top).Any())
+        var isRestored = FolderMarks.ReadRestoredImage(top) is not null;
+        if (present is null && !isRestored && !Directory.EnumerateFileSystemEntries(top).Any())
         {
             await store.EditAsync(name, folder => folder.Fill(into => Copy(image, into)));
             return [];
@@ -205,7 +211,12 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
         await EditAsync(() =>
         {
             var changes = ListChanges(scanner, image.Manifest);
-            var actions = order.IsDeploy ? PlanDeploy(scanner, changes) : PlanRollback(scanner, changes);
+            var actions = (isRestored, order.IsDeploy) switch
+            {
+                (true, _) => PlanRestore(scanner, changes),
+                (_, true) => PlanDeploy(scanner, changes),
+                _ => PlanRollback(scanner, changes),
+            };
             foreach (var held in actions[FileAction.Hold])
                 FolderMarks.WriteSettled(new(top), held.Before);
             conflicts = NamesOf(actions[FileAction.Conflict]);

@@ -56,8 +56,11 @@ public sealed class FolderVolumes(
             var volume = new FolderTree(trial ?? folder.Data);
             if (mount.Subpath is { } subpath && !ProjectPath.Parse(path).IsFile && volume.Status(subpath) is null)
                 FolderOwners.EnsureDirectory(volume, subpath).Dispose();
-            if (!mount.ReadOnly)
-                FolderOwners.Admit(trial ?? folder.Data, image, mount.Subpath ?? "", user);
+            if (mount.ReadOnly)
+                return;
+            FolderOwners.Admit(folder.Data, image, mount.Subpath ?? "", user);
+            if (trial is not null)
+                FolderOwners.Admit(trial, image, mount.Subpath ?? "", user);
         });
         return trial;
     }

@@ -1,19 +1,17 @@
+using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Worker.Images.Paths;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;
 
 /// <summary>
-/// The copies on which a migration or a canary runs while no task has written the volume. They lie beside the volume's data. An ended copy
-/// stays until no task mounts it, and everything that its tasks have written passes to the volume.
+/// The copies on which a migration or a canary runs while no task has written the volume. They lie beside the volume's data. A file that
+/// both versions have is a hard link to the volume's, so its bytes, owner and mode are shared, and a descriptor of it stays valid.
+/// An ended copy stays until no task mounts it.
 /// </summary>
 /// <param name="top">The volume's data.</param>
 internal sealed class TrialCopies(string top)
 {
-    /// <summary>Ends the name of a trial's file if the serving tasks have written one with the same name.</summary>
-    private const string ConflictSuffix = ".orch-trial";
-
     private readonly string root = Path.Combine(Path.GetDirectoryName(top)!, "trials");
 
     internal string Current => Path.Combine(root, "current");
@@ -23,55 +21,69 @@ internal sealed class TrialCopies(string top)
 
     internal string[] ListEnded() => Directory.Exists(root) ? Directory.GetDirectories(root, "ended-*") : [];
 
-    internal void Begin(PackedFiles image, string staging)
+    /// <param name="changes">From the volume's version to that of the trial.</param>
+    /// <param name="staging">An empty directory on the volume's file system.</param>
+    internal void Begin(string image, IReadOnlyList<FileChange> changes, Func<FileEntry, (TarEntry, Stream)> open, string staging)
     {
-        FolderVolume.Copy(image, staging);
-        FileOps.SyncFileSystem(staging);
+        var copy = Directory.CreateDirectory($"{staging}/copy").FullName;
+
+        // The new mode of a shared file would reach the tasks that serve.
+        var unshared = changes.Where(change => change is { KeepsContent: true, IsOfDirectory: false }).Select(change => change.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        LinkTree(new(copy), unshared);
+        var update = new FolderUpdate(new(copy), changes);
+        update.Stage(open, staging);
+        update.Commit(staging);
+        FolderMarks.WriteImage(copy, image);
+        FolderOwners.CopyOwner(top, copy);
+
         Directory.CreateDirectory(root);
-        Directory.Move(staging, Current);
+        TrialBaseline.Take(new(copy), new(top)).Save(BaselineOf(copy));
+        FileOps.SyncFileSystem(staging);
+        Directory.Move(copy, Current);
         FileOps.SyncDirectory(root);
     }
 
-    internal void End() => Directory.Move(Current, Path.Combine(root, $"ended-{FileOps.Status(Current)!.Value.Inode}"));
+    internal void End() => Directory.Move(Current, Path.Combine(root, $"ended-{InodeOf(Current)}"));
 
-    /// <summary>Uses hard links, so a task that still runs on the copy goes on writing the volume's file. It can be repeated.</summary>
-    /// <returns>The files that have got another name.</returns>
+    /// <summary>Passes on what the copy's tasks have done since its beginning or its last merge. It can be repeated.</summary>
+    /// <returns>See <see cref="TrialMerge.Run"/>.</returns>
     internal List<string> Merge(string ended, WriteScanner ofCopy, WriteScanner ofVolume, string staging)
     {
-        var (copy, volume, renamed) = (new FolderTree(ended), new FolderTree(top), new List<string>());
-        var sent = ofCopy.Sent.ByName();
-        foreach (var (name, status) in copy.Walk("").Skip(1))
+        var conflicts = new TrialMerge(ofCopy, ofVolume, TrialBaseline.Load(BaselineOf(ended))).Run(staging);
+        FileOps.SyncFileSystem(top);
+        TrialBaseline.Take(ofCopy.Tree, ofVolume.Tree).Save(BaselineOf(ended));
+        return conflicts;
+    }
+
+    /// <param name="staging">Its owner deletes it.</param>
+    internal void Discard(string ended, string staging)
+    {
+        var baseline = BaselineOf(ended);
+        Directory.Move(ended, $"{staging}/ended");
+        File.Delete(baseline);
+    }
+
+    private static ulong InodeOf(string copy) => FileOps.Status(copy)!.Value.Inode;
+
+    /// <summary>The inode stays when the copy is renamed.</summary>
+    private string BaselineOf(string copy) => Path.Combine(root, $"baseline-{InodeOf(copy)}");
+
+    private void LinkTree(FolderTree copy, HashSet<string> unshared)
+    {
+        var volume = new FolderTree(top);
+        foreach (var (name, status) in volume.Walk("").Where(entry => !unshared.Contains(entry.Name)))
         {
-            var present = volume.Status(name);
             if (status.Kind == FileKind.Directory)
             {
-                if (present is null && !sent.ContainsKey(name))
-                    MakeDirectory(volume, name, status);
+                FolderOwners.EnsureDirectoryLike(copy, name, status);
                 continue;
             }
 
-            if (present?.Inode == status.Inode || !ofCopy.IsWritten(name, status))
-                continue;
-            var isTaken = present is { } other && (other.Kind == FileKind.Directory || ofVolume.IsWritten(name, other));
-            var target = isTaken ? name + ConflictSuffix : name;
-            if (isTaken)
-                renamed.Add(target);
-            using var from = copy.OpenDirectory(FileManifest.ParentOf(name));
-            if (from is null || volume.Status(target)?.Inode == status.Inode)
-                continue;
-            using var to = FolderOwners.EnsureDirectory(volume, FileManifest.ParentOf(name));
-            FileOps.MakeHardLink(FolderTree.PathIn(from, name), $"{staging}/link");
-            FileOps.Rename($"{staging}/link", FolderTree.PathIn(to, target));
+            using var from = volume.OpenDirectory(FileManifest.ParentOf(name));
+            using var to = FolderOwners.EnsureDirectory(copy, FileManifest.ParentOf(name));
+            if (from is not null)
+                FileOps.MakeHardLink(from, FolderTree.LeafOf(name), to, FolderTree.LeafOf(name));
         }
-
-        FileOps.SyncFileSystem(top);
-        return renamed;
-    }
-
-    private static void MakeDirectory(FolderTree volume, string name, FileStatus like)
-    {
-        using var directory = FolderOwners.EnsureDirectory(volume, name);
-        FileOps.ChangeOwner(directory, ".", like.Uid, like.Gid);
-        FileOps.ChangeMode(directory, ".", like.Permissions);
     }
 }

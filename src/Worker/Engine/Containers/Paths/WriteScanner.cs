@@ -18,7 +18,12 @@ internal sealed class WriteScanner(FolderTree volume, FileManifest sent, TimePro
     /// <summary>The status with which a file had its sent content. It includes the ctime, so the file is not read again.</summary>
     private readonly Dictionary<string, FileStatus> verified = new(StringComparer.Ordinal);
 
+    internal FolderTree Tree => volume;
+
     internal FileManifest Sent => sent;
+
+    /// <summary>Whether the version has this name.</summary>
+    internal bool Has(string name) => entries.ContainsKey(name);
 
     /// <summary>Names and sizes come first, so the files of a database are seldom read.</summary>
     internal bool IsWritten(string subpath)
@@ -65,6 +70,7 @@ internal sealed class WriteScanner(FolderTree volume, FileManifest sent, TimePro
             Equal = [.. changes.Where(IsThereAlready).Select(change => change.Name)],
             Beside = [.. byDirectory.Where(same => HasWrittenFile(same.Key)).SelectMany(same => same).Select(change => change.Name)],
             Below = deleted.FindAll(name => FileManifest.Ancestors(name).Any(used.Contains)),
+            HasData = changes.Exists(change => change.Before?.Tracking == FileTracking.Unknown) && IsWritten(""),
         };
     }
 
@@ -78,16 +84,27 @@ internal sealed class WriteScanner(FolderTree volume, FileManifest sent, TimePro
         return TextContent.IsText(file);
     }
 
-    /// <summary>A settled file that a rollback has kept is in no present version. The change begins with it, if it is unchanged.</summary>
+    /// <summary>
+    /// A settled file that a rollback has kept is in no present version, and neither is a sent one that a restore has brought back.
+    /// The change begins with it, if it is unchanged.
+    /// </summary>
     internal FileChange FromSettled(FileChange change)
     {
-        if (FolderMarks.ReadSettled(volume, change.Name) is not { } settled || settled.HasContentOf(change.After))
+        var kept = FolderMarks.ReadSettled(volume, change.Name) ?? FindOtherSent(change);
+        if (kept is null || kept.HasContentOf(change.After))
             return change;
-        return volume.Has(settled) ? change with { Before = settled with { Mode = (change.Before ?? change.Newest).Mode } } : change;
+        return volume.Has(kept) ? change with { Before = kept with { Mode = (change.Before ?? change.Newest).Mode } } : change;
     }
 
     /// <summary>A deploy may replace a settled file, but never deletes it.</summary>
     internal FileChange ReplaceSettled(FileChange change) => change.After is { Kind: FileEntryKind.File } ? FromSettled(change) : change;
+
+    private FileEntry? FindOtherSent(FileChange change)
+    {
+        using var parent = change.Before is null ? null : volume.OpenParentOfFile(change.Name);
+        var marked = parent is null ? null : FolderMarks.ReadSent(FolderTree.PathIn(parent, change.Name), change.Name);
+        return marked?.HasContentOf(change.Before) == false ? marked : null;
+    }
 
     private bool IsThereAlready(FileChange change) =>
         change.After is { Kind: not FileEntryKind.Directory } after && !after.HasContentOf(change.Before) && volume.Has(after);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Hashing;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Paths;
@@ -136,14 +137,92 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void The_writes_of_a_trial_pass_to_the_volume_and_replace_none_of_its_own()
+    public void The_writes_on_a_copy_of_0_14_pass_to_the_volume_and_replace_none_of_its_own()
     {
         Prepare("a=1 b=1", "a=trial b=1 both=trial d/ d/new=trial", "a=1 b=own both=own");
         Make("staging", "");
+        Make("trials", "");
         var ofCopy = new WriteScanner(new(work["after"]), Manifest("before"), TimeProvider.System);
         for (var attempt = 0; attempt < 2; attempt++)
             Assert.Equal(["both.orch-trial"], new TrialCopies(work["volume"]).Merge(work["after"], ofCopy, Scanner, work["staging"]));
         Assert.Equal("a=trial b=own both=own both.orch-trial=trial d/ d/new=trial", Volume);
+    }
+
+    [Theory]
+    [InlineData("rm -r d new", "", true, "code=2 rows=1")]
+    [InlineData("rm -r code d new", "", false, "code=1 rows=1")]
+    [InlineData("printf m >>rows", "printf s >>rows", true, "code=2 d/ d/a=1 new=2 rows=1ms")]
+    [InlineData("printf m >>rows; mv rows old; printf n >rows", "", false, "code=1 d/ d/a=1 old=1m rows=n")]
+    [InlineData("mv d e", "", false, "code=1 e/ e/a=1 rows=1")]
+    [InlineData("rm -r d; printf f >d", "", false, "code=1 d=f rows=1")]
+    [InlineData("true", "printf s >>rows; mv rows old; rm -r d", false, "code=1 old=1s")]
+    [InlineData("rm -r d rows", "printf s >>rows; printf s >d/own", false, "code=1 d/ d/own=s rows=1s")]
+    [InlineData("sed -i s/1/m/ rows", "printf s >>rows", false, "code=1 d/ d/a=1 rows=1s rows.orch-trial=m")]
+    public void The_volume_gets_the_acts_of_a_trial_and_loses_no_write(string ofTrial, string ofServing, bool succeeds, string expected)
+    {
+        var (trials, update) = BeginTrial();
+        Run(trials.Current, ofTrial);
+        Run(work["volume"], ofServing);
+        EndTrial(trials, succeeds ? update : null);
+        Assert.Equal(expected, Volume);
+    }
+
+    [Fact]
+    public void The_owners_and_modes_that_a_trial_sets_pass_to_the_volume_and_the_others_stay()
+    {
+        var (trials, update) = BeginTrial();
+        Run(trials.Current, "chown 33 d new; chmod 600 code rows");
+        Run(work["volume"], "chmod 700 d");
+        EndTrial(trials, update);
+        var volume = new FolderTree(work["volume"]);
+        Assert.All(["d", "new"], name => Assert.Equal(33u, volume.Status(name)!.Value.Uid));
+        Assert.All(["code", "rows"], name => Assert.Equal(0b110_000_000u, volume.Status(name)!.Value.Permissions));
+        Assert.Equal(0b111_000_000u, volume.Status("d")!.Value.Permissions);
+    }
+
+    [Fact]
+    public void A_second_merge_brings_back_no_file_that_the_serving_tasks_have_deleted_since()
+    {
+        var (trials, _) = BeginTrial();
+        Run(trials.Current, "printf t >upload");
+        EndTrial(trials, null);
+        Run(work["volume"], "rm upload");
+        Merge(trials, "before");
+        Assert.Equal("code=1 d/ d/a=1 rows=1", Volume);
+    }
+
+    [Theory]
+    [InlineData(FileTracking.Tracked, "a:Apply gone:Apply new:Apply")]
+    [InlineData(FileTracking.Untracked, "a:Conflict gone:Hold new:Conflict")]
+    [InlineData(FileTracking.Unknown, "a:Hold gone:Hold new:Hold")]
+    public void A_restore_changes_only_tracked_files(FileTracking tracking, string actions)
+    {
+        Prepare("a=1 gone=1", "a=2 new=2", "a=1 gone=1");
+        var changes = Manifest("after", tracking).ChangesSince(Manifest("before", tracking));
+        Assert.Equal(actions, Describe(changes.ToLookup(new FileRules(Scanner.Compare(changes), Scanner.IsText).ForRestore)));
+    }
+
+    [Fact]
+    public void A_sent_file_that_a_restore_has_brought_back_is_no_conflict_for_the_next_edit()
+    {
+        Prepare("a=2", "a=3", "a=1");
+        var changes = Manifest("after").ChangesSince(Manifest("before"));
+        Assert.Equal(["a"], Scanner.Compare(changes).Conflicts);
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for the marks of sent files");
+        FolderMarks.WriteSent(work["volume/a"], Manifest("volume").Entries[1]);
+        Assert.Empty(Scanner.Compare(changes).Conflicts);
+    }
+
+    [Theory]
+    [InlineData(true, "new/ new/b=own old/ old/a=1", FileAction.Hold)]
+    [InlineData(true, "old/ old/a=1", FileAction.Apply)]
+    [InlineData(false, "new/ new/b=own old/ old/a=1", FileAction.Apply)]
+    public void A_checkout_replaces_no_data_of_the_first_deploy_in_a_written_volume(bool isCheckout, string volume, FileAction action)
+    {
+        Prepare("old/ old/a=1", "old/ old/a=2", volume);
+        var changes = Manifest("after", FileTracking.Untracked).ChangesSince(Manifest("before"));
+        var rules = new FileRules(Scanner.Compare(changes), isCode: _ => false) { IsCheckout = isCheckout };
+        Assert.Equal($"old/a:{action}", Describe(rules.ForDeploy(changes)));
     }
 
     [Theory]
@@ -174,9 +253,47 @@ public sealed class FolderUpdateTests : IDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for the marks of sent files");
         Make("staging", "");
-        update.Stage(
-            file => (new() { Name = file.Name, Kind = TarKind.Regular }, new MemoryStream(File.ReadAllBytes(work[$"after/{file.Name}"]))),
-            work["staging"]);
+        update.Stage(Open, work["staging"]);
+    }
+
+    private (TarEntry, Stream) Open(FileEntry file) =>
+        (new() { Name = file.Name, Kind = TarKind.Regular }, new MemoryStream(File.ReadAllBytes(work[$"after/{file.Name}"])));
+
+    private (TrialCopies Trials, FolderUpdate Update) BeginTrial()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root, for the marks of sent files");
+        var update = Prepare("code=1 d/ d/a=1 rows=1", "code=2 d/ d/a=1 new=2 rows=1", "code=1 d/ d/a=1 rows=1");
+        var trials = new TrialCopies(work["volume"]);
+        trials.Begin("image", Manifest("after").ChangesSince(Manifest("before")), Open, work["first"]);
+        return (trials, update);
+    }
+
+    /// <param name="update">Null: the trial has failed, and the volume keeps its version.</param>
+    private void EndTrial(TrialCopies trials, FolderUpdate? update)
+    {
+        trials.End();
+        if (update is not null)
+        {
+            Stage(update);
+            update.Commit(work["staging"]);
+        }
+
+        Merge(trials, update is null ? "before" : "after");
+    }
+
+    private void Merge(TrialCopies trials, string version)
+    {
+        Make("staging", "");
+        var ended = Assert.Single(trials.ListEnded());
+        WriteScanner Scan(string top, string tree) => new(new(top), Manifest(tree), TimeProvider.System);
+        trials.Merge(ended, Scan(ended, "after"), Scan(work["volume"], version), work["staging"]);
+    }
+
+    private static void Run(string directory, string script)
+    {
+        using var shell = Process.Start(new ProcessStartInfo("sh", ["-ec", script]) { WorkingDirectory = directory })!;
+        shell.WaitForExit();
+        Assert.Equal(0, shell.ExitCode);
     }
 
     private void Make(string tree, string entries)
