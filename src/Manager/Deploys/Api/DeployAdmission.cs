@@ -1,0 +1,168 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths.Resolution;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Deploys.Api;
+
+/// <summary>The command that a request asks for, with its plan. Nothing has changed yet.</summary>
+internal sealed record AdmittedDeploy(DeployStack Command, PlannedRequest Planned, IReadOnlyList<string> Warnings);
+
+/// <summary>The manager's side of every deploy and of its preview, up to the plan. Each stage returns its value and its warnings.</summary>
+internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, LocalNetworkAdoption adoption, PinImage pin)
+{
+    private readonly string name = StackApi.Name(request);
+
+    /// <exception cref="ApiException">A stage has refused the deploy.</exception>
+    internal async Task<AdmittedDeploy> RunAsync(StackSpec sent)
+    {
+        // The spec: its networks, its mounts, and what it keeps of the deployed stack.
+        var (adopted, ofNetworks) = await AdoptNetworksAsync(sent);
+        var (mounts, ofMounts) = await ResolveMountsAsync(adopted);
+        var (merged, ofMerge) = MergeWithDeployed(mounts?.Spec ?? adopted);
+
+        // The command: what the cluster and the user allow, its images, and the data of its new volumes.
+        var (allowed, ofLimits) = await ApplyLimitsAsync(CreateCommand(merged, adopted));
+        var (pinned, ofImages) = await PinImagesAsync(allowed);
+        var (filled, ofBackups) = await ChooseBackupsAsync(pinned);
+
+        // The plan: a dry run of the command on this manager's newest state.
+        var planned = new PlannedRequest(access, request, filled) { Mounts = mounts };
+        return new(filled, planned, [.. ofNetworks, .. ofMounts, .. ofMerge, .. ofLimits, .. ofImages, .. ofBackups]);
+    }
+
+    /// <summary>A client also asks for this stage alone, to learn which files it has to upload.</summary>
+    internal static async Task<MountResolution> ResolveAsync(ClusterAccess access, ApiRequest request, StackSpec spec)
+    {
+        var name = StackApi.Name(request);
+        if (MountResolver.Check(spec) is [_, ..] problems)
+            throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
+        var tools = new SocketToolPlan(access.State, name, request.Deployer?.Spec);
+        var ties = new HostTiePlan(access.State, name, spec.Paths ?? new(), access.Manager.Self, tools);
+        var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name)) { TieToHosts = ties.Plan };
+        var resolved = resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
+        return resolved with { Lines = [.. resolved.Lines, .. ties.Lines], Warnings = [.. resolved.Warnings, .. ties.Warnings] };
+    }
+
+    /// <summary>Gives each service the credentials for its own image's registry and no others.</summary>
+    private static Dictionary<string, RegistryAuth> Credentials(ApiRequest request, StackSpec spec)
+    {
+        var all = request.AllRegistryCredentials();
+        var own = new Dictionary<string, RegistryAuth>(StringComparer.Ordinal);
+        foreach (var service in spec.Services)
+        {
+            var image = RegistryLogin.ImageOf(service.TaskTemplate);
+            if (all.TryGetValue(RegistryNames.Split(image).Registry, out var credentials) && !credentials.IsEmpty)
+                own[service.Name] = credentials.BoundTo(image);
+        }
+
+        return own;
+    }
+
+    private async Task<(StackSpec, List<string> Warnings)> AdoptNetworksAsync(StackSpec spec)
+    {
+        var warnings = new List<string>();
+        return (request.Deployer is null ? await adoption.AddAsync(access.State, spec, warnings, request.Stop) : spec, warnings);
+    }
+
+    /// <returns>Null for a client that has resolved its mounts itself.</returns>
+    private async Task<(MountResolution?, List<string> Warnings)> ResolveMountsAsync(StackSpec spec)
+    {
+        if (spec.Paths is null)
+            return (null, []);
+        var mounts = await ResolveAsync(access, request, spec);
+        if (mounts.Preview.Problems is [_, ..] problems)
+            throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems.Select(problem => new Problem("", problem))]));
+        return (mounts, [.. mounts.Warnings, .. MountRecordPlan.WarnOfOtherStacks(access.State, name, mounts, request.Deployer?.Spec)]);
+    }
+
+    /// <summary>Also leaves out what a node of an older release would not understand.</summary>
+    private (StackSpec, List<string> Warnings) MergeWithDeployed(StackSpec spec)
+    {
+        var state = access.State;
+        var warnings = spec.Networks.SelectMany(network => HostRanges.Warn(state, network)).ToList();
+        List<Node> nodes = [.. state.NodeIndex.Outdated.Values];
+        var services = spec.Services.Select(s => StackReleases.Keep(s, state.ServiceIndex.Named(s.Name)?.Spec))
+            .Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
+
+        // Only a client that knows the setting removes it.
+        var isProtected = spec.IsProtected ?? (!request.Flag("plan") && LossPlan.IsProtected(state, name));
+        var commit = spec.Commit?.WithSubject(ClusterCapabilities.CommitSubjects.IsAvailable(nodes) ? spec.Commit.Subject : null);
+        spec = spec with
+        {
+            Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))],
+            Commit = ClusterCapabilities.GitCommits.IsAvailable(nodes) ? commit : null, IsProtected = isProtected ? true : null,
+        };
+        return (ImageReusePlan.Plan(state, name, spec, warnings), warnings);
+    }
+
+    /// <param name="stated">The spec with the mounts of the file.</param>
+    private DeployStack CreateCommand(StackSpec spec, StackSpec stated)
+    {
+        var deploy = new DeployStack(
+            name,
+            spec,
+            [.. spec.Networks.Select(_ => new NetworkId(ClusterAccess.NewId()))],
+            [.. spec.Services.Select(_ => new ServiceId(ClusterAccess.NewId()))])
+        {
+            At = access.Now,
+            SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
+            ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
+            ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
+            Registries = Credentials(request, spec), Skipped = request.Queries("skipped"), Disabled = request.Queries("disabled"),
+            Unawaited = VolumeFilesPlan.IsAvailable(access.State) ? request.Queries("skipped") : [],
+            UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, stated, stated.Paths?.ImpliedDependencies ?? []),
+            UserId = request.User?.User.Id, // dry runs check the user's rights too
+        };
+        if (!ClusterCapabilities.Deploys.IsAvailable(access.State.NodeIndex.Outdated.Values))
+            return deploy;
+        return deploy with
+        {
+            HoldsDependents = request.Flag("steps"), IsExclusive = request.Flag("exclusive"),
+            Monitor = WatchApi.ReadDuration(request, "monitor"), Waited = WatchApi.ReadDuration(request, "waited"),
+        };
+    }
+
+    private async Task<(DeployStack, List<string> Warnings)> ApplyLimitsAsync(DeployStack deploy)
+    {
+        var warnings = new List<string>();
+        deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
+        await LeftoverCheck.RequireNoneAsync(access, deploy, request.Stop);
+        if (request.Deployer is { } deployer)
+            deploy = new DeployerSpecPlan(access.State, deployer.Spec, warnings).Adjust(deploy);
+        return (deploy, warnings);
+    }
+
+    private async Task<(DeployStack, List<string> Warnings)> PinImagesAsync(DeployStack deploy)
+    {
+        var (state, warnings) = (access.State, new List<string>());
+        var tags = new TagResolver(state, new PullLogins(request).AddTo(pin), warnings)
+        {
+            Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec,
+        };
+        var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
+        var pinned = GuessedDependencies.Keep(state, await tags.ResolveAsync(deploy, request.Stop));
+        return (pinned with { OwnImages = await OwnImages.FindAsync(state, judged, pinned.Spec.Services, pin, request.Stop) }, warnings);
+    }
+
+    private async Task<(DeployStack, List<string> Warnings)> ChooseBackupsAsync(DeployStack deploy)
+    {
+        var lines = new List<string>();
+        return (await new DataFromRequest(access, request, lines).AddAsync(deploy), lines);
+    }
+}
