@@ -139,8 +139,10 @@ internal static class DemoCommand
             Folder = Path.GetDirectoryName(paths[0])!,
         };
         await PrintAsync(shell, "Deploying the stack 'hello'");
-        return await StackDeploy.RunAsync(call, await StackFiles.ReadAsync(at, paths), Stack,
-            new StackImages(call, "never", sendsCredentials: false), new() { Monitor = TimeSpan.Zero }, stop); // it fetches the page
+        var project = new Project(await StackFiles.ReadAsync(at, paths), Stack, new(at, at.Folder));
+        var options = new DeployOptions { Tags = new("never") };
+        var terminal = new TerminalDeploy(call, options) { Monitor = TimeSpan.Zero }; // the demo fetches the page
+        return await DeployPipeline.RunAsync(call, project, options, terminal, stop);
     }
 
     private static async Task LoadBaseAsync(Invocation call, CancellationToken stop)

@@ -29,7 +29,7 @@ public sealed class ServiceSelectionTests
     [InlineData("cache", "shop_cache", "")]
     public void A_service_comes_with_its_migration_and_its_configs_and_with_nothing_else(string name, string services, string configs)
     {
-        var selection = new ServiceSelection(file, "shop", ServiceSelection.ListSkipped(file, "shop", [name]));
+        var selection = ServiceSelection.Choose(file, "shop", [name]);
         var sent = selection.Apply(FileScene.Read(Text));
         Assert.NotEqual(services.Contains("migrate", StringComparison.Ordinal), selection.ListWarnings().Any());
         Assert.Equal(services, string.Join(' ', sent.Services.Select(service => service.Name).Order(StringComparer.Ordinal)));
@@ -40,11 +40,11 @@ public sealed class ServiceSelectionTests
     public void The_manager_learns_which_services_have_no_enabled_profile()
     {
         var reduced = ComposeReader.Read(FileScene.Inputs(Text, "services: {cache: {profiles: [fast]}}")).File!;
-        Assert.Equal("/path?disabled=shop_cache", new ServiceSelection(reduced, "shop", []).WithSkipped("/path"));
+        Assert.Equal([("disabled", "shop_cache")], ServiceSelection.Choose(reduced, "shop", []).ListQuery());
     }
 
     [Fact]
     public void An_unknown_service_is_refused_with_the_choices() => Assert.StartsWith(
         "--only: the file has no service 'wbe': choose from ",
-        Assert.Throws<CommandException>(() => ServiceSelection.ListSkipped(file, "shop", ["wbe"])).Message, StringComparison.Ordinal);
+        Assert.Throws<CommandException>(() => ServiceSelection.Choose(file, "shop", ["wbe"])).Message, StringComparison.Ordinal);
 }

@@ -1,40 +1,90 @@
-using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary><c>orch stack deploy --dry-run</c>: the manager checks the stack as for a deploy, and says what would change.</summary>
-internal static class StackDryRun
+/// <summary>The result of the first stage, which has read a folder, a commit or a pasted text. No later stage knows which.</summary>
+/// <param name="Folder">The files that the services can mount.</param>
+internal sealed record Project(ComposeFile File, string Stack, ProjectFolder Folder)
 {
-    internal static async Task<int> RunAsync(
-        Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
+    /// <summary>Selects the stack's services or tasks in a list.</summary>
+    internal Dictionary<string, IReadOnlyList<string>> Filter => Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={Stack}"));
+
+    /// <summary>The name of a service in the cluster.</summary>
+    internal string NameOf(ComposeService service) => StackConversion.NameOf(service, Stack);
+
+    internal string ImageOf(ComposeService service) => StackConversion.ImageOf(service, Stack);
+}
+
+/// <summary>The options of a deploy.</summary>
+internal sealed record DeployOptions
+{
+    public required TagOptions Tags { get; init; }
+
+    /// <summary>The cluster stores the user's credentials for the images' registries.</summary>
+    public bool SendsCredentials { get; init; }
+
+    /// <summary>Removes services, secrets and configs that the file no longer has.</summary>
+    public bool Prune { get; init; }
+
+    /// <summary>Builds nothing and uploads nothing, and asks the manager what would change.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Does not wait until the services run.</summary>
+    public bool Detach { get; init; }
+
+    /// <summary>The services to deploy, by their keys or names. Empty: all.</summary>
+    public IReadOnlyList<string> Only { get; init; } = [];
+
+    /// <inheritdoc cref="StackSpec.DataFrom"/>
+    public string? DataFrom { get; init; }
+}
+
+/// <summary>The side of a deploy that faces its user: a terminal or a browser.</summary>
+internal interface IDeployFrontEnd<TResult>
+{
+    /// <summary>Receives the progress of builds.</summary>
+    TerminalWriter Progress { get; }
+
+    Task ShowAsync(DeployNotices notices);
+
+    /// <summary>Gets the user's consent where the manager asks for it.</summary>
+    Task<TResult> SubmitAsync(DeployRequest request, CancellationToken stop);
+}
+
+/// <summary>The client's side of every deploy. Each stage takes the values of earlier ones, and returns its own.</summary>
+internal static class DeployPipeline
+{
+    /// <exception cref="CommandException">A stage has refused the deploy. No service has changed.</exception>
+    internal static async Task<TResult> RunAsync<TResult>(
+        Invocation call, Project project, DeployOptions options, IDeployFrontEnd<TResult> front, CancellationToken stop)
     {
-        var selection = new ServiceSelection(file, stack, options.Skipped);
-        await call.WarnAsync(selection.ListWarnings());
-        await images.SkipAsync(selection.Skipped, stack, stop);
-        await images.SkipBuildsAsync(selection.Chosen, stack, stop);
-        var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
-        await DialectLine.WriteAsync(call.Shell.Out, file, stack);
-        var mounts = new MountPreparer(call, file, stack, options.Project)
+        // Select the services.
+        var selection = ServiceSelection.Choose(project.File, project.Stack, options.Only);
+        await front.ShowAsync(new() { Warnings = [.. selection.ListWarnings()] });
+
+        // Build their images, and pin all images to digests.
+        var images = new ImageStages(call, project, selection, options);
+        var builds = await images.BuildAsync(front.Progress, stop);
+        var pinned = await images.PinAsync(builds, stop);
+        await front.ShowAsync(DialectLine.Describe(project));
+
+        // Describe their mounts, and upload the project's files.
+        var mounts = new MountStages(call, project, options);
+        var described = await mounts.DescribeAsync(pinned, selection, stop);
+        await front.ShowAsync(described.Notices);
+        var uploaded = await mounts.UploadAsync(described, stop);
+        await front.ShowAsync(uploaded.Notices);
+
+        // Submit the whole stack in one request.
+        var request = new DeployRequest(call, project, uploaded.Spec, options.SendsCredentials)
         {
-            Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, KnownVolumes = images.Volumes, IsDryRun = true,
+            Query = [.. pinned.Unresolved.Select(name => ("unresolved", (string?)name)), .. selection.ListQuery()],
+            Builds = [.. selection.Chosen.Where(service => service.Build is not null).Select(service => service.Name)],
         };
-        spec = await mounts.PrepareAsync(spec with { DataFrom = options.DataFrom }, selection, stop);
-        var path = EngineClient.Query(
-            selection.WithSkipped(images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack)),
-            ("plan", "1"), ("force", options.Force ? "1" : null));
-        var preview = await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackPreview>(
-            HttpMethod.Post, path, spec, stop, await images.CredentialsAsync(spec, stop)));
-        await call.WarnAsync(preview.Warnings);
-        if (selection.Chosen.Services.Where(s => s.Build is not null).Select(s => s.Name).ToList() is [_, ..] builds)
-            await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", builds)}"]);
-        preview = await ReleasedManagers.CompleteAsync(call.Client, preview, stop);
-        foreach (var line in PlanText.Describe(preview.Changes, preview.Plan, PlanText.PreviewHeading))
-            await call.Shell.Out.WriteLineAsync($"{line}");
-        return 0;
+        return await request.WithLocationsAsync(front.SubmitAsync(request, stop));
     }
 }

@@ -1,5 +1,4 @@
-using Orchestrator.Cli.Compose;
-using Orchestrator.Cli.Output;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -7,10 +6,11 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <summary>Says which dialect a deploy has chosen, and what that means for a program that exits with 0.</summary>
 internal static class DialectLine
 {
-    internal static async Task WriteAsync(TerminalWriter output, ComposeFile file, string stack)
+    internal static DeployNotices Describe(Project project)
     {
+        var (file, stack, _) = project;
         if (file.Dialect is not { Reason: { } reason, Value: var dialect })
-            return;
+            return new();
         var other = dialect == Dialect.Swarm ? Dialect.Compose : Dialect.Swarm;
         var ending = file.Services.Where(service => ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot)).ToList();
         var names = $"Not restarted after exit code 0: {string.Join(", ", ending.Select(service => service.Name))}";
@@ -21,7 +21,7 @@ internal static class DialectLine
             (false, true) => ($". {names}", Change(other)),
             (false, false) => ("", Change(other)),
         };
-        await output.WriteLineAsync($"Stack {stack} uses the dialect {dialect.Name}, because {reason}{exit}; {advice}");
+        return new() { Lines = [$"Stack {stack} uses the dialect {dialect.Name}, because {reason}{exit}; {advice}"] };
     }
 
     private static string Change(Dialect other) => $"to change the dialect, set \"x-orch: {{dialect: {other.Name}}}\"";

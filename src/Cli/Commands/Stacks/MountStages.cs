@@ -1,62 +1,52 @@
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary>Adds to a deploy's request what the manager needs to resolve its mounts, and sends the files that they need.</summary>
-/// <param name="project">Null: the file does not come from a folder.</param>
-internal sealed class MountPreparer(Invocation call, ComposeFile file, string stack, ProjectFolder? project)
+/// <summary>A stack with what the manager needs to resolve its mounts.</summary>
+/// <param name="Deployed">The mounts that the stack has.</param>
+internal sealed record MountedStack(StackSpec Spec, StackMounts Deployed, DeployNotices Notices);
+
+/// <summary>The stages of a deploy that describe its mounts, and upload the files that they need.</summary>
+internal sealed class MountStages(Invocation call, Project project, DeployOptions options)
 {
-    private readonly StackPathClient cluster = new(call, stack);
+    private readonly ComposeFile file = project.File;
+    private readonly string stack = project.Stack;
+    private readonly StackPathClient cluster = new(call, project.Stack);
 
-    internal bool IsDryRun { get; init; }
-
-    /// <summary>Whether a registry may be asked for the volumes that an image declares.</summary>
-    internal bool AsksRegistries { get; init; } = true;
-
-    /// <summary>The volumes of the images that have been looked up, by the image's name.</summary>
-    internal IReadOnlyDictionary<string, IReadOnlyList<string>>? KnownVolumes { get; init; }
-
-    /// <summary>Receives a line for each path that is new or has changed.</summary>
-    internal TerminalWriter Output { get; init; } = TerminalWriter.Discard;
-
-    /// <exception cref="CommandException">A path cannot work. Nothing has been sent.</exception>
-    internal async Task<StackSpec> PrepareAsync(StackSpec spec, ServiceSelection selection, CancellationToken stop)
+    /// <exception cref="CommandException">A mount cannot work.</exception>
+    internal async Task<MountedStack> DescribeAsync(PinnedStack pinned, ServiceSelection selection, CancellationToken stop)
     {
         var deployed = await cluster.GetMountsAsync(stop) ?? new() { OutdatedNodes = "the cluster" };
-        Demand(OlderClusterPlan.Check(file, deployed));
         Func<string, bool>? exists = call.Client.Address is { Tcp: null, Ssh: null } ? Path.Exists : null;
-        await WarnAsync(OlderClusterPlan.Warn(file, deployed, exists));
-        spec = selection.Apply(spec with { Paths = Describe() });
-        var missing = new MissingDataChecks(call, file, stack);
-        await missing.RunAsync(spec, deployed, stop);
-        Demand(missing.Problems);
-        await WarnAsync(missing.Warnings);
+        var ofRelease = DeployNotices.From(OlderClusterPlan.Warn(file, deployed, exists), OlderClusterPlan.Check(file, deployed));
+        ofRelease.RequireNoProblems();
+        var spec = selection.Apply(pinned.Spec with { Paths = Describe(), DataFrom = options.DataFrom });
+        var ofData = await new MissingDataChecks(call, file, stack).RunAsync(spec, deployed, stop);
+        ofData.RequireNoProblems();
         if (deployed.OutdatedNodes is null)
-        {
-            spec = spec with { Paths = spec.Paths! with { Images = await ListDeclaredAsync(spec, deployed, stop) } };
-            spec = spec with { Paths = spec.Paths with { Sent = await SendFilesAsync(spec, deployed, stop) } };
-        }
-
-        if (deployed.ResolvesMounts)
-            return spec;
-        var resolved = await ResolveForOlderManagerAsync(spec, deployed, stop);
-        Demand(resolved.Preview.Problems);
-        await WriteAsync(resolved.Lines);
-        await call.WarnAsync(resolved.Warnings);
-        return resolved.Spec;
+            spec = spec with { Paths = spec.Paths! with { Images = await ListDeclaredAsync(spec, deployed, pinned, stop) } };
+        return new(spec, deployed, ofRelease.Add(ofData));
     }
 
-    private static void Demand(IEnumerable<string> problems)
+    /// <exception cref="CommandException">A path cannot be uploaded. Nothing has been sent.</exception>
+    internal async Task<MountedStack> UploadAsync(MountedStack described, CancellationToken stop)
     {
-        if (problems.ToList() is [_, ..] all)
-            throw new CommandException(string.Join('\n', all));
+        var (spec, deployed, _) = described;
+        var (sent, notices) = await SendFilesAsync(spec, deployed, stop);
+        spec = spec with { Paths = spec.Paths! with { Sent = sent } };
+        if (deployed.ResolvesMounts)
+            return new(spec, deployed, notices);
+        var resolved = await ResolveForOlderManagerAsync(spec, deployed, stop);
+        notices = notices.Add(new() { Lines = resolved.Lines, Warnings = resolved.Warnings, Problems = resolved.Preview.Problems });
+        notices.RequireNoProblems();
+        return new(resolved.Spec, deployed, notices);
     }
 
     /// <summary>Only the image says whether a target that has left the file is one of its volumes. An anonymous one stays.</summary>
@@ -71,7 +61,7 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
         var named = file.Volumes.Where(volume => volume is { Name: not null } or { External: true });
         return new()
         {
-            Sources = [.. file.Paths.Select(path => Describe(path.Key, path.Value)).Select(source => project?.Inspect(source) ?? source)],
+            Sources = [.. file.Paths.Select(path => Describe(path.Key, path.Value)).Select(project.Folder.Inspect)],
             VolumeDefaults = Labels(file.VolumeDefaults),
             Volumes = [.. file.Volumes.Select(volume => StackConversion.Name(volume, stack))],
             FixedVolumes = [.. named.Select(volume => StackConversion.Name(volume, stack))],
@@ -92,29 +82,27 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
         let secret = VolumeLabels.NamesSecret(setting.Key) ? file.Secrets.FirstOrDefault(known => known.Key == setting.Value.Text) : null
         select (setting.Key, secret is null ? setting.Value.Text : StackConversion.Name(secret, stack))).ToDictionary();
 
-    private async Task<List<SentFolder>> SendFilesAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
+    private async Task<(List<SentFolder>, DeployNotices)> SendFilesAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
     {
-        if (project is null || !file.Paths.Values.Any(path => path is { Place: not null } or { AsksForVolume: true }))
-            return [];
+        var mayTravel = file.Paths.Values.Any(path => path is { Place: not null } or { AsksForVolume: true });
+        if (deployed.OutdatedNodes is not null || !mayTravel)
+            return ([], new());
         var preview = deployed.ResolvesMounts
             ? await cluster.PreviewAsync(new() { Services = spec.Services, Paths = spec.Paths }, stop)
             : (await ResolveForOlderManagerAsync(spec, deployed, stop)).Preview;
-        var sender = new FolderSender(cluster, project, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
-        var prepared = await sender.PrepareAsync(preview.Folders, stop);
-        if (spec.DataFrom is { } source)
-            sender.ReportUnusedFiles(prepared, source);
-        Demand(preview.Problems.Union(sender.Problems, StringComparer.Ordinal));
+        var sender = new FolderSender(cluster, project.Folder, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
+        var (prepared, found) = await sender.PrepareAsync(preview.Folders, spec.DataFrom, stop);
+        new DeployNotices { Problems = preview.Problems }.Add(found).RequireNoProblems();
         var sent = new List<SentFolder>();
         foreach (var one in prepared)
         {
-            if (await sender.SendAsync(one, IsDryRun, stop) is { } folder)
+            if (await sender.SendAsync(one, options.IsDryRun, stop) is { } folder)
                 sent.Add(folder);
-            if (one.Changes.Count > 0)
-                await WriteAsync(new FolderText(one.Folder).Describe(one.Changes, IsDryRun));
         }
 
-        await WarnAsync(sender.Warnings);
-        return sent;
+        var changed = prepared.Where(one => one.Changes.Count > 0);
+        var lines = changed.SelectMany(one => new FolderText(one.Folder).Describe(one.Changes, options.IsDryRun));
+        return (sent, found with { Lines = [.. lines] });
     }
 
     private async Task<MountResolution> ResolveForOlderManagerAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
@@ -125,7 +113,8 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
     }
 
     /// <summary>The deployed image is read only if the new one may have volumes, to tell which of them are new.</summary>
-    private async Task<List<DeclaredVolumes>> ListDeclaredAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
+    private async Task<List<DeclaredVolumes>> ListDeclaredAsync(
+        StackSpec spec, StackMounts deployed, PinnedStack pinned, CancellationToken stop)
     {
         var read = new Dictionary<string, IReadOnlyList<string>?>(StringComparer.Ordinal);
         var changed = (
@@ -135,7 +124,7 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
             where !service.Mode.IsJob
             where former?.HasVolumesOf(image) != true || HasFurtherTargets(former, service)
             select (Image: image, Former: former)).ToList();
-        await cluster.PrefetchVolumesAsync(changed.Select(one => one.Image).Where(IsLookedUp).Except(KnownVolumes?.Keys ?? []), stop);
+        await cluster.PrefetchVolumesAsync(changed.Select(one => one.Image).Where(IsLookedUp).Except(pinned.Volumes.Keys), stop);
         foreach (var (image, former) in changed)
         {
             if (await ReadAsync(image) is not [] && former is { HasUnreadImage: false })
@@ -147,16 +136,8 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
         async Task<IReadOnlyList<string>?> ReadAsync(string image) =>
             read.TryGetValue(image, out var known)
                 ? known
-                : read[image] = KnownVolumes?.GetValueOrDefault(image) ?? await cluster.ListVolumesAsync(image, IsLookedUp(image), stop);
+                : read[image] = pinned.Volumes.GetValueOrDefault(image) ?? await cluster.ListVolumesAsync(image, IsLookedUp(image), stop);
 
-        bool IsLookedUp(string image) => AsksRegistries && image.Contains('@', StringComparison.Ordinal);
+        bool IsLookedUp(string image) => options.Tags.AsksRegistries && image.Contains('@', StringComparison.Ordinal);
     }
-
-    private async Task WriteAsync(IEnumerable<string> lines)
-    {
-        foreach (var line in lines)
-            await Output.WriteLineAsync($"{line}");
-    }
-
-    private Task WarnAsync(IEnumerable<string> warnings) => call.WarnAsync(warnings.Select(warning => $"WARNING: {warning}"));
 }

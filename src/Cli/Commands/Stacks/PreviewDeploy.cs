@@ -50,10 +50,10 @@ internal static class PreviewDeploy
     }
 
     /// <summary>A quiet deploy names them too, on standard error.</summary>
-    internal static async Task WriteChangesAsync(Invocation call, ComposeFile file, DeployOptions options)
+    internal static async Task WriteChangesAsync(Invocation call, ComposeFile file, bool isQuiet)
     {
         foreach (var line in file.PreviewChanges)
-            await (options.Quiet ? call.Shell.Error : call.Shell.Out).WriteLineAsync($"{line}");
+            await (isQuiet ? call.Shell.Error : call.Shell.Out).WriteLineAsync($"{line}");
     }
 
     /// <summary>Scripts read the URL as the last line of standard output.</summary>

@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
@@ -14,19 +13,22 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
 {
     internal IReadOnlyList<ComposeService> Skipped { get; } = [.. file.Services.Where(service => skipped.Contains(service.Name))];
 
-    internal ComposeFile Chosen => file with { Services = [.. file.Services.Where(service => !skipped.Contains(service.Name))] };
+    internal IReadOnlyList<ComposeService> Chosen { get; } = [.. file.Services.Where(service => !skipped.Contains(service.Name))];
 
     private IEnumerable<string> SkippedNames => Skipped.Select(service => StackConversion.NameOf(service, stack));
 
-    /// <summary>The keys of the services that <c>--only</c> leaves out. New code never comes without its migration.</summary>
-    /// <param name="names">Keys of the file, or full names.</param>
+    /// <summary>New code never comes without its migration.</summary>
+    /// <param name="names">Keys of the file, or full names. Empty: all services.</param>
     /// <exception cref="CommandException">The file has no such service.</exception>
-    internal static List<string> ListSkipped(ComposeFile file, string stack, IEnumerable<string> names)
+    internal static ServiceSelection Choose(ComposeFile file, string stack, IReadOnlyList<string> names)
     {
+        if (names.Count == 0)
+            return new(file, stack, []);
         var chosen = names.Select(name => Find(file, stack, name)).ToList();
         for (var i = 0; i < chosen.Count; i++)
             chosen.AddRange([.. file.Services.Where(job => !chosen.Exists(known => known.Name == job.Name) && Needs(chosen[i], job))]);
-        return [.. file.Services.Select(service => service.Name).Except(chosen.Select(service => service.Name), StringComparer.Ordinal)];
+        var keys = file.Services.Select(service => service.Name);
+        return new(file, stack, [.. keys.Except(chosen.Select(service => service.Name), StringComparer.Ordinal)]);
     }
 
     /// <summary>The file does not say which services need a migration, so the user learns of each that is left out.</summary>
@@ -34,12 +36,11 @@ internal sealed class ServiceSelection(ComposeFile file, string stack, IReadOnly
         .Select(job => $"WARNING: the migration {job.Name} is skipped: add \"--only {job.Name}\" if this release needs it");
 
     /// <summary>The manager must not take the other services for ones that have left the file.</summary>
-    internal string WithSkipped(string path) => EngineClient.Query(
-        path,
-        [
-            .. SkippedNames.Select(name => ("skipped", (string?)name)),
-            .. file.Disabled.Select(key => ("disabled", (string?)$"{stack}_{key}")),
-        ]);
+    internal List<(string Name, string? Value)> ListQuery() =>
+    [
+        .. SkippedNames.Select(name => ("skipped", (string?)name)),
+        .. file.Disabled.Select(key => ("disabled", (string?)$"{stack}_{key}")),
+    ];
 
     /// <summary>New data of a secret or a config updates all its users, so only those of the chosen services are sent.</summary>
     internal StackSpec Apply(StackSpec spec)

@@ -18,6 +18,8 @@ internal sealed record TagOptions(string Resolve)
 
     /// <summary>A person decides about a moved tag of a service with data.</summary>
     internal bool Asks { get; init; }
+
+    internal bool AsksRegistries => Resolve != "never";
 }
 
 /// <summary>Chooses the images of the services that a deploy does not build. It reads the deployed services at most once.</summary>

@@ -1,37 +1,90 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary>Lets a deploy wait for its turn while another deploy holds the stack.</summary>
-internal static class DeployQueue
+/// <summary>A deploy in a terminal or a script. Its result is the exit code.</summary>
+internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : IDeployFrontEnd<int>
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <param name="takesOver">The request waits only for migrations, and takes over from an update.</param>
-    /// <param name="send">Sends the request. A refused request has changed nothing.</param>
-    internal static async Task<StackReply> SendAsync(
-        Invocation call, string stack, bool takesOver, Func<Task<StackReply>> send, CancellationToken stop)
+    /// <summary>Consents to every loss, and to a second writer of a volume.</summary>
+    public bool Force { get; init; }
+
+    /// <summary>Prints no progress.</summary>
+    public bool Quiet { get; init; }
+
+    /// <summary>Replaces the time for which new tasks are watched.</summary>
+    public TimeSpan? Monitor { get; init; }
+
+    /// <summary>The timestamp of the command's start. The cluster orders deploys by it, however long each one builds.</summary>
+    public long Began { get; init; } = call.Shell.Time.GetTimestamp();
+
+    public TerminalWriter Progress => Quiet && !options.IsDryRun ? TerminalWriter.Discard : call.Shell.Out;
+
+    public async Task ShowAsync(DeployNotices notices)
+    {
+        foreach (var line in notices.Lines)
+            await Progress.WriteLineAsync($"{line}");
+        await call.WarnAsync(notices.Warnings);
+    }
+
+    public Task<int> SubmitAsync(DeployRequest request, CancellationToken stop) =>
+        options.IsDryRun ? PreviewAsync(request, stop) : DeployAsync(request, stop);
+
+    private async Task<int> PreviewAsync(DeployRequest request, CancellationToken stop)
+    {
+        var preview = await request.PreviewAsync(Force, stop);
+        await call.WarnAsync(preview.Warnings);
+        if (request.Builds.Count > 0)
+            await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", request.Builds)}"]);
+        await ShowAsync(new() { Lines = [.. PlanText.Describe(preview.Changes, preview.Plan, PlanText.PreviewHeading)] });
+        return 0;
+    }
+
+    private async Task<int> DeployAsync(DeployRequest request, CancellationToken stop)
+    {
+        var (file, stack, _) = request.Project;
+        var wait = new ServiceWaiter(call) { Quiet = Quiet, Stack = stack, Period = Monitor };
+        var path = EngineClient.Query(
+            request.Path, ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));
+        var reply = await new LossPrompt(call, Force).SendAsync(path, consented => SendInTurnAsync(request, consented, wait, stop), stop);
+        await PlanText.WriteAsync(call, reply, Progress, stop);
+        var code = options.Detach ? 0 : await wait.WaitAsync(reply, stop);
+        if (code == 0)
+            await PreviewDeploy.WriteUrlAsync(call, file, stack, reply);
+        return code;
+    }
+
+    /// <summary>Waits while another deploy holds the stack.</summary>
+    private async Task<StackReply> SendInTurnAsync(DeployRequest request, string path, ServiceWaiter wait, CancellationToken stop)
     {
         for (string? announced = null; ;)
         {
             try
             {
-                return await send();
+                if (!options.Detach)
+                    await wait.RecordBaselineAsync(request.Project.Filter, stop);
+                return await wait.SendAsync(request.Spec, () => request.SendAsync(WithAge, stop), stop);
             }
             catch (EngineException refused) when (refused.Problems.Any(problem => problem.Member == DeployStatus.HeldMember))
             {
-                announced = await WaitAsync(call, stack, takesOver, announced, stop);
+                announced = await WaitForHolderAsync(request.Project.Stack, announced, stop);
             }
         }
+
+        string WithAge() => EngineClient.Query(path, ("waited", ClusterWatch.Milliseconds(call.Shell.Time.GetElapsedTime(Began))));
     }
 
     /// <returns>The last line that was printed.</returns>
-    private static async Task<string?> WaitAsync(Invocation call, string stack, bool takesOver, string? announced, CancellationToken stop)
+    private async Task<string?> WaitForHolderAsync(string stack, string? announced, CancellationToken stop)
     {
-        while (await call.Client.DeploysAsync(stack, stop) is [{ HasEnded: false } holder, ..]
-            && (holder.Step.IsEarly || !(takesOver || holder.AwaitsOperator)))
+        while (await call.Client.DeploysAsync(stack, stop) is [{ HasEnded: false } holder, ..] && IsAwaited(holder))
         {
             var alternative = holder.Step.IsEarly ? DeployText.CancelAdvice(holder) : "to replace that deploy immediately, use --detach";
             var line = $"Waiting for {DeployText.Describe(holder)}{(alternative is null ? "" : $"; {alternative}")}.";
@@ -41,4 +94,7 @@ internal static class DeployQueue
 
         return announced;
     }
+
+    /// <summary>A detached deploy waits only for migrations, and takes over from an update.</summary>
+    private bool IsAwaited(DeployStatus holder) => holder.Step.IsEarly || (!options.Detach && !holder.AwaitsOperator);
 }

@@ -129,5 +129,5 @@ internal sealed class ImportLogins(Invocation call, bool areSent)
         areSent ? RegistryHeader.From(await call.CredentialsAsync(image, stop)) : null;
 
     internal Task<RegistryHeader?> ForAsync(StackSpec stack, CancellationToken stop) =>
-        new StackImages(call, "never", areSent).CredentialsAsync(stack, stop);
+        DeployRequest.FindCredentialsAsync(call, stack, areSent, stop);
 }

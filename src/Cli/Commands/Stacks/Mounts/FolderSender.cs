@@ -13,12 +13,14 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     /// <summary>The nodes' responses to the last question.</summary>
     private IReadOnlyList<PathReport> reports = [];
 
-    internal List<string> Warnings { get; } = [];
+    private List<string> Warnings { get; } = [];
 
     /// <summary>Each refuses the deploy.</summary>
-    internal List<string> Problems { get; } = [];
+    private List<string> Problems { get; } = [];
 
-    internal async Task<List<PreparedFolder>> PrepareAsync(IReadOnlyList<PlannedFolder> planned, CancellationToken stop)
+    /// <param name="dataFrom">The stack whose backups fill the new volumes.</param>
+    internal async Task<(List<PreparedFolder> Folders, DeployNotices Notices)> PrepareAsync(
+        IReadOnlyList<PlannedFolder> planned, string? dataFrom, CancellationToken stop)
     {
         var folders = planned.Where(folder => folder is not { IsNew: true, Record.NodePath: not null }).ToList();
         var unrecorded = folders.Where(folder => folder is { IsNew: true, Record.IsWritten: not false });
@@ -42,21 +44,10 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         prepared.FindAll(one => one.Scan.IsMirrored).ForEach(ReportIgnoredDeletions);
         Warnings.AddRange(prepared.Where(one => one.Scan.Unconfirmed.Count > 0 && ListSynced(one.Folder) is not [])
             .Select(one => new FolderText(one.Folder).Unconfirmed(one.Scan.Unconfirmed)));
-        return prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
-    }
-
-    /// <summary>A volume that gets another stack's backup takes only the tracked files of its first deploy.</summary>
-    internal void ReportUnusedFiles(IEnumerable<PreparedFolder> prepared, string source)
-    {
-        foreach (var (folder, _, changes) in prepared.Where(one => one.Folder is { IsNew: true, Record.Volume: not null }))
-        {
-            var untracked = changes.Where(IsUntrackedFile).Select(change => change.Name).ToList();
-            if (untracked.Count > 0 && ListSynced(folder) is not [])
-                Warnings.Add(new FolderText(folder).Unused(untracked, source));
-        }
-
-        static bool IsUntrackedFile(FileChange change) =>
-            change is { IsOfDirectory: false, After: { Origin: FileOrigin.Project, Tracking: not FileTracking.Tracked } };
+        var selected = prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
+        if (dataFrom is not null)
+            ReportUnusedFiles(selected, dataFrom);
+        return (selected, DeployNotices.From(Warnings, Problems));
     }
 
     /// <param name="isDryRun">Sends nothing, and gives a changed path a digest that stands for its next one.</param>
@@ -180,6 +171,20 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var hasIgnoredFiles = prepared.Scan.Found.Values.Any(found => found.Entry is { Origin: FileOrigin.Ignored, Name.Length: > 0 });
         if (deleted.Count > 0 && !hasIgnoredFiles)
             Warnings.Add(new FolderText(prepared.Folder).Dropped(deleted.Select(change => change.Name)));
+    }
+
+    /// <summary>A volume that gets another stack's backup takes only the tracked files of its first deploy.</summary>
+    private void ReportUnusedFiles(IEnumerable<PreparedFolder> prepared, string source)
+    {
+        foreach (var (folder, _, changes) in prepared.Where(one => one.Folder is { IsNew: true, Record.Volume: not null }))
+        {
+            var untracked = changes.Where(IsUntrackedFile).Select(change => change.Name).ToList();
+            if (untracked.Count > 0 && ListSynced(folder) is not [])
+                Warnings.Add(new FolderText(folder).Unused(untracked, source));
+        }
+
+        static bool IsUntrackedFile(FileChange change) =>
+            change is { IsOfDirectory: false, After: { Origin: FileOrigin.Project, Tracking: not FileTracking.Tracked } };
     }
 
     private void ReportUnknownGit(PreparedFolder prepared)

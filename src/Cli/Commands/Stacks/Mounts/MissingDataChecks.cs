@@ -15,14 +15,11 @@ namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 /// <summary>Finds the new mounts of a Compose file that would begin empty although data is expected there.</summary>
 internal sealed class MissingDataChecks(Invocation call, ComposeFile file, string stack)
 {
-    internal List<string> Problems { get; } = [];
-
-    internal List<string> Warnings { get; } = [];
-
-    internal async Task RunAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
+    internal async Task<DeployNotices> RunAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
     {
+        var found = new DeployNotices();
         if (file.Dialect?.Value != Dialect.Compose)
-            return;
+            return found;
         var added = ListVolumes(spec.Services).ToHashSet(StringComparer.Ordinal);
         added.ExceptWith(deployed.Records.Where(record => record.Users.Count > 0).Select(record => record.Source));
         added.ExceptWith(file.Volumes.Where(volume => !volume.External).Select(volume => StackConversion.Name(volume, stack)));
@@ -31,11 +28,10 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
             var name = StackConversion.Name(volume, stack);
             var isTemplate = name.Contains("{{", StringComparison.Ordinal);
             if (added.Remove(name) && !isTemplate && !await IsKnownAsync(name, stop))
-                await SearchNodesAsync(volume, name, stop);
+                found = found.Add(await SearchNodesAsync(volume, name, stop));
         }
 
-        if (deployed.OutdatedNodes is null)
-            await FindDataWithoutProjectNameAsync(stop);
+        return deployed.OutdatedNodes is null ? found.Add(await FindDataWithoutProjectNameAsync(stop)) : found;
     }
 
     private static IEnumerable<string> ListVolumes(IEnumerable<ServiceSpec> services) =>
@@ -64,25 +60,27 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
     }
 
     /// <summary>Only the word of all nodes refuses a deploy, and only that of a file that states its dialect.</summary>
-    private async Task SearchNodesAsync(ComposeVolume volume, string name, CancellationToken stop)
+    private async Task<DeployNotices> SearchNodesAsync(ComposeVolume volume, string name, CancellationToken stop)
     {
         var nodes = await NodeVolumeList.AskAsync(call.Client, name, stop);
         if (nodes.SelectMany(node => node.Usage?.Volumes ?? []).Any(stored => stored.Name == name))
-            return;
+            return new();
         var subject = $"{volume.At}: the external volume {name}";
         var hasBackup = volume.Settings.Keys.Any(label => label.StartsWith(VolumeLabels.Backup, StringComparison.Ordinal));
         if (nodes.Count == 0)
-            Warnings.Add($"{subject} starts empty unless it exists on a node, which only an admin can check");
-        else if (nodes.FirstOrDefault(node => node.Usage is null) is { } silent)
-            Warnings.Add($"{subject} was not found on any reachable node, and may start empty. Node {silent.Hostname}: {silent.Problem}");
-        else if (hasBackup) // a restore needs the deployed settings
-            Warnings.Add($"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it");
-        else if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
-            Warnings.Add($"{subject} is not on any node's disk, and starts empty unless a volume plugin on its task's node has it");
-        else if (file.Dialect is not { IsStated: true })
-            Warnings.Add($"{subject} is not on any node, and starts empty. If it should have data, correct its name and deploy again");
-        else
-            Problems.Add($"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"");
+            return Warn($"{subject} starts empty unless it exists on a node, which only an admin can check");
+        if (nodes.FirstOrDefault(node => node.Usage is null) is { } silent)
+            return Warn($"{subject} was not found on any reachable node, and may start empty. Node {silent.Hostname}: {silent.Problem}");
+        if (hasBackup) // a restore needs the deployed settings
+            return Warn($"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it");
+        if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
+            return Warn($"{subject} is not on any node's disk, and starts empty unless a volume plugin on its task's node has it");
+        if (file.Dialect is not { IsStated: true })
+            return Warn($"{subject} is not on any node, and starts empty. If it should have data, correct its name and deploy again");
+        var problem = $"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"";
+        return new() { Problems = [problem] };
+
+        static DeployNotices Warn(string finding) => DeployNotices.From([finding], []);
     }
 
     private async Task<bool> HasVolumePluginAsync(CancellationToken stop) =>
@@ -90,20 +88,19 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
         .Any(plugin => plugin is { Type: PluginDescription.Volume, Name: not "local" });
 
     /// <summary>A stack that ran without the variable may have been removed, and its data has outlasted it.</summary>
-    private async Task FindDataWithoutProjectNameAsync(CancellationToken stop)
+    private async Task<DeployNotices> FindDataWithoutProjectNameAsync(CancellationToken stop)
     {
         var query = new PathQuery
         {
             Paths = [.. ListSources(file.MountsWithoutProjectName, "bind")],
             Volumes = [.. ListSources(file.MountsWithoutProjectName, "volume").Select(name => new VolumeQuery(name))],
         };
-        foreach (var node in await new StackPathClient(call, stack).AskNodesAsync(query, stop))
-        {
-            var found = node.Volumes.Where(volume => volume.HasContent).Select(volume => $"volume {volume.Name}")
-                .Concat(node.Paths.Where(path => path.HasContent).Select(path => path.Path));
-            Warnings.AddRange(found.Select(source =>
-                $"{source} on {node.Hostname} is not mounted, because {ProjectName.Variable} is the stack's name. "
-                + $"If it has this stack's data, set the variable to an empty value: orch stack env set {stack} {ProjectName.Variable}="));
-        }
+        var findings =
+            from node in await new StackPathClient(call, stack).AskNodesAsync(query, stop)
+            from source in node.Volumes.Where(volume => volume.HasContent).Select(volume => $"volume {volume.Name}")
+                .Concat(node.Paths.Where(path => path.HasContent).Select(path => path.Path))
+            select $"{source} on {node.Hostname} is not mounted, because {ProjectName.Variable} is the stack's name. "
+                + $"If it has this stack's data, set the variable to an empty value: orch stack env set {stack} {ProjectName.Variable}=";
+        return DeployNotices.From(findings, []);
     }
 }

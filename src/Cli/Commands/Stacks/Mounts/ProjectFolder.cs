@@ -17,10 +17,15 @@ internal sealed class ProjectFolder(Shell shell, string top)
 
     private bool IsConfined => shell.Environment.ContainsKey(ProjectPath.ConfineVariable);
 
+    /// <summary>For a pasted text, which comes without files. Those of this machine are not its user's.</summary>
+    internal bool IsEmpty { get; init; }
+
     /// <summary>The path on this machine, after all links, as a mount would follow them.</summary>
     /// <exception cref="IOException">It leads out of a watched branch.</exception>
     internal string Locate(string place)
     {
+        if (IsEmpty)
+            return top;
         var path = Resolve(place.StartsWith("~/", StringComparison.Ordinal) ? Path.Join(shell.Home, place[2..]) : Path.GetFullPath(place, top));
         return IsConfined && ProjectPath.Below(Resolve(shell.Folder), path) is null
             ? throw new IOException($"{place} is outside the branch's files")
@@ -28,7 +33,7 @@ internal sealed class ProjectFolder(Shell shell, string top)
     }
 
     /// <summary>Null if nothing is there. An absolute place is a path of a node.</summary>
-    internal LocalFileKind? KindOf(string place) => place.StartsWith('/') ? null : Files.Find(Locate(place))?.Kind;
+    internal LocalFileKind? KindOf(string place) => IsEmpty || place.StartsWith('/') ? null : Files.Find(Locate(place))?.Kind;
 
     /// <summary>Adds what this machine has at the source's place.</summary>
     internal StatedSource Inspect(StatedSource source)
@@ -57,7 +62,7 @@ internal sealed class ProjectFolder(Shell shell, string top)
 
     /// <summary>Each build of a watched branch has a new checkout, so it keeps no hashes.</summary>
     internal HashCache ReadHashes(string path) =>
-        new(IsConfined ? null : HashCacheFile.For(shell.Environment, path), shell.Time.GetUtcNow());
+        new(IsConfined || IsEmpty ? null : HashCacheFile.For(shell.Environment, path), shell.Time.GetUtcNow());
 
     /// <param name="fileName">Null for a folder.</param>
     internal GitStatus ReadGit(string path, string? fileName) =>
@@ -65,6 +70,8 @@ internal sealed class ProjectFolder(Shell shell, string top)
 
     private IEnumerable<string> ListLocations(string path)
     {
+        if (IsEmpty)
+            yield break;
         if (!IsConfined)
             yield return path;
         if ((IsConfined ? Resolve(shell.Folder) : GitStatus.FindRepository(Resolve(top))) is { } repository)
