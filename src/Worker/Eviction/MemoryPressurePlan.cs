@@ -43,8 +43,8 @@ internal static class MemoryPressurePlan
 
     private static readonly TimeSpan MessageTime = TimeSpan.FromMinutes(5);
 
-    /// <summary>A kill is reported within this time.</summary>
-    private static readonly TimeSpan PeakTime = TimeSpan.FromSeconds(15);
+    /// <summary>A kill is reported within this time, also by a node that is short of memory and CPU.</summary>
+    private static readonly TimeSpan PeakTime = TimeSpan.FromSeconds(45);
 
     /// <summary>The recent sample in which the users held the most. It describes a kill, because a later one lacks the victim.</summary>
     internal static MemorySample KeepPeak(MemorySample? peak, MemorySample now)
