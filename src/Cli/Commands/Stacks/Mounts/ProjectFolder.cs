@@ -26,6 +26,8 @@ internal sealed class ProjectFolder(Shell shell, string top)
     {
         if (IsEmpty)
             return top;
+        if (place.StartsWith('/'))
+            return place; // a node's path, of which nothing is sent
         var path = Resolve(place.StartsWith("~/", StringComparison.Ordinal) ? Path.Join(shell.Home, place[2..]) : Path.GetFullPath(place, top));
         return IsConfined && ProjectPath.Below(Resolve(shell.Folder), path) is null
             ? throw new IOException($"{place} is outside the branch's files")
