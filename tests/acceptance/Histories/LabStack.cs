@@ -56,6 +56,7 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
 
     public async Task<ShellResult> DeployAsync(Project project, string flags)
     {
+        Assert.True(project.Entrance == Entrance.Folder, "only the simulation deploys a commit or a pasted text");
         foreach (var mount in project.Mounts.Values.Where(mount => mount.Kind == SourceKind.NodePath))
             await lab.ScriptAsync(lab.Hosts[^1], $"mkdir -p {mount.Source}");
         var compose = ComposeFile.Format(project, $"{lab.Root}/backups");

@@ -16,6 +16,14 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    [Trait("Seeded", "true")]
+    public Task Random_histories_through_a_folder_a_commit_and_the_dashboard_break_no_invariant()
+    {
+        RequireRoot();
+        return search.CheckSeedsAsync([.. Seeds.Take(40)], mixesEntrances: true);
+    }
+
+    [Fact]
     public Task The_listed_histories_break_no_invariant()
     {
         RequireRoot();

@@ -46,6 +46,7 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
         router.Around("POST", "/orch/stacks/{name}/paths", _ => async request =>
             await request.ReplyAsync(await paths.AskAsync(request, await request.BodyAsync<PathQuery>())));
         router.Map("GET", "/version", Permission.Deploy, request => request.ReplyAsync(new VersionReply { Version = Release.Version }));
+        router.Map("GET", "/_ping", Permission.Deploy, _ => Task.CompletedTask);
         cluster.Registry.Map(router);
 
         var options = new KestrelServerOptions();
@@ -60,19 +61,26 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
 
     internal Task StartAsync() => server.StartAsync(this, CancellationToken.None);
 
-    internal async Task<ShellResult> RunAsync(string[] words)
+    /// <param name="commit">The folder into which a watch has fetched a commit; null for a user's command.</param>
+    internal async Task<ShellResult> RunAsync(string[] words, string? commit = null)
     {
         await using StringWriter output = new(), error = new();
         using var raw = new MemoryStream();
-        var shell = new Cli.Commands.Shell
-        {
-            Out = new(output), Error = new(error), OpenInput = () => new MemoryStream(Input), RawOut = raw, RawError = raw,
-            Environment = Variables, Folder = Path.GetDirectoryName(socket)!, Time = time,
-        };
+        var shell = CreateShell(output, error, raw);
+        var confined = new Dictionary<string, string>(Variables) { [ProjectPath.ConfineVariable] = "1" };
+        if (commit is not null)
+            shell = shell with { Folder = commit, Environment = confined };
         var code = await CommandLine.RunAsync(["-H", $"unix://{socket}", .. words], shell, CancellationToken.None);
         if (code == 130)
             throw new OperationCanceledException("the command line has caught a signal that was meant for the test");
         return new(string.Join(' ', words), code, output + Encoding.UTF8.GetString(raw.ToArray()), error.ToString());
+    }
+
+    /// <summary>For a command that runs until it is stopped.</summary>
+    internal Task ServeAsync(string[] words, TextWriter output, CancellationToken stop)
+    {
+        var shell = CreateShell(output, output, Stream.Null) with { Time = TimeProvider.System };
+        return CommandLine.RunAsync(["-H", $"unix://{socket}", .. words], shell, stop);
     }
 
     internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(PathQuery query)
@@ -96,6 +104,12 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
         await server.StopAsync(CancellationToken.None);
         server.Dispose();
     }
+
+    private Cli.Commands.Shell CreateShell(TextWriter output, TextWriter error, Stream raw) => new()
+    {
+        Out = new(output), Error = new(error), OpenInput = () => new MemoryStream(Input), RawOut = raw, RawError = raw,
+        Environment = Variables, Folder = Path.GetDirectoryName(socket)!, Time = time,
+    };
 
     private async ValueTask<Stream> ConnectAsync(CancellationToken stop)
     {

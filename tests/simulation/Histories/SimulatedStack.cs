@@ -38,24 +38,7 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
         return new SimulatedStack(cluster, daemon);
     }
 
-    /// <summary>Time stands still during a command, so it is detached. The leader's verdict on its deploy gives the exit code.</summary>
-    public async Task<ShellResult> TryAsync(string line)
-    {
-        var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(["--detach", "--detach=false"]);
-        var earlier = Deploy?.Id;
-        var result = await RunAsync([.. words, "--detach"]);
-        Transcript.Append($"$ orch {line}\n{result.Output}{result.Error}");
-        await AwaitAsync("the end of the deploy", () => Deploy is null or { HasEnded: true });
-        if (Deploy is { HasSucceeded: false } failed && failed.Id != earlier)
-        {
-            Transcript.AppendLine($"{failed.State}: {failed.Failure?.Message}");
-            result = result with { ExitCode = 1 };
-        }
-
-        Transcript.AppendLine($"(exit code {result.ExitCode})");
-        await cluster.RunUntilAsync(() => cluster.IsIdle, IStackDriver.Pause);
-        return result;
-    }
+    public Task<ShellResult> TryAsync(string line) => TryAsync(line, commit: null);
 
     public async Task<ShellResult> DeployAsync(Project project, string flags)
     {
@@ -63,7 +46,10 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
             Directory.CreateDirectory(cluster.Hosts[^1].Top + mount.Source);
         var compose = ComposeFile.Format(project, "/backups");
         Transcript.Append(compose.Compose).Append(compose.Settings);
-        return await TryAsync($"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app");
+        if (project.Entrance == Entrance.Pasted)
+            return await ChangeAsync("# pasted into the dashboard", () => SimulatedBrowser.PasteAsync(daemon, compose.Compose));
+        var line = $"stack deploy -c {await laptop.SaveAsync(project, compose)} {flags} app";
+        return await TryAsync(line, project.Entrance == Entrance.Commit ? laptop.LocateCheckout(project) : null);
     }
 
     /// <summary>Asks as a client of release 0.13.0 does before it sends the changes of a folder.</summary>
@@ -159,12 +145,37 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
             FileTree.Delete(cluster.HostPaths);
     }
 
+    /// <summary>Time stands still during a command, so it is detached.</summary>
+    private Task<ShellResult> TryAsync(string line, string? commit)
+    {
+        var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(["--detach", "--detach=false"]);
+        return ChangeAsync($"$ orch {line}", () => RunAsync([.. words, "--detach"], commit));
+    }
+
+    /// <summary>The leader's verdict on the deploy gives the exit code.</summary>
+    private async Task<ShellResult> ChangeAsync(string heading, Func<Task<ShellResult>> submit)
+    {
+        var earlier = Deploy?.Id;
+        var result = await submit();
+        Transcript.Append($"{heading}\n{result.Output}{result.Error}");
+        await AwaitAsync("the end of the deploy", () => Deploy is null or { HasEnded: true });
+        if (Deploy is { HasSucceeded: false } failed && failed.Id != earlier)
+        {
+            Transcript.AppendLine($"{failed.State}: {failed.Failure?.Message}");
+            result = result with { ExitCode = 1 };
+        }
+
+        Transcript.AppendLine($"(exit code {result.ExitCode})");
+        await cluster.RunUntilAsync(() => cluster.IsIdle, IStackDriver.Pause);
+        return result;
+    }
+
     /// <summary>A removal polls until the dependent services have stopped, so time passes while its request sleeps.</summary>
-    private async Task<ShellResult> RunAsync(string[] words)
+    private async Task<ShellResult> RunAsync(string[] words, string? commit = null)
     {
         var sleeps = Channel.CreateUnbounded<Action>();
         leader.Sleeps = words is ["stack", "rm", ..] ? sleeps.Writer : null;
-        var command = Task.Run(() => daemon.RunAsync(words)); // the client blocks its thread
+        var command = Task.Run(() => daemon.RunAsync(words, commit)); // the client blocks its thread
         while (await Task.WhenAny(command, sleeps.Reader.WaitToReadAsync().AsTask()) != command)
         {
             await PauseAsync();

@@ -71,6 +71,24 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
         return result;
     }
 
+    /// <summary>A commit has none of the laptop's data, and the laptop goes on from a new checkout of it.</summary>
+    internal Task DeployCommitAsync()
+    {
+        project = project.WithoutFiles(Project.IsData) with { HasGit = true, CheckoutNumber = number };
+        return DeployThroughAsync(Entrance.Commit);
+    }
+
+    /// <summary>Edits a variable in the text that was just deployed. No other file comes with it, so the stack keeps all of its own.</summary>
+    internal Task PasteAsync()
+    {
+        var isOneFile = project is { HasInputs: false, HasBackups: false, IsFileMoved: false };
+        var isDeployed = project.Files == model.Deployed.Files && project.Mounts == model.Deployed.Mounts;
+        if (!isOneFile || !isDeployed)
+            return Task.CompletedTask;
+        project = project with { Release = number };
+        return DeployThroughAsync(Entrance.Pasted);
+    }
+
     internal async Task DryRunAsync() => violation = InputModel.JudgeOutput(await stack.DeployAsync(project, "--dry-run"));
 
     /// <summary>Any other stack goes on with a warning.</summary>
@@ -227,6 +245,13 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
             violation = await JudgeAsync("E:failover");
         await stack.PowerOnAsync(host);
         await SwitchRegistryAsync(model.IsRegistryAway);
+    }
+
+    private async Task DeployThroughAsync(Entrance entrance)
+    {
+        project = project with { Entrance = entrance };
+        await DeployAsync();
+        project = project with { Entrance = Entrance.Folder };
     }
 
     /// <summary>The acts of a migration belong to one deploy, also if that fails.</summary>

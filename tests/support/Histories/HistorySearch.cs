@@ -9,13 +9,17 @@ namespace Orchestrator.Tests.Histories;
 internal sealed class HistorySearch(Func<int, Task<IStackDriver>> start)
 {
     /// <param name="seeds">The variables can name others.</param>
-    internal Task CheckSeedsAsync(IReadOnlyList<ulong> seeds)
+    /// <param name="mixesEntrances">Some deploys come from a commit or from the dashboard.</param>
+    internal Task CheckSeedsAsync(IReadOnlyList<ulong> seeds, bool mixesEntrances = false)
     {
         if (Environment.GetEnvironmentVariable("ORCH_HISTORY") is { } texts)
             return CheckAllAsync([.. texts.Split(';').Select(text => (text, Steps.Parse(text)))]);
         var first = ReadNumber("ORCH_HISTORY_SEED", seeds[0]);
         var chosen = Enumerable.Range(0, ReadNumber("ORCH_HISTORY_COUNT", seeds.Count)).Select(offset => first + (ulong)offset);
-        return CheckAllAsync([.. chosen.Select(seed => ($"seed {seed}", HistoryGenerator.Generate(seed)))]);
+        return CheckAllAsync([.. chosen.Select(seed => ($"seed {seed}", Generate(seed)))]);
+
+        ImmutableArray<Step> Generate(ulong seed) =>
+            mixesEntrances ? Steps.MixEntrances(HistoryGenerator.Generate(seed), seed) : HistoryGenerator.Generate(seed);
     }
 
     internal static IEnumerable<string> ReadRegressions() =>

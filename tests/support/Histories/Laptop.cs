@@ -10,10 +10,12 @@ internal sealed class Laptop(string folder) : IDisposable
     private Dictionary<string, string> saved = [];
     private (string Checkout, string Names) committed;
 
+    internal string LocateCheckout(Project project) => $"{top}/checkout{project.CheckoutNumber}";
+
     /// <summary>Changes only the files that differ, as an editor would. Returns the path of the Compose file.</summary>
     internal async Task<string> SaveAsync(Project project, (string Compose, string? Settings) texts)
     {
-        var checkout = $"{top}/checkout{project.CheckoutNumber}";
+        var checkout = LocateCheckout(project);
         var composePath = project.IsFileMoved ? "deploy/compose.yml" : "compose.yml";
 
         // A database's pages and a picture are binary, by which a deploy tells them from code.

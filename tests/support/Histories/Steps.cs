@@ -121,8 +121,22 @@ internal static class Steps
         Operate("power-cut", Nodes, run => run.CutPowerAsync(), weight: 4),
     ];
 
+    /// <summary>No seed draws them, because only the simulation has these entrances. See <see cref="MixEntrances"/>.</summary>
+    internal static Step DeployCommit { get; } = Operate("deploy-commit", None, run => run.DeployCommitAsync());
+
+    internal static Step Paste { get; } = Operate("paste", None, run => run.PasteAsync());
+
     internal static ImmutableArray<Step> All { get; } =
-        [.. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events, .. SiteSteps.All];
+        [.. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events, .. SiteSteps.All, DeployCommit, Paste];
+
+    /// <summary>Of three plain deploys, one stays, one comes from a commit, and one is followed by a pasted edit.</summary>
+    internal static ImmutableArray<Step> MixEntrances(ImmutableArray<Step> history, ulong seed)
+    {
+        var turn = (int)(seed % 3);
+        return [.. history.SelectMany(step => step.Name == "deploy" ? Choose(step, turn++ % 3) : [step])];
+
+        static Step[] Choose(Step deploy, int entrance) => entrance switch { 0 => [deploy], 1 => [DeployCommit], _ => [deploy, Paste] };
+    }
 
     internal static ImmutableArray<Step> Parse(string history) =>
     [

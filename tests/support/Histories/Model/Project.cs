@@ -3,6 +3,18 @@ using Orchestrator.Tests.Histories.Site;
 
 namespace Orchestrator.Tests.Histories.Model;
 
+/// <summary>The way in which a deploy gets its project.</summary>
+internal enum Entrance
+{
+    Folder,
+
+    /// <summary>As a watch deploys what it has fetched.</summary>
+    Commit,
+
+    /// <summary>The Compose file alone, in the dashboard.</summary>
+    Pasted,
+}
+
 /// <summary>A project's folder and Compose file at one time.</summary>
 internal sealed record Project
 {
@@ -41,6 +53,8 @@ internal sealed record Project
 
     /// <summary>The worker was left out of a deploy that gave <c>web</c> another source, so it sees none of its writes.</summary>
     internal bool HasOwnCode { get; init; }
+
+    internal Entrance Entrance { get; init; }
 
     internal bool HasGit { get; init; }
 
