@@ -13,9 +13,13 @@ internal static partial class PageScript
     /// <summary>Runs a page's commands, and fails unless they succeed and print what the page shows.</summary>
     /// <param name="translate">Replaces what a lab cannot reach.</param>
     internal static async Task<string> FollowAsync(
-        CommandRunner shell, string name, ScratchFolder work, Func<string, string>? translate = null)
+        CommandRunner shell, string name, ScratchFolder work, Func<string, string>? translate = null) =>
+        await FollowTextAsync(shell, name, await File.ReadAllTextAsync(Checkout.At(name)), work, translate);
+
+    /// <summary>The same for a part of a page.</summary>
+    internal static async Task<string> FollowTextAsync(
+        CommandRunner shell, string name, string page, ScratchFolder work, Func<string, string>? translate = null)
     {
-        var page = await File.ReadAllTextAsync(Checkout.At(name));
         var ran = await TryAsync(shell, page, work, translate);
         TestContext.Current.TestOutputHelper?.WriteLine($"{name}:\n{ran.Output}");
         Assert.True(ran.ExitCode == 0, $"{name} ended with {ran.ExitCode}:\n{string.Join('\n', ran.Output.Split('\n').TakeLast(30))}");

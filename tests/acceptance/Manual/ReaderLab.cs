@@ -22,7 +22,7 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
     /// <summary>With the variables of a new login, so that no proxy or client setting of this machine applies.</summary>
     internal CommandRunner Login(string host) => lab.Inside(host).With(
         $"env -i -C {work.Path} HOME=/var/root PATH={work.At("program")}:/usr/sbin:/usr/bin "
-        + $"DOTNET_ROOT={Environment.GetEnvironmentVariable("DOTNET_ROOT")}");
+        + $"EXAMPLES={Checkout.At("examples")} DOTNET_ROOT={Environment.GetEnvironmentVariable("DOTNET_ROOT")}");
 
     internal async Task PrepareAsync(params string[] images)
     {

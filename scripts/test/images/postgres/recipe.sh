@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-packages=(postgresql-15 libnss-wrapper)
+packages=(postgresql-15 libnss-wrapper pgbackrest)
 
 finish() {
     write_accounts postgres 999 /var/lib/postgresql
@@ -9,6 +9,7 @@ finish() {
     install -d -o 999 -g 999 -m 1777 var/lib/postgresql var/lib/postgresql/data run/postgresql
     mkdir docker-entrypoint-initdb.d
     install "${files:?}/entrypoint" usr/local/bin/docker-entrypoint.sh
+    install "$files/apt-get" usr/local/bin
 }
 
 # From the tag 18 on, Compose files mount the parent folder, and each major version has a folder below it.
