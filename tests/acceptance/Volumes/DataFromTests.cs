@@ -64,6 +64,45 @@ public sealed class DataFromTests
         Assert.Equal(snapshots, await orch.RunAsync("volume snapshots --quiet shop_data"));
     }
 
+    [Fact]
+    public async Task A_migration_that_productions_password_locks_out_gets_a_command_that_lets_it_in()
+    {
+        using var folder = new ScratchFolder();
+        await File.WriteAllTextAsync(folder.At("compose.yml"), $$"""
+            services:
+              db:
+                image: postgres:17
+                environment: {POSTGRES_USER: app, POSTGRES_PASSWORD: "${DB_PASSWORD}"}
+                volumes: [data:/var/lib/postgresql/data]
+                healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1], start_period: 2m, start_interval: 1s}
+              migrate:
+                image: postgres:17
+                command: [psql, -h, db, -U, app, -c, select 1]
+                environment: {PGPASSWORD: "${DB_PASSWORD}"}
+                x-orch: {run: before-deploy}
+              web: {image: "busybox:latest", init: true, command: [sleep, infinity]}
+            volumes:
+              data: {x-orch: {backup: {to: {{folder.At("repository")}}, password: password} } }
+            secrets: {password: {external: true} }
+            """);
+        await using var lab = await LabCluster.UpAsync(1);
+        await lab.LoadProgramsAsync("postgres:17");
+        var (orch, deploy) = (lab.Orch(), $"stack deploy --resolve-image never -c {folder.At("compose.yml")}");
+        await orch.WithInput("a password").RunAsync("secret create password -");
+        await orch.RunAsync("stack env set --generate shop DB_PASSWORD");
+        await orch.RunAsync($"{deploy} shop");
+        await orch.RunAsync("volume backup shop");
+        await orch.RunAsync("stack env set staging DB_PASSWORD=\"it's another one\"");
+
+        var failed = await orch.TryAsync($"{deploy} --data-from shop staging");
+        TestContext.Current.TestOutputHelper?.WriteLine(failed.Error);
+        Assert.Contains("The data of staging came from another stack (shop_data)", failed.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("depends_on", failed.Error, StringComparison.Ordinal);
+        var advice = failed.Error.Split('\n').Single(line => line.StartsWith("    orch exec", StringComparison.Ordinal));
+        await CommandRunner.Machine.WithInput($"orch() {{ {string.Join(' ', orch.Prefix)} \"$@\"; }}\n{advice}").RunAsync("sh -e");
+        await orch.RunAsync($"{deploy} --data-from shop staging");
+    }
+
     /// <summary>The lab's hosts see the project's folder. Only for a deployer is it no path of a node.</summary>
     private static async Task<CommandRunner> DeployerAsync(LabCluster lab, string words) => lab.Inside("switch").With("orch")
         .WithVariable("ORCH_TOKEN", await lab.Orch().RunAsync($"user create --role deployer {words}"));

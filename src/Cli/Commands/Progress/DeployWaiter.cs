@@ -134,11 +134,12 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     /// <summary>The cause stands among the last lines, also if a rollback has followed it.</summary>
     private async Task<bool> ReportAsync(CancellationToken stop)
     {
+        var verdicts = services.Verdicts();
         foreach (var failure in status.Steps.Select(step => step.Failure).OfType<DeployFailure>())
-            await services.Verdicts().ExplainAsync(failure, stop);
-        await call.WarnAsync(DeployOutcomePlan.DescribeUnstarted(status, Created));
+            await verdicts.ExplainAsync(failure, stop);
+        await call.WarnAsync(verdicts.HasNamedCause ? [] : DeployOutcomePlan.DescribeUnstarted(status, Created));
         if (status.State == DeployState.RolledBack)
-            await services.Verdicts().WriteSkippedMigrationsAsync(status, stop);
+            await verdicts.WriteSkippedMigrationsAsync(status, stop);
         await call.WarnAsync(DeployOutcomePlan.Describe(stack, status));
         return false;
     }

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -25,6 +26,9 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
 
     /// <summary>Leaves out the addresses. Warnings and failures are still printed.</summary>
     internal bool Quiet { get; init; }
+
+    /// <summary>A task's last lines have shown the cause of its failure, so a guess at another one would mislead.</summary>
+    internal bool HasNamedCause { get; private set; }
 
     /// <summary>For services that all run. Returns false if other programs hold all ports of one of them.</summary>
     internal async Task<bool> WriteEndpointsAsync(ClusterWatch watch, CancellationToken stop)
@@ -157,6 +161,18 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             return;
         var id = CellFormat.Id(task.Value, noTrunc: !call.Shell.ErrorIsTerminal);
         await call.WarnAsync([$"Last lines of {name} (full log: orch service logs {id}):", .. lines.Select(l => $"  | {l}")]);
+        if (Stack is not null && !HasNamedCause && lines.Any(RefusedLoginPlan.IsRefusal))
+            await ExplainLoginAsync(Stack, stop);
+    }
+
+    private async Task ExplainLoginAsync(string stack, CancellationToken stop)
+    {
+        var filters = EngineClient.Filters(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")));
+        var services = await ReadOptionalAsync<Service>(EngineClient.Query("/services", ("filters", filters)), stop);
+        var volumes = await ReadOptionalAsync(() => call.Client.OwnedVolumesAsync(stop));
+        var lines = RefusedLoginPlan.Describe(stack, services, volumes.Select(one => one.Volume));
+        HasNamedCause = lines.Count > 0;
+        await call.WarnAsync(lines);
     }
 
     private async Task<string?> FindSimilarImageAsync(string image, CancellationToken stop)
