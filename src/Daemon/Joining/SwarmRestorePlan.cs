@@ -47,6 +47,7 @@ internal static class SwarmRestorePlan
         Volumes = [.. backup.Volumes.Values.Where(v => v.Policy.Backup is not null).Select(v => v.Name)],
         Dumps = [.. backup.Volumes.Values.Where(v => v.Policy.Backup?.Dump is not null).Select(v => v.Name)],
         RestoredWith = BackupQuery.ListRestoredWith(backup),
+        Stacks = BackupQuery.ListStacks(backup),
         Lost = [.. backup.Nodes.Values.Where(n => n.ManagerStatus is not null && n.Id != self.Id).Select(Name)],
     };
 

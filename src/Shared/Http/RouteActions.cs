@@ -46,7 +46,7 @@ internal static class RouteActions
         ["swarm backup"] = "back up the cluster", ["swarm snapshots"] = "read backups", ["swarm read"] = "read backups",
         ["users rotate"] = "replace the tokens of users", ["volumes backup"] = "back up volumes",
         ["volumes archive"] = "copy the files of volumes", ["volumes stat"] = "copy the files of volumes",
-        ["volumes snapshots"] = "read backups", ["volumes file"] = "read backups",
+        ["volumes snapshots"] = "read backups", ["volumes file"] = "read backups", ["volumes preview"] = "restore volumes",
     };
 
     internal static string Describe(ApiRoute route)

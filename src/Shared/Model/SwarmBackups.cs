@@ -73,6 +73,9 @@ public sealed record SwarmRestoreReply
     /// <summary>Those that the restore of another one brings back too, because they share a task, each with that one's name.</summary>
     public IReadOnlyDictionary<string, string> RestoredWith { get; init => field = value ?? Empty.Map; } = Empty.Map;
 
+    /// <summary>The stacks whose <see cref="Volumes"/> need several commands, and which one restore brings back as a whole.</summary>
+    public IReadOnlyList<string> Stacks { get; init => field = value ?? []; } = [];
+
     /// <summary>The host names of the other former managers, which are workers that are down now.</summary>
     public IReadOnlyList<string> Lost { get; init => field = value ?? []; } = [];
 }

@@ -116,6 +116,7 @@ internal static class HelpExamples
         new("orch volume backup shop_data", "back it up now"),
         new("orch volume backup shop", "back up all volumes of a stack now"),
         new("orch volume restore shop_data", "restore the latest backup"),
+        new("orch volume restore shop", "restore all volumes of a stack"),
         new("orch problems", "show current problems"),
         new("orch problems ack VolumeWritesLost shop_data", "acknowledge a past problem"),
         new("orch problems silence NodeDown host3 --for 2h", "mute an alert during maintenance"),

@@ -19,17 +19,10 @@ internal static class StackStopCommands
             .WithAction(shell, [detach, name], async (call, stop) =>
         {
             var stack = StackDeploy.Name(call.Get(name));
-            var services = call.Get(detach) ? [] : await call.ServicesAsync(FiltersFor(stack), stop);
-
-            // The last request names no service, so it also stops those that a deploy has just added.
-            foreach (var names in StopOrderPlan.Plan([.. services.Select(service => service.Spec)]).SkipLast(1).Append([]))
-            {
-                var reply = await SendAsync(call, stack, "stop", names, stop);
-                await PrintAsync(call, "Stopping", reply, stop);
-                if (!call.Get(detach))
-                    await WaitUntilStoppedAsync(call, stack, stop);
-            }
-
+            if (call.Get(detach))
+                await PrintAsync(call, "Stopping", await SendAsync(call, stack, "stop", [], stop), stop);
+            else
+                await StopAsync(call, stack, stop);
             return 0;
         });
     }
@@ -41,14 +34,42 @@ internal static class StackStopCommands
         return new Command("start", "Start a stack that was stopped").WithAction(shell, [detach, quiet, name], async (call, stop) =>
         {
             var stack = StackDeploy.Name(call.Get(name));
-            var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), Stack = stack, OffersRollback = false };
-            await wait.RecordBaselineAsync(FiltersFor(stack), stop);
+            if (!call.Get(detach))
+                return await StartAsync(call, stack, [], stop, quiet: call.Get(quiet));
             var reply = await SendAsync(call, stack, "start", [], stop);
             await PrintAsync(call, "Starting", call.Get(quiet) ? new() : reply, stop);
-            var servers = (await call.ServicesAsync(FiltersFor(stack), stop)).Where(service => !service.Spec.Mode.IsJob)
-                .Select(service => service.Id.Value).Intersect(reply.Changes.Select(change => change.Id), StringComparer.Ordinal);
-            return call.Get(detach) ? 0 : await wait.WaitAsync([.. servers], DeployOutcomePlan.StatusCommand(stack), stop);
+            return 0;
         });
+    }
+
+    internal static async Task<IReadOnlyList<Service>> ListServicesAsync(Invocation call, string stack, CancellationToken stop) =>
+        await call.ServicesAsync(FiltersFor(stack), stop);
+
+    /// <summary>Stops the dependent services first, and waits until no task runs.</summary>
+    internal static async Task StopAsync(Invocation call, string stack, CancellationToken stop)
+    {
+        var services = await ListServicesAsync(call, stack, stop);
+
+        // The last request names no service, so it also stops those that a deploy has just added.
+        foreach (var names in StopOrderPlan.Plan([.. services.Select(service => service.Spec)]).SkipLast(1).Append([]))
+        {
+            await PrintAsync(call, "Stopping", await SendAsync(call, stack, "stop", names, stop), stop);
+            await WaitUntilStoppedAsync(call, stack, stop);
+        }
+    }
+
+    /// <summary>Waits until the services run, and returns the exit code.</summary>
+    /// <param name="names">Empty for all services.</param>
+    internal static async Task<int> StartAsync(
+        Invocation call, string stack, List<string> names, CancellationToken stop, bool quiet = false)
+    {
+        var wait = new ServiceWaiter(call) { Quiet = quiet, Stack = stack, OffersRollback = false };
+        await wait.RecordBaselineAsync(FiltersFor(stack), stop);
+        var reply = await SendAsync(call, stack, "start", names, stop);
+        await PrintAsync(call, "Starting", quiet ? new() : reply, stop);
+        var servers = (await ListServicesAsync(call, stack, stop)).Where(service => !service.Spec.Mode.IsJob)
+            .Select(service => service.Id.Value).Intersect(reply.Changes.Select(change => change.Id), StringComparer.Ordinal);
+        return await wait.WaitAsync([.. servers], DeployOutcomePlan.StatusCommand(stack), stop);
     }
 
     private static Dictionary<string, IReadOnlyList<string>> FiltersFor(string stack) =>

@@ -156,6 +156,9 @@ internal static class BackupCommands
         if (reply.Volumes.Count > 0)
             lines.Add("Volumes with backups. If the disk of one is lost, its tasks wait until you run its command:");
         lines.AddRange(reply.Volumes.Except(reply.RestoredWith.Keys).Select(volume => DescribeRecovery(reply, volume)));
+        if (reply.Stacks.Count > 0)
+            lines.Add("To restore all volumes of a stack from one backup, run its command instead:");
+        lines.AddRange(reply.Stacks.Select(stack => $"    orch volume restore {ShellQuoting.Quote(stack)}"));
         return string.Join('\n', lines.Select(ControlCharacters.Escape));
     }
 

@@ -33,6 +33,20 @@ internal sealed class RepositoryFlags(string nodeHelp)
         Invocation call, string volume, CancellationToken stop, string? of = null, string? id = null) =>
         call.Client.GetAsync<BackupSnapshotList>(PathOf(call, $"{VolumeQueries.PathOf(volume)}/snapshots", ("of", of), ("id", id)), stop);
 
+    /// <summary>Null if there is no repository to ask, or the node is too old for the query. One that fails is an error.</summary>
+    internal async Task<BackupSnapshotList?> TryListAsync(
+        Invocation call, string volume, CancellationToken stop, string? of = null, string? id = null)
+    {
+        try
+        {
+            return await ListAsync(call, volume, stop, of, id);
+        }
+        catch (EngineException e) when (e.Status is 400 or 404)
+        {
+            return null;
+        }
+    }
+
     internal string PathOf(Invocation call, string path, params (string Name, string? Value)[] more)
     {
         var policy = ReadPolicy(call);

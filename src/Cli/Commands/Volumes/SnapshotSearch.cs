@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
@@ -26,7 +25,7 @@ internal sealed class SnapshotSearch(Invocation call, RepositoryFlags repository
         var list = await repository.ListAsync(call, volume, stop, of);
         if (of is null && wanted is not (null or SnapshotChoice.Latest) && SnapshotChoice.IsReference(wanted)
             && !list.Snapshots.Any(one => one.Id.StartsWith(wanted, StringComparison.Ordinal)))
-            list = await TryListAsync(volume, of: null, wanted, stop) ?? list;
+            list = await repository.TryListAsync(call, volume, stop, id: wanted) ?? list;
         var own = list.FindLineage() ?? (of is null && target is not null ? new(target.Volume.Id) : null);
         var choice = SnapshotChoice.Make(list.Snapshots, wanted, own);
         var snapshot = choice.Snapshot ?? throw new CommandException(
@@ -49,7 +48,7 @@ internal sealed class SnapshotSearch(Invocation call, RepositoryFlags repository
         foreach (var other in target?.Group ?? [])
         {
             var source = chosen.Volume == volume ? other : FindCounterpart(volume, chosen.Volume, other);
-            if (source is null || await TryListAsync(other, source, id: null, stop) is not { Snapshots: [_, ..] all })
+            if (source is null || await repository.TryListAsync(call, other, stop, source) is not { Snapshots: [_, ..] all })
                 continue;
             if (all.FirstOrDefault(one => one.Time == chosen.Time && !one.IsDump) is { } same)
                 parts.Add(new(other, same.Id, source == other ? null : source));
@@ -59,18 +58,5 @@ internal sealed class SnapshotSearch(Invocation call, RepositoryFlags repository
         }
 
         return parts.Count == 0 ? null : parts;
-    }
-
-    /// <summary>Null if there is no repository to ask, or the node is too old for the query. One that fails is an error.</summary>
-    private async Task<BackupSnapshotList?> TryListAsync(string name, string? of, string? id, CancellationToken stop)
-    {
-        try
-        {
-            return await repository.ListAsync(call, name, stop, of, id);
-        }
-        catch (EngineException e) when (e.Status is 400 or 404)
-        {
-            return null;
-        }
     }
 }

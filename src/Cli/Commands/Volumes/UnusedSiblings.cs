@@ -1,5 +1,5 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Cli.Commands.Volumes.VolumeQueries;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
@@ -43,6 +43,4 @@ internal static class UnusedSiblings
             ? only.KeptAs
             : null;
     }
-
-    private static string? StackOf(OwnedVolume volume) => volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 }

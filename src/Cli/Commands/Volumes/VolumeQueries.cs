@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
@@ -53,6 +54,22 @@ internal static class VolumeQueries
             return null;
         }
     }
+
+    /// <summary>Null if the caller has no such stack.</summary>
+    internal static async Task<IReadOnlyList<MountOverview>?> FindMountsAsync(
+        this EngineClient client, string stack, CancellationToken stop)
+    {
+        try
+        {
+            return await client.GetAsync<IReadOnlyList<MountOverview>>($"/orch/stacks/{EngineClient.Name(stack)}/sources", stop);
+        }
+        catch (EngineException unknown) when (unknown.Status is 400 or 403 or 404)
+        {
+            return null;
+        }
+    }
+
+    internal static string? StackOf(OwnedVolume volume) => volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 
     /// <summary>The volumes of these services.</summary>
     /// <param name="readAll">Called only if one of the services mounts a volume.</param>

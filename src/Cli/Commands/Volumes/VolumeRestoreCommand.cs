@@ -5,103 +5,93 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Cli.Commands.Volumes;
 
 /// <summary><c>orch volume restore</c>. It reads the repository first, so a wrong password or snapshot changes nothing.</summary>
-internal static class VolumeRestoreCommand
+internal sealed class VolumeRestoreCommand
 {
-    private static readonly TimeSpan FormerNameTimeout = TimeSpan.FromSeconds(10);
+    private readonly RepositoryFlags repository = new("Restore on this node (default: the volume's node, unless that node is lost)");
+    private readonly Option<string?> of =
+        Flags.Text("--of", "Restore a backup of this other volume, for example to copy production data into staging", "volume");
+    private readonly Option<bool> only = Flags.Switch("--only", "Restore only this volume, and not the other volumes of its tasks");
+    private readonly Option<bool> detach =
+        Flags.Switch("--detach", "Exit immediately instead of waiting for the restore to finish", "-d");
+    private readonly Argument<string> name = Flags.One("VOLUME|STACK");
+    private readonly Argument<string?> wanted = new("SNAPSHOT") { Arity = ArgumentArity.ZeroOrOne };
 
     internal static Command Create(Shell shell)
     {
-        var repository = new RepositoryFlags("Restore on this node (default: the volume's node, unless that node is lost)");
-        var of = Flags.Text("--of", "Restore a backup of this other volume, for example to copy production data into staging", "volume");
-        var only = Flags.Switch("--only", "Restore only this volume, and not the other volumes of its tasks");
-        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the restore to finish", "-d");
-        var name = Flags.One("VOLUME");
-        var wanted = new Argument<string?>("SNAPSHOT") { Arity = ArgumentArity.ZeroOrOne };
+        var own = new VolumeRestoreCommand();
+        own.name.Description = "A volume, or a stack to stop it, restore all of its volumes from one backup, and start it again";
         return new Command("restore", "Restore a volume from a backup (default: the latest). The current data is kept under another name")
-            .WithAction(shell, [.. repository.All, of, only, detach, name, wanted], async (call, stop) =>
-        {
-            var volume = call.Get(name);
-            var before = await call.Client.FindOwnedVolumeAsync(volume, stop);
-            var search = new SnapshotSearch(call, repository, volume, before);
-            var (list, snapshot) = await search.ChooseAsync(call.Get(of), call.Get(wanted), stop);
-            var request = new VolumeRestoreRequest
-            {
-                Snapshot = snapshot.Id,
-                SourceVolume = snapshot.Volume == volume ? null : snapshot.Volume,
-                From = repository.ReadPolicy(call),
-                With = call.Get(only) ? null : await search.FindOthersAsync(snapshot, stop),
-                Node = call.Get(repository.Node) ?? ChooseNode(list, before?.Volume),
-            };
-            var begun = await call.Client.SendAsync<VolumeRestoreRequest, VolumeOverview>(
-                HttpMethod.Post, $"{VolumeQueries.PathOf(volume)}/restore", request, stop);
-            await shell.Out.WriteLineAsync(ControlCharacters.Escape(Describe(begun, request, snapshot)));
-            if (before is not null && !call.Get(only))
-                await UnusedSiblings.WarnAsync(call, begun.Volume, stop);
-            if (call.Get(detach))
-                return 0;
-            List<VolumeOverview> all = [begun];
-            foreach (var part in request.With ?? [])
-                all.Add(await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(part.Name), stop));
-            foreach (var one in all)
-            {
-                if (!await FollowAsync(call, one, stop))
-                    return VolumeFollower.Interrupted;
-            }
-
-            return 0;
-        });
+            .WithAction(shell, [.. own.repository.All, own.of, own.only, own.detach, own.name, own.wanted], own.RunAsync);
     }
 
-    private static string Describe(VolumeOverview begun, VolumeRestoreRequest request, BackupSnapshot snapshot)
+    private async Task<int> RunAsync(Invocation call, CancellationToken stop)
     {
-        var node = begun.Volume.Reset is { } reset ? reset.Node : begun.Volume.Primary; // null until the leader has chosen one
-        return $"Restoring snapshot {SnapshotChoice.Describe(snapshot)}{(request.SourceVolume is { } source ? $" of volume {source}" : "")}"
-            + $"{(node is { } chosen ? $" on {begun.NameOf(chosen)}" : "")}"
-            + $"{(request.With is { } others ? $", along with {string.Join(", ", others.Select(part => part.Name))}" : "")}.";
+        var before = await call.Client.FindOwnedVolumeAsync(call.Get(name), stop);
+
+        // With --of or --from, a name that no volume has is that of a new volume.
+        var mayBeStack = before is null && call.Get(of) is null && repository.ReadPolicy(call) is null;
+        if (!mayBeStack || await call.Client.FindMountsAsync(call.Get(name), stop) is not { } mounts)
+            return await RestoreVolumeAsync(call, call.Get(name), before, stop);
+        if (call.Get(only) || call.Get(detach))
+            throw new CommandException($"{call.Get(name)} is a stack, and --only and --detach apply only to a volume");
+        return await new StackRestore(call, repository, call.Get(name), mounts).RunAsync(call.Get(wanted), stop);
     }
 
-    /// <summary>Only the node that has read a folder is known to have it. Null leaves the choice to the leader.</summary>
-    private static string? ChooseNode(BackupSnapshotList list, OwnedVolume? before) =>
-        BackupRepository.IsFolder(list.Repository) && list.NodeId != before?.Primary ? list.NodeId.Value : null;
-
-    /// <summary>False: the user has stopped the wait.</summary>
-    private static async Task<bool> FollowAsync(Invocation call, VolumeOverview begun, CancellationToken stop)
+    private async Task<int> RestoreVolumeAsync(Invocation call, string volume, VolumeOverview? before, CancellationToken stop)
     {
-        if (begun.Volume.Restore is { IsSwapping: false, Id: var id })
+        var (search, follower) = (new SnapshotSearch(call, repository, volume, before), new RestoreFollower(call));
+        var isLatest = call.Get(of) is null && call.Get(wanted) is null or SnapshotChoice.Latest;
+        if (before is not null && isLatest && await LostEmptyVolumes.IncludesAsync(call, repository, before.Volume, stop))
+            return await ConcludeAsync(call, before, restored: [], snapshot: null, stop) ? 0 : 1;
+        var (list, snapshot) = await search.ChooseAsync(call.Get(of), call.Get(wanted), stop);
+        var request = new VolumeRestoreRequest
         {
-            // The volume may move or fail over during the download, so the restore's epoch is known only after it.
-            bool HasEnded(OwnedVolume seen) => seen.Restore is not { IsDownloading: true } now || now.Id != id;
-            if (await VolumeFollower.UntilAsync(call, begun, HasEnded, "restore", stop) is not { } downloaded)
-                return false;
-            if (downloaded.Volume.Restore is { Error: { } error } failed && failed.Id == id)
-                throw new CommandException($"volume {begun.Volume.Name} was not restored, and has kept its data: {error}");
-            if ((downloaded.Volume.Restore?.Id ?? id) != id
-                || (downloaded.Volume.Reset?.Origin ?? downloaded.Volume.Origin).Snapshot != begun.Volume.Restore.Snapshot)
-                throw new CommandException(
-                    $"the restore of volume {begun.Volume.Name} was replaced by another change: see \"orch volume inspect\"");
-            begun = downloaded;
+            Snapshot = snapshot.Id,
+            SourceVolume = snapshot.Volume == volume ? null : snapshot.Volume,
+            From = repository.ReadPolicy(call),
+            With = call.Get(only) ? null : await search.FindOthersAsync(snapshot, stop),
+            Node = call.Get(repository.Node) ?? RestoreFollower.ChooseNode(list, before?.Volume),
+        };
+        var all = await follower.BeginAsync(volume, request, snapshot, stop);
+        if (before is not null && !call.Get(only))
+            await UnusedSiblings.WarnAsync(call, all[0].Volume, stop);
+        foreach (var one in call.Get(detach) ? [] : all)
+        {
+            if (!await follower.FollowAsync(one, stop))
+                return VolumeFollower.Interrupted;
         }
 
-        if (await VolumeFollower.UntilEpochAsync(call, begun, "restore", "restored", stop) is not { } restored)
-            return false;
-        if (await WaitForFormerNameAsync(call, restored, stop) is not { } ended)
-            return false;
-        var epoch = VolumeFollower.RequestedEpoch(begun.Volume);
-        foreach (var copy in ended.Volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.Epoch == epoch - 1))
-            await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape(
-                $"{ended.NameOf(copy.Node)} keeps the previous data as volume {copy.KeptAs}."));
-        if (ended.Volume.FormerCopies.Any(copy => copy is { KeptAs: null, Kind: FormerCopyKind.Diverged } && copy.Epoch == epoch - 1))
-            await call.Shell.Out.WriteLineAsync("Its previous data, if any, is kept under another name: see \"orch volume inspect\".");
-        return true;
+        await ConcludeAsync(call, all[0], follower.Changing, request is { SourceVolume: null, From: null } ? snapshot : null, stop);
+        return 0;
     }
 
-    /// <summary>The primary may name its former data one report later. Another node is not waited for, because it may be down.</summary>
-    private static async Task<VolumeOverview?> WaitForFormerNameAsync(Invocation call, VolumeOverview restored, CancellationToken stop)
+    /// <summary>Handles the volumes that got no snapshot. False: the user may not let an empty one begin again.</summary>
+    private async Task<bool> ConcludeAsync(
+        Invocation call, VolumeOverview named, HashSet<string> restored, BackupSnapshot? snapshot, CancellationToken stop)
     {
-        var began = call.Shell.Time.GetTimestamp();
-        return HasEnded(restored.Volume) ? restored : await VolumeFollower.UntilAsync(call, restored, HasEnded, "restore", stop);
+        var group = (call.Get(only) ? [] : named.Group ?? []).Prepend(named.Volume.Name).Except(restored);
+        var empty = await LostEmptyVolumes.FindAsync(call, repository, group, stop);
+        var hasBegun = await LostEmptyVolumes.BeginAgainAsync(call, empty, stop);
+        await WarnOfOthersAsync(call, named.Volume, [.. restored, .. empty], snapshot, stop);
+        return hasBegun;
+    }
 
-        bool HasEnded(OwnedVolume seen) => call.Shell.Time.GetElapsedTime(began) >= FormerNameTimeout
-            || !seen.FormerCopies.Any(copy => copy.Node == seen.Primary && copy is { KeptAs: null, Kind: FormerCopyKind.Diverged });
+    /// <summary>Rows may name files in another volume, so the user learns which data of the stack stays as it is.</summary>
+    /// <param name="snapshot">Null if it belongs to no backup of this stack.</param>
+    private static async Task WarnOfOthersAsync(
+        Invocation call, OwnedVolume volume, List<string> changed, BackupSnapshot? snapshot, CancellationToken stop)
+    {
+        if (volume.Users.Count == 0 || VolumeQueries.StackOf(volume) is not { } stack)
+            return;
+        var others = (await call.Client.FindMountsAsync(stack, stop) ?? [])
+            .Where(mount => mount is { Users.Count: > 0, IsWritten: not false, Owned.Volume.IsPlacement: false })
+            .Select(mount => mount.Owned!.Volume).Where(other => !changed.Contains(other.Name)).DistinctBy(other => other.Name).ToList();
+        if (others.Count == 0)
+            return;
+        var advice = snapshot is not null && others.Exists(other => other.Policy.Backup is { Dump: null })
+            ? $". To restore all from one backup, run: orch volume restore {ShellQuoting.Quote(stack)} {snapshot.ShortId}"
+            : "";
+        await call.WarnAsync(
+            [$"WARNING: other volumes of stack {stack} are not restored: {string.Join(", ", others.Select(other => other.Name))}{advice}"]);
     }
 }

@@ -31,6 +31,7 @@ internal static class VolumeSnapshotsCommand
             new("Size", "SIZE", s => s.IsDump ? "dump" : Humanized.Size(s.SizeBytes)),
             new("Node", "NODE", s => s.Node),
             new("History", "HISTORY", s => s.History),
+            new("Set", "SET", s => s.Set ?? ""),
             new("Remark", "REMARK", s => Remark(s, latest, source)),
         ],
         ["ID", "Time", "Size", "Node", "History", "Remark"])

@@ -68,19 +68,20 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, 
 
     private async Task<List<VolumeFill>> ListFillsAsync(ClusterState state, DataSourcePlan plan, List<DataTarget> targets, string source)
     {
-        var usable = new Dictionary<string, List<BackupSnapshot>>(StringComparer.Ordinal);
+        var usable = new Dictionary<string, SavedVolume?>(StringComparer.Ordinal);
         foreach (var target in targets.Where(target => target.HasFileBackups))
         {
             var node = plan.ChooseNode(target) ?? throw new ApiException(
                 409, $"--data-from {source}: no node can restore volume {target.Name}. That needs an active node with orch "
                     + $"{ClusterCapabilities.FilledVolumes.Release} that may run all of its tasks, and has their other volumes");
-            usable[target.Source!.Name] = DataSourcePlan.ListUsable(target.Source, await ListAsync(state, target.Source, node));
+            usable[target.Source!.Name] = plan.ListUsable(target.Source, await ListAsync(state, target.Source, node));
         }
 
-        var fills = new List<VolumeFill>();
+        var (fills, saved) = (new List<VolumeFill>(), usable.Values.OfType<SavedVolume>().ToList());
+        var backup = saved.Count == 0 ? null : StackBackupPlan.FindLatest(saved);
         foreach (var target in targets)
         {
-            if (!target.HasFileBackups || plan.ChooseSnapshot(target.Source!, usable) is not { } snapshot)
+            if (!target.HasFileBackups || backup?.Snapshots.GetValueOrDefault(target.Source!.Name) is not { } snapshot)
             {
                 lines.Add($"Volume {target.Name} begins empty: {ExplainEmpty(target, source)}.");
                 continue;
@@ -92,6 +93,8 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, 
             lines.Add($"Volume {target.Name} is filled from the backup {SnapshotChoice.Describe(snapshot)} of {from}.");
         }
 
+        string?[] notices = backup is null ? [] : [StackBackupPlan.DescribeNewer(backup, saved), StackBackupPlan.DescribeSpread(backup)];
+        lines.AddRange(notices.OfType<string>().Select(notice => $"In the backups of {source}, {notice}."));
         return fills;
     }
 

@@ -73,25 +73,14 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
         return best?.Id;
     }
 
-    /// <summary>
-    /// The newest snapshot of the source's present data. Of volumes that are backed up together, it is the newest that all of them have:
-    /// a backup may be under way, or may have failed for one of them. Null without such a backup.
-    /// </summary>
-    /// <param name="usable">The <see cref="ListUsable"/> snapshots of each source volume.</param>
-    internal BackupSnapshot? ChooseSnapshot(OwnedVolume volume, IReadOnlyDictionary<string, List<BackupSnapshot>> usable)
-    {
-        var group = new VolumeGroup(before, volume).Volumes.Where(other => other.Policy.Backup?.Schedule == volume.Policy.Backup?.Schedule)
-            .Select(other => usable.GetValueOrDefault(other.Name) ?? []).Where(snapshots => snapshots.Count > 0).ToList();
-        var own = usable[volume.Name];
-        return own.FindLast(one => group.TrueForAll(all => all.Exists(other => other.Time == one.Time))) ?? own.LastOrDefault();
-    }
-
-    /// <summary>The complete snapshots of files in the volume's own last history, oldest first.</summary>
-    internal static List<BackupSnapshot> ListUsable(OwnedVolume volume, IReadOnlyList<BackupSnapshot> all)
+    /// <summary>The source with its complete snapshots of files, up to the last of its present data; null if it has none.</summary>
+    internal SavedVolume? ListUsable(OwnedVolume volume, IReadOnlyList<BackupSnapshot> all)
     {
         var lineage = BackupLineage.From(volume.Id, volume.Status.Backup);
         var newest = lineage.FindNewest(all) ?? SnapshotChoice.Make(all, wanted: null, lineage).Snapshot;
-        return [.. all.Where(one => one is { IsIncomplete: false, IsDump: false } && one.History == newest?.History)];
+        return newest is not null && StackBackupPlan.ListUpTo(newest, all).FindAll(one => !one.IsDump) is [_, ..] usable
+            ? new(volume.Name, new VolumeGroup(before, volume).Volumes[0].Name, volume.Policy.Backup?.Schedule, usable)
+            : null;
     }
 
     /// <summary>A service without replicas counts with one slot, so that its volume has the data when it is scaled.</summary>

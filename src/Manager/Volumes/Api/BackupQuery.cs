@@ -49,9 +49,23 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
     public static Dictionary<string, string> ListRestoredWith(ClusterState state) => (
         from volume in state.Volumes.Values
         where HasSnapshots(volume)
-        let first = new VolumeGroup(state, volume).Volumes.First(HasSnapshots)
+        let first = new VolumeGroup(state, volume).Volumes.Where(HasSnapshots).OrderBy(IsKnownToBeEmpty).First()
         where first.Name != volume.Name
         select KeyValuePair.Create(volume.Name, first.Name)).ToDictionary(StringComparer.Ordinal);
+
+    /// <inheritdoc cref="SwarmRestoreReply.Stacks"/>
+    public static List<string> ListStacks(ClusterState state)
+    {
+        var restoredWith = ListRestoredWith(state);
+        return
+        [
+            .. from volume in state.Volumes.Values
+               where volume is { Users.Count: > 0, Policy.Backup: not null } && !restoredWith.ContainsKey(volume.Name)
+               group volume by volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) into stack
+               where stack.Key is { Length: > 0 } && !state.Volumes.ContainsKey(stack.Key) && stack.Count() > 1 && stack.All(HasSnapshots)
+               select stack.Key!,
+        ];
+    }
 
     /// <summary>Null if the cluster does not know the volume.</summary>
     public static BackupLineage? FindLineage(ClusterState state, string name) => state.Volumes.GetValueOrDefault(name) is { } volume
@@ -69,6 +83,10 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
     }
 
     private static bool HasSnapshots(OwnedVolume volume) => volume.Policy.Backup is { Dump: null };
+
+    /// <summary>Such a volume has no snapshot with which a restore could match those of its group.</summary>
+    private static bool IsKnownToBeEmpty(OwnedVolume volume) => volume.Status.Backup?.Snapshot is null
+        && (volume.IsUnwritten || volume.Status.Backup?.SnapshotTime is not null);
 
     private static NodeId FindNode(ClusterState state, string reference) => state.Nodes.ContainsKey(new(reference)) ? new(reference)
         : state.Nodes.Values.Where(node => node.Description?.Hostname == reference)

@@ -1,6 +1,9 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -28,7 +31,8 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         router.Map("POST", "/orch/volumes/{name}/verify", Permission.Deploy,
             r => ChangeAsync(r, new VerifyVolume(r.Argument("name")) { At = access.Now }));
         router.Map("POST", "/orch/volumes/{name}/promote", Permission.Admin, PromoteAsync);
-        router.Map("POST", "/orch/volumes/{name}/restore", Permission.Deploy, RestoreAsync);
+        router.Map("POST", "/orch/volumes/{name}/restore", Permission.Deploy, async r => await ChangeAsync(r, await ReadRestoreAsync(r)));
+        router.Map("POST", "/orch/volumes/{name}/restore/preview", Permission.Deploy, PreviewRestoreAsync);
     }
 
     internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()
@@ -98,7 +102,18 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         await ChangeAsync(request, new MoveVolume(request.Argument("name"), node.Id, wanted.BytesPerSecond) { At = access.Now });
     }
 
-    private async Task RestoreAsync(ApiRequest request)
+    /// <summary>Refuses what the restore itself would refuse, and changes nothing.</summary>
+    private async Task PreviewRestoreAsync(ApiRequest request)
+    {
+        var (restore, state) = (await ReadRestoreAsync(request), access.State);
+        if (request.Deployer is { } deployer)
+            ApiUser.Demand(BackupRights.Refuse(state, deployer.Spec, restore).FirstOrDefault());
+        if ((Preflight.Check(state, restore) ?? CommandApplier.DryRun(state, restore).Outcome.Refusal) is { } refusal)
+            throw ClusterAccess.Refused(refusal);
+        await request.ReplyAsync(204);
+    }
+
+    private async Task<RestoreVolume> ReadRestoreAsync(ApiRequest request)
     {
         var (wanted, name) = (await request.StrictBodyAsync<VolumeRestoreRequest>(), request.Argument("name"));
         var snapshot = wanted.Snapshot is { Length: > 0 } given ? given : "latest";
@@ -117,10 +132,10 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         var volumes = access.State.Volumes;
         var source = request.Deployer is null || volumes.ContainsKey(name) ? null : volumes.GetValueOrDefault(wanted.SourceVolume ?? name);
         var node = FindNode(wanted.Node) ?? source?.Primary;
-        await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, node, wanted.From)
+        return new(name, ClusterAccess.NewId(), snapshot, node, wanted.From)
         {
             At = access.Now, SourceVolume = wanted.SourceVolume == name ? null : wanted.SourceVolume, With = parts,
-        });
+        };
     }
 
     private static List<Problem> CheckSource(string where, string snapshot, string? volume) =>

@@ -86,6 +86,9 @@ public sealed record BackupSnapshot
     /// <summary>The id of its <see cref="BackupHistory"/>.</summary>
     public string History { get => field ?? ""; init; } = "";
 
+    /// <summary>The same for all snapshots of one backup of a stack. Releases before 0.15.0 neither write nor pass it on.</summary>
+    public string? Set { get; init; }
+
     /// <summary>Its history began without data.</summary>
     public bool BeganEmpty { get; init; }
 

@@ -77,6 +77,7 @@ internal static class ResticOutput
             Volume = json.GetProperty("hostname").ToString(),
             History = Value("history") + Value("requested"),
             IsRequested = Value("requested").Length > 0,
+            Set = Value("set") is { Length: > 0 } set ? set : null,
             IsDump = tags.Contains(DumpTag),
             Fingerprint = Value("state") is { Length: > 0 } state ? state : null,
             Node = Value("node"),

@@ -29,6 +29,19 @@ public sealed class DataSourceTests
     }
 
     [Fact]
+    public async Task Snapshots_of_one_set_belong_together_whatever_their_times()
+    {
+        var scene = await CreateAsync("data-from:shop");
+        var list = scene.Node.ListSnapshots!;
+        scene.Node.ListSnapshots = async (state, query, stop) =>
+            [.. (await list(state, query, stop)).Select(one => one with { Set = one.Id is "da1" or "102" ? "both" : one.Id })];
+        var reply = (await scene.SucceedAsync("ci", "PUT", Route, Body("shop", "data", "log"))).Text;
+
+        Assert.Equal(("da1", "102"), (scene.Volume("pr-17_data").Restore!.Snapshot, scene.Volume("pr-17_log").Restore!.Snapshot));
+        Assert.Contains("newer snapshots of shop_data were passed over", reply, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task No_task_starts_before_all_of_its_volumes_are_filled_and_a_later_deploy_keeps_them()
     {
         var scene = await CreateAsync("data-from:shop");

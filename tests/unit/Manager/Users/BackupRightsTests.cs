@@ -24,6 +24,7 @@ public sealed class BackupRightsTests
     [InlineData("prod_data/backup", null, "not part of a stack of user ci")]
     [InlineData("prod_data/verify", null, "not part of a stack of user ci")]
     [InlineData("prod_data/restore", "{}", "not part of a stack of user ci")]
+    [InlineData("prod_data/restore/preview", "{}", "not part of a stack of user ci")]
     [InlineData("prod_new/restore", "{'SourceVolume':'shop_data'}", "The name of a new volume begins with shop_")]
     [InlineData("shop_data/restore", "{'SourceVolume':'prod_log'}", "--grant-add volume:prod_log")]
     [InlineData("shop_data/restore", "{'SourceVolume':'shop_of_another_cluster'}", "needs a grant")]

@@ -76,6 +76,17 @@ public sealed class DownloadTests
         Assert.Equal("aa", shown.GetProperty("Reset").GetProperty("Origin").GetProperty("Snapshot").GetString());
     }
 
+    [Theory]
+    [InlineData("shop_log", 204)]
+    [InlineData("prod_log", 409)]
+    public async Task A_preview_has_the_verdict_of_the_restore_and_changes_nothing(string other, int status)
+    {
+        var scene = await VolumeBackupScene.CreateAsync();
+        var (before, body) = (scene.State, $"{{'With':[{{'Name':'{other}','Snapshot':'bb'}}]}}");
+        Assert.Equal(status, (await scene.SendAsync(null, "POST", "/orch/volumes/shop_data/restore/preview", body)).Status);
+        Assert.Same(before, scene.State);
+    }
+
     [Fact]
     public async Task A_request_for_a_backup_goes_to_all_volumes_of_the_task()
     {

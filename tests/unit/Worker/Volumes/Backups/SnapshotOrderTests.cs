@@ -25,4 +25,13 @@ public sealed class SnapshotOrderTests
             Assert.Equal(snapshot.Id, SnapshotChoice.Make(known, SnapshotChoice.Latest, null).Snapshot?.Id);
         }
     }
+
+    [Theory]
+    [InlineData("set=0123456789ab", "0123456789ab")]
+    [InlineData("node=host1", null)]
+    public void A_snapshot_has_a_set_if_it_has_that_tag(string tag, string? set)
+    {
+        var output = $$"""[{"id":"a1","time":"2026-03-01T12:00:00Z","hostname":"data","tags":["orch","{{tag}}"]}]""";
+        Assert.Equal(set, Assert.Single(ResticOutput.ReadSnapshots(output)).Set);
+    }
 }
