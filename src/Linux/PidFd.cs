@@ -90,6 +90,19 @@ public static unsafe partial class PidFd
             throw LinuxException.Last($"waitid {pid}");
     }
 
+    /// <summary>Passes an ended process that this one traces on to its parent. Does nothing if another thread has done that.</summary>
+    public static void ReleaseTraced(SafeFileHandle pidFd)
+    {
+        try
+        {
+            TryWait(pidFd);
+        }
+        catch (LinuxException error) when (error.Errno == Errno.ECHILD)
+        {
+            // A wait for any child has seen it first.
+        }
+    }
+
     private static ChildStatus? Collect(SafeFileHandle pidFd, int options)
     {
         var info = default(SignalInfo);

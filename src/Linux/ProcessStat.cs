@@ -11,23 +11,33 @@ public readonly record struct ProcessStat(char State, int Parent, ulong StartTim
 {
     private const int StateField = 3;
     private const int ParentField = 4;
+    private const int GroupField = 5;
+    private const int ForegroundGroupField = 8;
     private const int StartField = 22;
     private const int StatusField = 52;
 
     public bool Ended => State is 'Z' or 'X';
 
-    /// <summary>Null when there is no such process.</summary>
-    public static ProcessStat? Read(int pid)
+    public bool IsStopped => State is 'T' or 't';
+
+    /// <summary>It is in the foreground process group of its terminal.</summary>
+    public bool IsInForeground { get; init; }
+
+    /// <summary>The children of all its threads, also the ended ones. The list is complete only while the process is stopped.</summary>
+    public static List<int> ListChildren(int pid)
     {
-        try
-        {
-            return KernelFile.ReadOrNull($"/proc/{pid}/stat") is { Length: > 0 } text ? Parse(text) : null;
-        }
-        catch (LinuxException)
-        {
-            return null; // ESRCH: the process ended during the read
-        }
+        if (!File.Exists("/proc/thread-self/children")) // CONFIG_PROC_CHILDREN
+            return [.. ListNumbers("/proc").Where(other => Read(other)?.Parent == pid)];
+        return
+        [
+            .. ListNumbers($"/proc/{pid}/task")
+                .SelectMany(thread => ReadText($"/proc/{pid}/task/{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Select(child => int.Parse(child, CultureInfo.InvariantCulture)),
+        ];
     }
+
+    /// <summary>Null when there is no such process.</summary>
+    public static ProcessStat? Read(int pid) => ReadText($"/proc/{pid}/stat") is { Length: > 0 } text ? Parse(text) : null;
 
     public static ProcessStat Parse(string text)
     {
@@ -37,6 +47,37 @@ public readonly record struct ProcessStat(char State, int Parent, ulong StartTim
             fields[0][0],
             int.Parse(fields[ParentField - StateField], CultureInfo.InvariantCulture),
             ulong.Parse(fields[StartField - StateField], CultureInfo.InvariantCulture),
-            fields.Length > StatusField - StateField ? int.Parse(fields[StatusField - StateField], CultureInfo.InvariantCulture) : 0);
+            fields.Length > StatusField - StateField ? int.Parse(fields[StatusField - StateField], CultureInfo.InvariantCulture) : 0)
+        {
+            IsInForeground = fields[GroupField - StateField] == fields[ForegroundGroupField - StateField],
+        };
+    }
+
+    private static string ReadText(string path)
+    {
+        try
+        {
+            return KernelFile.ReadOrNull(path) ?? "";
+        }
+        catch (LinuxException)
+        {
+            return ""; // ESRCH: the process ended during the read
+        }
+    }
+
+    private static List<int> ListNumbers(string folder)
+    {
+        try
+        {
+            return
+            [
+                .. Directory.EnumerateDirectories(folder).Select(path => Path.GetFileName(path)).Where(name => name.All(char.IsAsciiDigit))
+                    .Select(name => int.Parse(name, CultureInfo.InvariantCulture)),
+            ];
+        }
+        catch (IOException)
+        {
+            return []; // the process has ended
+        }
     }
 }

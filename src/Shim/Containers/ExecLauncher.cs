@@ -49,35 +49,27 @@ internal sealed class ExecLauncher(
     /// </summary>
     internal void Watch(RunningExec exec) => loop.Post(() => exec.Token = loop.Watch(exec.PidFd, () => Collect(exec)));
 
-    /// <summary>
-    /// Sends a signal to an exec. Does nothing if it has ended. SIGKILL also ends the programs that it started in its process group, such
-    /// as those of a health check's shell.
-    /// </summary>
     internal void Signal(string container, string exec, int number)
     {
-        if (!all.TryGetValue((container, exec), out var found) || found is null)
-            return;
-        if (number != Signals.Kill)
-        {
+        if (all.TryGetValue((container, exec), out var found) && found is not null)
             Signal(found, number);
-            return;
-        }
-
-        // On the loop, which also collects the process: until then no other group can have its number.
-        loop.Post(() =>
-        {
-            if (!found.Ended.IsCompleted)
-                PidFd.Kill(-found.Pid, Signals.Kill);
-            Signal(found, Signals.Kill);
-        });
     }
 
-    internal static void Signal(RunningExec exec, int number)
+    /// <summary>
+    /// Sends a signal to an exec. Does nothing if it has ended. SIGKILL and SIGHUP also reach the programs that it runs, such as those of a
+    /// health check's shell.
+    /// </summary>
+    internal void Signal(RunningExec exec, int number)
     {
         try
         {
-            if (!exec.Ended.IsCompleted)
+            if (exec.Ended.IsCompleted || containers.Find(exec.Container) is not { } container)
+                return;
+            if (number is not (Signals.Kill or Signals.HangUp))
                 PidFd.Signal(exec.PidFd, number);
+            else if (exec.TryBeginEnd(number))
+                new ExecTerminator(number, () => container.Cgroup.IsFrozen, time, reason => log.ChildrenNotCollected(container.Id, reason))
+                    .Begin(exec.Pid, Fifo.Duplicate(exec.PidFd));
         }
         catch (ObjectDisposedException)
         {

@@ -148,7 +148,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         Execs.Watch(exec);
         var program = new ExecProgram(exec.Pid, ElsewhereAsync(exec.Ended), number =>
         {
-            ExecLauncher.Signal(exec, number);
+            Execs.Signal(exec, number);
             return Task.CompletedTask;
         });
         return new ExecSession(program, stdio, loop, () => ValueTask.CompletedTask);

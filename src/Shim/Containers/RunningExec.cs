@@ -7,6 +7,7 @@ namespace Orchestrator.Shim.Containers;
 internal sealed class RunningExec(string container, string id, int pid, SafeFileHandle pidFd)
 {
     private readonly TaskCompletionSource<ContainerExit> ended = new();
+    private int endingSignal;
 
     internal string Container { get; } = container;
 
@@ -21,6 +22,9 @@ internal sealed class RunningExec(string container, string id, int pid, SafeFile
 
     /// <summary>Completes with the exit. Code that awaits it continues on the event loop's thread and must not block.</summary>
     internal Task<ContainerExit> Ended => ended.Task;
+
+    /// <summary>False if it has got this signal to end before. A process can have only one tracer.</summary>
+    internal bool TryBeginEnd(int signal) => Interlocked.Exchange(ref endingSignal, signal) != signal;
 
     internal void SetExit(ContainerExit exit) => ended.SetResult(exit);
 }

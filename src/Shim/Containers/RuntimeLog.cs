@@ -19,6 +19,9 @@ internal static partial class RuntimeLog
     [LoggerMessage(7, LogLevel.Warning, "A session that was attached to container {Id} was closed: {Reason}")]
     public static partial void SessionCut(this ILogger log, string id, string reason);
 
+    [LoggerMessage(33, LogLevel.Warning, "The first process of container {Id} may get the ended children of an exec: {Reason}")]
+    public static partial void ChildrenNotCollected(this ILogger log, string id, string reason);
+
     [LoggerMessage(5, LogLevel.Critical, "The event loop for containers failed; the shim ends")]
     public static partial void LoopDied(this ILogger log, Exception error);
 

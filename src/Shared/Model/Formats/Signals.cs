@@ -8,6 +8,8 @@ public static class Signals
     public const int HangUp = 1;
     public const int Terminate = 15;
     public const int Kill = 9;
+    public const int Continue = 18;
+    public const int Stop = 19;
 
     private const int RealTimeFirst = 34;
     private const int Last = 64;
