@@ -9,20 +9,20 @@ namespace Orchestrator.Linux.Netlink;
 public static class Conntrack
 {
     private const ushort Subsystem = 1 << 8;
-    private const ushort New = Subsystem | 0;
-    private const ushort Get = Subsystem | 1;
-    private const ushort Delete = Subsystem | 2;
+    internal const ushort New = Subsystem | 0;
+    internal const ushort Get = Subsystem | 1;
+    internal const ushort Delete = Subsystem | 2;
     private const string Listing = "/proc/thread-self/net/nf_conntrack";
     private const ushort GetStatistics = Subsystem | 5;
-    private const ushort TupleOriginal = 1;
-    private const ushort TupleReply = 2;
+    internal const ushort TupleOriginal = 1;
+    internal const ushort TupleReply = 2;
     private const ushort Status = 3;
     private const ushort Filter = 25;
     private const uint FilterSource = 1;
     private const uint FilterProtocol = 8;
     private const ushort StatusMask = 26;
     private const uint SeenReply = 2;
-    private const int GenericHeader = 4;
+    internal const int GenericHeader = 4;
     private const ushort NestedFlag = 0x8000;
 
     /// <summary>

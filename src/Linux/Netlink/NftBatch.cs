@@ -67,6 +67,15 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
         batch.End();
     }
 
+    /// <summary>A table that only the sending socket can change, and that the kernel deletes when that socket is closed.</summary>
+    public void AddOwnedTable()
+    {
+        const uint owner = 2;
+        Begin($"add nft table {table}", 0, Create);
+        batch.AttributeBig32(2, owner);
+        batch.End();
+    }
+
     public void DeleteTable()
     {
         Begin($"delete nft table {table}", 2, NetlinkFlags.Request);
@@ -158,6 +167,16 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
     /// <summary>The same for pairs of links.</summary>
     public void AddDynamicLinkPairSet(string name, TimeSpan time) =>
         AddSet(name, SetTimeout | SetDynamic, (TypeLinkIndex << 6) | TypeLinkIndex, 8, time);
+
+    /// <summary>A set of source and destination, each with its port. Rules may remove its elements.</summary>
+    public void AddConnectionSet(string name)
+    {
+        var endpoint = (TypeOf(Addresses) << 6) | TypePort;
+        AddSet(name, SetDynamic, (endpoint << 12) | endpoint, 2 * (LengthOf(Addresses) + 4));
+    }
+
+    public void AddConnectionElement(string set, IPEndPoint source, IPEndPoint destination) =>
+        Element(12, Create, set, [.. Key(source), .. Key(destination)], goTo: null);
 
     /// <summary>A set of addresses.</summary>
     public void AddAddressSet(string name, AddressFamily? of = null) => AddSet(name, 0, TypeOf(of ?? Addresses), LengthOf(of ?? Addresses));
@@ -267,6 +286,8 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
     }
 
     private static byte[] Key(byte protocol, int port) => [protocol, 0, 0, 0, (byte)(port >> 8), (byte)port, 0, 0];
+
+    private static byte[] Key(IPEndPoint end) => [.. end.Address.GetAddressBytes(), (byte)(end.Port >> 8), (byte)end.Port, 0, 0];
 
     private void Element(ushort type, NetlinkFlags flags, string set, ReadOnlySpan<byte> key, string? goTo)
     {

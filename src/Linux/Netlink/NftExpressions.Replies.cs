@@ -109,6 +109,19 @@ public readonly partial struct NftExpressions
         Change(set, SetDelete);
     }
 
+    /// <summary>The packet's addresses and ports are in the set. See <see cref="NftBatch.AddConnectionSet"/>.</summary>
+    public void ConnectionIn(string set)
+    {
+        LoadConnection();
+        Lookup(set);
+    }
+
+    public void ForgetConnection(string set)
+    {
+        LoadConnection();
+        Change(set, SetDelete);
+    }
+
     /// <summary>Gives a new connection the timeouts of this object. See <see cref="NftBatch.AddTimeouts"/>.</summary>
     public void UseTimeouts(string name)
     {
@@ -123,6 +136,14 @@ public readonly partial struct NftExpressions
     {
         LoadDestinationAddress();
         Payload(TransportHeader, 2, 2, AfterAddress);
+    }
+
+    private void LoadConnection()
+    {
+        LoadSourceAddress();
+        Payload(TransportHeader, 0, 2, AfterAddress);
+        Payload(NetworkHeader, IsIpv6 ? 24u : 16u, AddressLength, AfterAddress + 1);
+        Payload(TransportHeader, 2, 2, AfterAddress + 1 + (AddressLength / 4));
     }
 
     private void Change(string set, uint operation)

@@ -29,12 +29,14 @@ internal sealed class DispatchState
         Map = new(nodes, Stops);
         Delays = new(Map);
         Registry = new(nodes);
+        Losses = new(Map);
     }
 
     internal EndpointMap Map { get; }
     internal DeferredStops Stops { get; }
     internal DelayedStops Delays { get; }
     internal RegistryNodes Registry { get; }
+    internal LostTasks Losses { get; }
     internal ListeningPorts Listening => Map.Listening;
     internal SendQueue Queue { get; } = new();
     internal MessageSplitter Splitter { get; } = new();
@@ -46,7 +48,7 @@ internal sealed class DispatchState
     internal string ExcludedStacks { get; private set; } = "";
 
     /// <summary>The time at which <see cref="Advance"/> has work even if the state is the same.</summary>
-    internal TimeSpan? WakeAt => new[] { Stops.NextDeadline, Delays.NextEnd, Registry.WakeAt }.Min();
+    internal TimeSpan? WakeAt => new[] { Stops.NextDeadline, Delays.NextEnd, Registry.WakeAt, Losses.WakeAt }.Min();
 
     /// <summary>Begins a session's feed, in place of the node's earlier one.</summary>
     internal NodeFeed Open(string session, SessionRequest request)
@@ -84,7 +86,7 @@ internal sealed class DispatchState
         Delays.Expire(now);
         if (!ReferenceEquals(state, before))
         {
-            var relocated = FollowNodes(before, state);
+            var relocated = FollowNodes(before, state, now);
             FollowCluster(before, state);
             FollowServices(before, state);
             FollowRoutes(before, state);
@@ -95,6 +97,7 @@ internal sealed class DispatchState
             var (count, stopping) = (0, new List<ServiceTask>());
             foreach (var (_, old, task) in state.Tasks.ChangesSince(before.Tasks))
             {
+                Losses.FollowTask(before, state, old, task, now);
                 FollowTask(state, old, task, stopping);
                 if (++count % TasksPerStep == 0)
                     yield return count;
@@ -116,6 +119,7 @@ internal sealed class DispatchState
             relocated.ForEach(nodes.Prune);
         }
 
+        Losses.Publish(state, now);
         Registry.MarkIfDue(now);
     }
 
@@ -123,7 +127,7 @@ internal sealed class DispatchState
         state.Tasks.IndexFor(task.ServiceId).Slots.Count <= MaxUrgentTasks ? FeedParts.Urgent : FeedParts.None;
 
     /// <summary>Returns the nodes whose tasks get another location, or begin or cease to serve, because of their node.</summary>
-    private List<NodeEntry> FollowNodes(ClusterState before, ClusterState state)
+    private List<NodeEntry> FollowNodes(ClusterState before, ClusterState state, TimeSpan now)
     {
         // Containers are taken out at the old location of their node, and added at the new one.
         var containers = state.Attachments.ChangesSince(before.Attachments).ToList();
@@ -134,6 +138,7 @@ internal sealed class DispatchState
         {
             var (node, location) = (nodes[id], NodeLocation.From(stored));
             var former = node.Location;
+            Losses.FollowNode(before, state, id, now);
             node.Mark(former == location ? FeedParts.Cluster : FeedParts.All);
             if (state.Registry is not null)
                 Registry.Set(id, stored);

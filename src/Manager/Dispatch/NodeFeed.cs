@@ -8,6 +8,7 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Protocol;
@@ -41,6 +42,9 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
 
     /// <summary>The digest of the cluster volumes that the node was sent last; null: it has none.</summary>
     private string? clusterVolumes;
+
+    /// <summary>The <see cref="LostTasks.Count"/> at the last message.</summary>
+    private int losses;
 
     /// <summary>Null until the first message, which has everything and needs no marks.</summary>
     private NodeTables? tables;
@@ -114,6 +118,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             EndpointChanges = endpoints, OverlayChanges = overlay, Kept = isFirst ? tables.Kept : [],
             Volumes = parts.HasFlag(FeedParts.Volumes) && assembler is null ? TakeVolumes(state) : null,
             ClusterVolumes = parts.HasFlag(FeedParts.ClusterVolumes) ? TakeClusterVolumes(state) : null,
+            LostEndpoints = TakeLosses(state),
         };
         message = proxy.AddChanges(message, parts, pools ?? []);
         (parts, tasks, pools) = (FeedParts.None, null, null);
@@ -160,6 +165,15 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         }
 
         return (assigned, removed);
+    }
+
+    private List<LostEndpoint> TakeLosses(ClusterState state)
+    {
+        (var since, losses) = (losses, dispatch.Losses.Count);
+        return since < losses && state.Nodes.GetValueOrDefault(Node.Id) is { } stored
+            && ClusterCapabilities.ConnectionResets.IsSupportedBy(stored)
+            ? dispatch.Losses.ListFor(Node, since)
+            : [];
     }
 
     private List<VolumeAssignment>? TakeVolumes(ClusterState state)

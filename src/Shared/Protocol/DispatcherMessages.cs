@@ -121,6 +121,8 @@ public sealed record Assignments : IWritesEmpty
     public ProxyChanges? Proxy { get; init; }
     /// <summary>Replaces the backends in <see cref="Proxy"/> for a node that accepts differences.</summary>
     public IReadOnlyList<BackendChanges> BackendChanges { get; init => field = value ?? []; } = [];
+    /// <summary>Those that were not sent in this session before. Releases before 0.15.0 do not read them.</summary>
+    public IReadOnlyList<LostEndpoint> LostEndpoints { get; init => field = value ?? []; } = [];
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
 

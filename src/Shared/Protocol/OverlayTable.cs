@@ -95,3 +95,10 @@ public sealed record RemoteEndpoint([property: JsonPropertyName("NetworkID")] Ne
 
     public static string Key(string address, string? ipv4) => ipv4 is null ? address : $"{address} {ipv4}";
 }
+
+/// <summary>An address of a task that was lost with its node, and so cannot close its connections.</summary>
+public sealed record LostEndpoint([property: JsonPropertyName("TaskID")] TaskId TaskId, RemoteEndpoint Endpoint)
+{
+    /// <summary>The tables still lead the address to this task, so no other task has had it since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsListed { get; init; }
+}

@@ -208,3 +208,28 @@ internal sealed class RegistryCodec : TableCodec
     public override Assignments Merge(Assignments earlier, Assignments later) =>
         later with { Registry = later.Registry ?? earlier.Registry };
 }
+
+internal sealed class LostEndpointsCodec : TableCodec
+{
+    private List<LostEndpoint>? received;
+
+    public override bool IsIn(Assignments message) => message.LostEndpoints.Count > 0;
+
+    public override Assignments Split(Assignments message, MessageParts parts) => !IsIn(message) ? message : message with
+    {
+        LostEndpoints = parts.Split(message.LostEndpoints, _ => MessageParts.EntryBytes, some => parts.Empty with { LostEndpoints = some }),
+    };
+
+    internal override Assignments Assemble(Assignments message)
+    {
+        if (message.Partial && IsIn(message))
+            (received ??= []).AddRange(message.LostEndpoints);
+        if (received is not { } earlier)
+            return message;
+        received = message.Partial ? received : null;
+        return message with { LostEndpoints = message.Partial ? [] : [.. earlier, .. message.LostEndpoints] };
+    }
+
+    public override Assignments Merge(Assignments earlier, Assignments later) =>
+        IsIn(earlier) ? later with { LostEndpoints = [.. earlier.LostEndpoints, .. later.LostEndpoints] } : later;
+}

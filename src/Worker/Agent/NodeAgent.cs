@@ -33,6 +33,7 @@ internal sealed class NodeAgent(
     private readonly LoadReporter load = new(options, loop.Time, loop.Log);
     private readonly CapacityReporter capacity = new(options, loop.Time, loop.Log);
     private readonly TableAddresses backends = new();
+    private readonly LostEndpointFilter losses = new();
     private readonly TableApplier<EndpointTable> endpoints = new("applying endpoints", executor.ApplyEndpointsAsync, loop);
     private readonly TableApplier<OverlayTable> tunnels = new("setting up the tunnels to other nodes", executor.ApplyOverlayAsync, loop);
     private ImmutableHashSet<string> served = [];
@@ -257,13 +258,7 @@ internal sealed class NodeAgent(
                 await work.TryAsync("restoring secrets and configs", () => executor.RestoreFilesAsync(task, stop), stop);
         }
 
-        if (assignments.Overlay is { } overlay)
-        {
-            if (!await tunnels.TryApplyAsync(overlay, stop))
-                tunnels.Repair(static () => Task.CompletedTask);
-            isAlone = overlay.Peers.Count == 0;
-        }
-
+        await ApplyTunnelsAsync(assignments, stop);
         if (assignments.Networks is { } networks)
             await work.TryAsync("making networks", () => executor.EnsureNetworksAsync(networks, stop), stop);
 
@@ -320,6 +315,18 @@ internal sealed class NodeAgent(
         if (assignments.Complete)
             await work.TryAsync("removing strays", () => executor.RemoveStraysAsync(runners.Keys.ToHashSet(), stop), stop);
         await work.TryAsync("removing networks", () => executor.PruneNetworksAsync(stop), stop);
+    }
+
+    /// <summary>The connections with lost tasks are chosen first, because the new table may lead their addresses to new tasks.</summary>
+    private async Task ApplyTunnelsAsync(Assignments assignments, CancellationToken stop)
+    {
+        if (losses.Take(assignments, tunnels.Newest) is { Count: > 0 } lost)
+            await work.TryAsync("resetting connections with lost tasks", () => executor.ResetConnectionsAsync(lost, stop), stop);
+        if (assignments.Overlay is not { } overlay)
+            return;
+        if (!await tunnels.TryApplyAsync(overlay, stop))
+            tunnels.Repair(static () => Task.CompletedTask);
+        isAlone = overlay.Peers.Count == 0;
     }
 
     /// <summary>Passes the task to its runner. A task that this node cannot handle is rejected with the reason.</summary>

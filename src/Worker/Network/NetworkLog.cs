@@ -44,6 +44,12 @@ internal static partial class NetworkLog
         12, LogLevel.Warning, "Could not redirect connection attempts from removed backends; clients must wait for a timeout: {Reason}")]
     internal static partial void ConnectionsNotForgotten(this ILogger log, string reason);
 
+    [LoggerMessage(70, LogLevel.Information, "Reset {Count} connections with lost tasks; {Unconfirmed} of them have not responded")]
+    internal static partial void ConnectionsReset(this ILogger log, int count, int unconfirmed);
+
+    [LoggerMessage(71, LogLevel.Warning, "Could not reset connections with lost tasks; their clients must wait for a timeout: {Reason}")]
+    internal static partial void ConnectionsNotReset(this ILogger log, string reason);
+
     [LoggerMessage(11, LogLevel.Error, "The tunnels to other hosts are down, and are tried again: {Reason}")]
     internal static partial void TunnelsFailed(this ILogger log, string reason);
 

@@ -122,6 +122,9 @@ internal sealed class SteppedNetworks(INetworks real, StepGate gate) : INetworks
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => real.ApplyTunnelsAsync(table, stop);
 
+    public Task ResetConnectionsAsync(IReadOnlyList<TunnelEndpoint> endpoints, CancellationToken stop) =>
+        real.ResetConnectionsAsync(endpoints, stop);
+
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => real.TunnelMtuAsync(stop);
 
     public Task<IReadOnlyList<PortInUse>> FindPortsInUseAsync(ImmutableArray<PortRequest> ports, CancellationToken stop) =>

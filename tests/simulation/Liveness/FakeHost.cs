@@ -112,6 +112,8 @@ internal sealed class FakeHost : ITaskExecutor
 
     public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) => Task.CompletedTask;
 
+    public Task ResetConnectionsAsync(IReadOnlyList<RemoteEndpoint> lost, CancellationToken stop) => Task.CompletedTask;
+
     public Task EnsureNetworksAsync(IReadOnlyList<Network> networks, CancellationToken stop) => Task.CompletedTask;
 
     public async Task ApplyEndpointsAsync(EndpointTable table, CancellationToken stop)

@@ -104,7 +104,7 @@ public sealed partial class LayeringTests
         "Roots Settings Identity Joining ApiForwarding Volumes Routes Roles Registry Users Backups Builds Membership "
         + "Api Conditions Metrics Tracing Usage Diagnosis Offline Host")]
     [InlineData("Orchestrator.Worker.Network",
-        "Plan Overlay State Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Setup Drivers Sandboxes "
+        "Plan Overlay State Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Resets Setup Drivers Sandboxes "
         + "Reconciliation Tracing Host")]
     public void A_folder_depends_only_on_earlier_ones(string module, string folders)
     {

@@ -192,6 +192,8 @@ public static partial class ClusterCapabilities
         StoredProperties = ["ForwardAuth.PreserveHost"],
     });
 
+    public static ClusterCapability ConnectionResets { get; } = Add(new("a reset of connections to lost tasks", Release15, OneNode));
+
     /// <summary>An older primary needs free space for a move, and an older leader would cancel the move.</summary>
     public static ClusterCapability FullDiskMoves { get; } = Add(new("a move off a full disk", Release15, AllNodes)
     {

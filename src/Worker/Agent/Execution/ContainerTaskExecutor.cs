@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Disks;
@@ -16,6 +17,7 @@ using Orchestrator.Worker.Engine.Containers.Health;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
+using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Volumes.Csi;
 
 namespace Orchestrator.Worker.Agent.Execution;
@@ -61,6 +63,9 @@ internal sealed class ContainerTaskExecutor(
     }
 
     public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) => networks.ApplyTunnelsAsync(overlay.Convert(table), stop);
+
+    public Task ResetConnectionsAsync(IReadOnlyList<RemoteEndpoint> lost, CancellationToken stop) => networks.ResetConnectionsAsync(
+        [.. lost.Select(one => new TunnelEndpoint(one.NetworkId.Value, IPAddress.Parse(one.Address), IPAddress.Parse(one.Peer)))], stop);
 
     public Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> all, CancellationToken stop) => Required.EnsureAsync(all, stop);
 

@@ -15,6 +15,9 @@ internal interface ITaskExecutor
     /// <summary>Sets up the routes to tasks on other nodes exactly as in the table.</summary>
     Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop);
 
+    /// <summary>Resets the connections that exist now with these tasks of other nodes.</summary>
+    Task ResetConnectionsAsync(IReadOnlyList<RemoteEndpoint> lost, CancellationToken stop);
+
     /// <summary>
     /// Creates these networks. The list is complete: other networks of the cluster are removed once no container is attached to them.
     /// </summary>

@@ -12,6 +12,7 @@ using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
 using Orchestrator.Worker.Network.Reconciliation;
+using Orchestrator.Worker.Network.Resets;
 using Orchestrator.Worker.Network.Sandboxes;
 using Orchestrator.Worker.Network.Services;
 using Orchestrator.Worker.Network.Setup;
@@ -52,6 +53,7 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
     private readonly SandboxSetup setup;
     private readonly ServiceAddresses addresses;
     private readonly ConntrackFlusher lost;
+    private readonly ConnectionResetter resetter;
     private readonly PublishLoop publishing;
     private readonly EjectedBackends ejected;
     private readonly TimeProvider time;
@@ -74,6 +76,7 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
         names = new NamePublisher(state, kernel.Thread, dns);
         kernel.Tunnels.Applied = table => kernel.FastPath.FollowTunnels(table, state.Sandboxes.Values);
         lost = new ConntrackFlusher(kernel.Thread, FlushUnreplied, time, log);
+        resetter = new ConnectionResetter(state, kernel, time, log);
         forwarding = new PortForwarding(state, kernel, store, lost.ScheduleFlush);
         ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
@@ -180,6 +183,8 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => tunnels.UseAsync(table);
 
+    public Task ResetConnectionsAsync(IReadOnlyList<TunnelEndpoint> endpoints, CancellationToken stop) => resetter.BeginAsync(endpoints);
+
     internal WireGuardReport WireGuard => kernel.WireGuard.Report;
 
     /// <summary>The key that other hosts need for encrypted tunnels to this one; null: this kernel cannot encrypt.</summary>
@@ -242,6 +247,7 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
     {
         await publishing.DisposeAsync();
         await lost.DisposeAsync();
+        await resetter.DisposeAsync();
         addresses.Dispose();
         sockets.Dispose();
         await warm.DisposeAsync();

@@ -63,6 +63,11 @@ public interface INetworks
     /// <summary>Sets up the tunnels to containers on other hosts exactly as in the table.</summary>
     Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop);
 
+    /// <summary>
+    /// Resets the TCP connections that exist now with these containers of other hosts. Connections that begin after the call's end stay.
+    /// </summary>
+    Task ResetConnectionsAsync(IReadOnlyList<TunnelEndpoint> endpoints, CancellationToken stop);
+
     /// <summary>The size of the largest packet that fits into the tunnels; null while there are no other hosts.</summary>
     Task<int?> TunnelMtuAsync(CancellationToken stop);
 

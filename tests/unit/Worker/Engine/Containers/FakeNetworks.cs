@@ -126,6 +126,8 @@ internal sealed class FakeNetworks : INetworks
 
     public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => Task.CompletedTask;
 
+    public Task ResetConnectionsAsync(IReadOnlyList<TunnelEndpoint> endpoints, CancellationToken stop) => Task.CompletedTask;
+
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => Task.FromResult<int?>(null);
 
     public Task<IReadOnlyList<PortInUse>> FindPortsInUseAsync(ImmutableArray<PortRequest> ports, CancellationToken stop) =>

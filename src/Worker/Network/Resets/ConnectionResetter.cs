@@ -1,0 +1,130 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Network.Kernel;
+using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Network.State;
+
+namespace Orchestrator.Worker.Network.Resets;
+
+/// <summary>
+/// Resets the TCP connections with lost tasks: those of this host's containers, of its own programs such as the proxy, and of the clients
+/// of its published ports. It uses only packets, because the last are on other machines, and not every kernel can destroy a socket.
+/// </summary>
+internal sealed class ConnectionResetter(HostState state, HostKernel kernel, TimeProvider time, ILogger log) : IAsyncDisposable
+{
+    /// <summary>A client connects again at once. By then the tables that came with the loss should lead it to another task.</summary>
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Linux responds to one challenge of a connection in 500 ms, and before 6.0 to about 1,000 in a second.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(600);
+
+    private const int MaxRoundsWithoutProgress = 5;
+
+    private readonly CancellationTokenSource closing = new();
+    private readonly Lock guard = new();
+    private Task last = Task.CompletedTask;
+
+    /// <summary>Completes when the connections are chosen. Their resets follow in the background.</summary>
+    internal async Task BeginAsync(IReadOnlyList<TunnelEndpoint> lost)
+    {
+        var chosen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task running;
+        lock (guard)
+            last = Task.WhenAll(last, running = RunAsync(lost, chosen));
+        await Task.WhenAny(chosen.Task, running);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await closing.CancelAsync();
+        await last;
+        closing.Dispose();
+    }
+
+    private async Task RunAsync(IReadOnlyList<TunnelEndpoint> lost, TaskCompletionSource chosen)
+    {
+        // Not the network thread: closing each netlink socket waits for a grace period of the kernel.
+        using var thread = new NamespaceThread("orch resets");
+        var all = new List<NamespaceConnections>();
+        try
+        {
+            var clients = await kernel.Thread.RunAsync(() => ListNamespaces(lost));
+            await thread.RunAsync(() => clients.ForEach(client => Choose(client, all)));
+            chosen.SetResult();
+            if (all.Sum(one => one.Count) is > 0 and var found)
+                log.ConnectionsReset(found, await ChallengeAsync(thread, all));
+        }
+        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
+        {
+            // The daemon is stopping. Its successor gets the lost tasks again.
+        }
+        catch (Exception error) when (!LoopWork.EndsProcess(error))
+        {
+            log.ConnectionsNotReset(error.Message);
+        }
+        finally
+        {
+            await thread.RunAsync(() => all.ForEach(one => one.Dispose()));
+        }
+    }
+
+    /// <summary>Returns the number of connections that have not responded.</summary>
+    private async Task<int> ChallengeAsync(NamespaceThread thread, List<NamespaceConnections> all)
+    {
+        await Task.Delay(FirstDelay, time, closing.Token);
+        for (var (left, idleRounds) = (int.MaxValue, 0); idleRounds < MaxRoundsWithoutProgress;)
+        {
+            await thread.RunAsync(() => all.ForEach(one => one.Challenge()));
+            var now = all.Sum(one => one.Count);
+            if (now == 0)
+                return 0;
+            (left, idleRounds) = (now, now < left ? 0 : idleRounds + 1);
+            await Task.Delay(Interval, time, closing.Token);
+        }
+
+        await thread.RunAsync(() => all.ForEach(one => one.ForgetRest()));
+        return all.Sum(one => one.Count);
+    }
+
+    /// <summary>The host, and the containers that share a network with a lost task.</summary>
+    private List<ClientNamespace> ListNamespaces(IReadOnlyList<TunnelEndpoint> lost)
+    {
+        var byNetwork = lost.ToLookup(endpoint => endpoint.NetworkId, endpoint => endpoint.Address, StringComparer.Ordinal);
+        var virtualAddresses = state.Services.VirtualAddresses.Select(own => own.Address).ToHashSet();
+        var host = Namespaces.OpenCurrent();
+        return
+        [
+            new(() => host, [.. lost.Select(endpoint => endpoint.Address)], null),
+            .. from file in state.Sandboxes.Values
+               let addresses = file.Sandbox.Endpoints.SelectMany(endpoint => byNetwork[endpoint.NetworkId]).ToHashSet()
+               where addresses.Count > 0
+               let path = kernel.NetnsPath(file.Request.Id)
+               select new ClientNamespace(() => Namespaces.Open(path), addresses, virtualAddresses),
+        ];
+    }
+
+    /// <summary>A failure in one namespace, such as that of a container that has just ended, does not keep the others waiting.</summary>
+    private void Choose(ClientNamespace client, List<NamespaceConnections> all)
+    {
+        NamespaceConnections? connections = null;
+        try
+        {
+            using (var ns = client.Open())
+                Namespaces.EnterNetwork(ns);
+            connections = new(client.Lost, client.VirtualAddresses);
+            connections.Choose();
+            all.Add(connections);
+        }
+        catch (Exception error) when (error is LinuxException or SocketException)
+        {
+            connections?.Dispose();
+            log.ConnectionsNotReset(error.Message);
+        }
+    }
+
+    private sealed record ClientNamespace(Func<SafeFileHandle> Open, HashSet<IPAddress> Lost, HashSet<IPAddress>? VirtualAddresses);
+}
