@@ -55,8 +55,10 @@ internal sealed class ConnectionResetter(HostState state, HostKernel kernel, Tim
             var clients = await kernel.Thread.RunAsync(() => ListNamespaces(lost));
             await thread.RunAsync(() => clients.ForEach(client => Choose(client, all)));
             chosen.SetResult();
-            if (all.Sum(one => one.Count) is > 0 and var found)
-                log.ConnectionsReset(found, await ChallengeAsync(thread, all));
+            if (all.Sum(one => one.Count) is not (> 0 and var found))
+                return;
+            var unconfirmed = await ChallengeAsync(thread, all);
+            log.ConnectionsReset(found, unconfirmed);
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
         {

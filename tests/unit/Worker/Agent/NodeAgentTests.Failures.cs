@@ -34,6 +34,7 @@ public sealed partial class NodeAgentTests
         {
             SessionId = "s", Sequence = 1, Complete = true, Tasks = tasks, Networks = [network], Overlay = overlay,
             Endpoints = TestNode.Table(1, "10.0.0.11", "10.0.0.12", "10.0.0.13"),
+            LostEndpoints = [new(new("lost"), new(network.Id, "10.0.0.20", "192.0.2.2")) { IsListed = true }],
         };
         node.Manager.Send(first);
         await FakeHost.UntilAsync(
