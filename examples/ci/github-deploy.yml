@@ -30,6 +30,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          submodules: recursive
+          lfs: true
       - name: Install the client
         shell: bash # with pipefail
         env:

@@ -45,6 +45,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          submodules: recursive
+          lfs: true
       - name: Install the client
         run: |
           curl -fsSL "${ORCH_RELEASE:?the variable is not set}/install.sh" | sh

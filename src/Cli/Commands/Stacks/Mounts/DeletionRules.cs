@@ -47,7 +47,7 @@ internal sealed class DeletionRules(SourceState source, GitStatus git, Predicate
         return cameWithFirstDeploy ? Deletion.Withheld : Deletion.OfUntrackedFile;
     }
 
-    /// <summary>Another repository or a submodule that was not fetched lacks the folder too, so only a commit proves a deletion.</summary>
+    /// <summary>Another repository lacks the folder too, so only a commit proves a deletion.</summary>
     private Deletion DecideInAbsentFolder(FileEntry missing)
     {
         var isOnlyMissingLocally = git.IsCheckout && git.IsTracked(missing.Name);

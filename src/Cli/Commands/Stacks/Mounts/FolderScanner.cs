@@ -45,6 +45,9 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     /// <summary>See <see cref="Deletion.Unconfirmed"/>.</summary>
     internal List<string> Unconfirmed { get; } = [];
 
+    /// <summary>In ordinal order. They are not in <see cref="Found"/>, except for the empty directory of a submodule.</summary>
+    internal List<UnfetchedPath> Unfetched { get; } = [];
+
     /// <summary>The mounted entries that now belong to another user than the project, and than when they were sent.</summary>
     internal SortedSet<string> Chowned { get; } = new(StringComparer.Ordinal);
 
@@ -66,6 +69,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         }
 
         var source = FindSourceState();
+        FindUnfetched();
         var sentOnce = ignored.Where(before.ContainsKey);
         foreach (var name in folder.Excluded.Append("").Except(sentOnce, StringComparer.Ordinal))
             AddDirectory(name);
@@ -114,9 +118,38 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         return getsNewOwner || !entry.IsSameAs(before.GetValueOrDefault(entry.Name));
     }
 
+    private void FindUnfetched()
+    {
+        var pointers = Git.ListPointers(found.Values.Where(HasPointerText).Select(file => file.Entry.Name)).ToList();
+        pointers.ForEach(pointer => found.Remove(pointer.Name));
+        var absent = Git.IsCheckout ? Git.ListAbsent() : GitStatus.ListEmptySubmodules(top, folder.Record.FileName ?? "");
+        var visible = absent.Where(path => !Unentered.Any(hidden => FileManifest.IsIn(hidden, path.Name)));
+        Unfetched.AddRange(pointers.Concat(visible).OrderBy(path => path.Name, StringComparer.Ordinal));
+    }
+
+    /// <summary>A file that is known to equal the cluster's is not read.</summary>
+    private bool HasPointerText(ScannedFile file)
+    {
+        var isUnchanged = file.Entry.HasContentOf(before.GetValueOrDefault(file.Entry.Name));
+        if (isUnchanged || !LfsPointer.HasSize(file.Entry.Size))
+            return false;
+        using var content = file.File!.Open(project.Files, "").Content;
+        return LfsPointer.Matches(content!);
+    }
+
+    /// <summary>The cluster's entries that the checkout is known to lack. A directory above an unfetched path is not among them.</summary>
+    private List<FileEntry> ListMissing()
+    {
+        var unfetched = Unfetched.Select(path => path.Name).ToHashSet(StringComparer.Ordinal);
+        var above = unfetched.SelectMany(FileManifest.Ancestors).ToHashSet(StringComparer.Ordinal);
+        return [.. before.Values.Where(entry => !found.ContainsKey(entry.Name) && !IsIgnored(entry.Name) && !IsUnknown(entry.Name))];
+
+        bool IsUnknown(string name) => above.Contains(name) || FileManifest.Ancestors(name).Append(name).Any(unfetched.Contains);
+    }
+
     private List<FileEntry> ListDeleted(SourceState source)
     {
-        var missing = before.Values.Where(entry => !found.ContainsKey(entry.Name)).Where(entry => !IsIgnored(entry.Name)).ToList();
+        var missing = ListMissing();
         var followsCheckout = IsMirrored && source == SourceState.Present;
         if (followsCheckout)
             return missing;

@@ -39,6 +39,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var queries = prepared.Where(one => one is { Scan.IsMirrored: false, Changes.Count: > 0 })
             .Select(one => new VolumeQuery(one.Folder.Record.Volume!) { Changes = one.Changes, AsksForWrites = true });
         var writes = await AskAsync(queries, stop);
+        prepared.ForEach(ReportUnfetched);
         prepared.FindAll(one => one.Scan.IsMirrored).ForEach(ReportIgnoredDeletions);
         Warnings.AddRange(prepared.Where(one => one.Scan.Unconfirmed.Count > 0 && ListSynced(one.Folder) is not [])
             .Select(one => new FolderText(one.Folder).Unconfirmed(one.Scan.Unconfirmed)));
@@ -170,6 +171,25 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             Warnings.Add(text.Held(edited, code?.Name ?? edited[0]));
         if (prepared.Scan.Kept.Concat(isDeletion[true]).Order(StringComparer.Ordinal).ToList() is [_, ..] missing)
             Warnings.Add(text.Kept(missing));
+    }
+
+    /// <summary>A mount of a single file cannot do without that file.</summary>
+    private void ReportUnfetched(PreparedFolder prepared)
+    {
+        var (folder, scan, _) = prepared;
+        if (scan.Unfetched.Count == 0)
+            return;
+        var deployed = scan.Before.Values.Where(entry => entry.Kind != FileEntryKind.Directory)
+            .SelectMany(entry => FileManifest.Ancestors(entry.Name).Append(entry.Name)).ToHashSet(StringComparer.Ordinal);
+        foreach (var same in scan.Unfetched.GroupBy(path => (path.Kind, path.Repository, IsDeployed: deployed.Contains(path.Name))))
+        {
+            var text = new FolderText(folder).Unfetched([.. same], same.Key.IsDeployed);
+            var isMounted = same.Any(path => folder.Record.Users.Any(user => user.Subpath == path.Name));
+            if (isMounted && same.Key is { Kind: UnfetchedKind.LfsPointer, IsDeployed: false })
+                Problems.Add($"{FindStated(folder)?.At}: {text}");
+            else
+                Warnings.Add(text);
+        }
     }
 
     /// <summary>A clean clone lacks what Git ignores, so its user may not expect this.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths;
@@ -51,6 +52,22 @@ internal sealed class FolderText(PlannedFolder folder)
     internal string Unconfirmed(IEnumerable<string> names) =>
         $"the services keep {List(names.Select(PlaceOf))}, because this checkout has no file in {folder.Place}, and no commit that had "
         + $"them. To delete them, commit an empty {folder.Place}/.gitkeep; \"x-orch: {{sync: []}}\" on the mount silences this warning";
+
+    /// <param name="paths">They have the same kind and repository.</param>
+    /// <param name="isDeployed">The cluster has files at these paths.</param>
+    internal string Unfetched(IReadOnlyList<UnfetchedPath> paths, bool isDeployed)
+    {
+        var names = List(paths.Select(path => PlaceOf(path.Name)));
+        var (finding, command) = paths[0].Kind switch
+        {
+            UnfetchedKind.LfsPointer => ($"this checkout has only Git LFS pointers for {names}", "git lfs install && git lfs pull"),
+            UnfetchedKind.Submodule => ($"the submodule of {names} is not checked out", "git submodule update --init --recursive"),
+            UnfetchedKind.OutsideSparseCheckout => ($"this sparse checkout leaves out {names}", "git sparse-checkout disable"),
+            _ => throw new UnreachableException(),
+        };
+        var effect = isDeployed ? "the services keep the files of an earlier deploy" : "the services do not get those files";
+        return $"{finding}, so {effect}. To fetch them, run in {paths[0].Repository ?? "a Git checkout"}: {command}";
+    }
 
     internal string Dropped(IEnumerable<string> names) =>
         $"the services no longer get {List(names.Select(PlaceOf))}, which this checkout does not have";

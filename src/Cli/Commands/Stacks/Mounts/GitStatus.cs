@@ -9,9 +9,18 @@ internal sealed class GitStatus
     /// <summary>Keeps the names of one call below the limit of every system for a command line.</summary>
     private const int NamesPerCall = 100;
 
+    private const string SubmoduleMode = "160000";
+
+    /// <summary>The tag of <c>git ls-files -t</c> for an entry with the bit skip-worktree.</summary>
+    private const string SparseTag = "S";
+
     private readonly HashSet<string> tracked = [];
     private readonly HashSet<string> ignored = [];
-    private readonly Func<string[], string?> ask = _ => null;
+    private readonly string? git;
+    private readonly string mounted = "";
+
+    /// <summary>The directory in which Git is asked; null outside a repository.</summary>
+    private readonly string? directory;
 
     /// <summary>The path below the directory in which Git is asked.</summary>
     private readonly string prefix = "";
@@ -26,10 +35,8 @@ internal sealed class GitStatus
         var folder = ListAbove(path).First(Directory.Exists);
         if (FindRepository(folder) is null)
             return;
-        (prefix, top) = (Path.GetRelativePath(folder, path).Replace('\\', '/'), fileName ?? "");
-
-        // A checkout's settings could name a program for fsmonitor.
-        ask = arguments => git is null ? null : LocalProgram.Ask(git, ["-c", "core.fsmonitor=false", .. arguments], folder);
+        (this.git, mounted, directory) = (git, path, folder);
+        (prefix, top) = (Relative(folder, path), fileName ?? "");
         if (List("ls-files", "--cached", "--recurse-submodules") is not { } index)
         {
             (IsMissing, HasFailed) = (git is null, git is not null);
@@ -64,6 +71,19 @@ internal sealed class GitStatus
     /// <summary>Returns the root of the path's Git repository, or null outside a repository.</summary>
     internal static string? FindRepository(string path) => ListAbove(path).FirstOrDefault(above => Path.Exists(Path.Join(above, ".git")));
 
+    /// <summary>The submodules that are not checked out, for a path that Git cannot be asked about, as in an unpacked archive.</summary>
+    /// <param name="top">The name that a manifest gives to the path itself.</param>
+    internal static IEnumerable<UnfetchedPath> ListEmptySubmodules(string path, string top) =>
+        from above in ListAbove(path)
+        let declarations = Path.Join(above, ".gitmodules")
+        where File.Exists(declarations)
+        from setting in File.ReadLines(declarations).Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
+        where setting is ["path", _]
+        let submodule = Path.Join(above, setting[1].Trim('"'))
+        let name = FindOverlap(path, top, submodule)
+        where name is not null && Directory.Exists(submodule) && !Directory.EnumerateFileSystemEntries(submodule).Any()
+        select new UnfetchedPath(name, UnfetchedKind.Submodule, null);
+
     /// <summary>True for the topmost ignored entry. The caller passes that on to the entries below it.</summary>
     internal bool IsIgnored(string name) => ignored.Contains(name);
 
@@ -77,8 +97,8 @@ internal sealed class GitStatus
         foreach (var some in names.Chunk(NamesPerCall))
         {
             // One line for each name, in order: SOURCE:LINE:PATTERN, a tab and the name. A pattern with "!" does not ignore it.
-            var paths = some.Select(name => name == top ? $"./{prefix}" : $"./{prefix}/{name}");
-            var lines = ask(["check-ignore", "--no-index", "--verbose", "--non-matching", "--", .. paths])?.Split('\n') ?? [];
+            var paths = some.Select(PathOf);
+            var lines = Ask(directory, ["check-ignore", "--no-index", "--verbose", "--non-matching", "--", .. paths])?.Split('\n') ?? [];
             found.UnionWith(some.Zip(lines).Where(one => IsMatch(one.Second.Split('\t')[0])).Select(one => one.First));
         }
 
@@ -92,6 +112,39 @@ internal sealed class GitStatus
     internal HashSet<string> ListFormer(params string[] revisions) =>
         WithDirectories(List(["log", .. revisions, "--no-show-signature", "--format=", "--name-only", "--no-renames", "--relative"]) ?? []);
 
+    /// <summary>The submodules that are not checked out, and the paths outside a sparse checkout. It needs a checkout.</summary>
+    internal IEnumerable<UnfetchedPath> ListAbsent()
+    {
+        // A pathspec below a submodule does not match the submodule.
+        var repository = FindRepository(directory!)!;
+        return ListAbsent(repository, Relative(repository, mounted).Split('/')[0]);
+    }
+
+    /// <summary>Those of the files that Git LFS would replace. In a checkout, the text of a pointer can also be a file's content.</summary>
+    /// <param name="names">Files with the text of a pointer.</param>
+    internal IEnumerable<UnfetchedPath> ListPointers(IEnumerable<string> names)
+    {
+        if (!IsCheckout)
+            return names.Select(name => new UnfetchedPath(name, UnfetchedKind.LfsPointer, null));
+
+        // Three fields for each name, in order: the path, the attribute and its value.
+        return from some in names.Where(IsTracked).Chunk(NamesPerCall)
+               let fields = Ask(directory, ["check-attr", "-z", "filter", "--", .. some.Select(PathOf)])?.Split('\0')
+               from one in some.Index()
+               where fields is null || fields[(3 * one.Index) + 2] == "lfs"
+               let repository = FindRepository(Path.GetFullPath(PathOf(one.Item), directory!))
+               select new UnfetchedPath(one.Item, UnfetchedKind.LfsPointer, repository);
+    }
+
+    private static string Relative(string folder, string path) => Path.GetRelativePath(folder, path).Replace('\\', '/');
+
+    /// <summary>The name of the part of the mounted path that lies in the other path; null if there is none.</summary>
+    private static string? FindOverlap(string mounted, string top, string path)
+    {
+        var (own, other) = (mounted.Replace('\\', '/'), path.Replace('\\', '/'));
+        return ProjectPath.Below(other, own) is null ? ProjectPath.Below(own, other) : top;
+    }
+
     private static IEnumerable<string> ListAbove(string? path)
     {
         for (; path is not null; path = Path.GetDirectoryName(path))
@@ -101,7 +154,40 @@ internal sealed class GitStatus
     private static HashSet<string> WithDirectories(IEnumerable<string> names) =>
         [.. names.SelectMany(name => FileManifest.Ancestors(name).Append(name))];
 
-    private IEnumerable<string>? List(params string[] arguments) => ask([.. arguments, "-z", "--", $":(literal){prefix}"])?
+    /// <summary>A checkout's settings could name a program for fsmonitor.</summary>
+    private string? Ask(string? folder, string[] arguments) =>
+        git is null || folder is null ? null : LocalProgram.Ask(git, ["-c", "core.fsmonitor=false", .. arguments], folder);
+
+    private string PathOf(string name) => name == top ? $"./{prefix}" : $"./{prefix}/{name}";
+
+    private IEnumerable<UnfetchedPath> ListAbsent(string repository, string scope)
+    {
+        var listing = Ask(repository, ["ls-files", "--stage", "-t", "-z", "--", $":(literal){scope}"]) ?? "";
+
+        // Each entry is TAG MODE OBJECT STAGE, a tab and the path.
+        foreach (var entry in listing.Split('\0', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var fields = entry.Split(' ', 3);
+            var (isSparse, isSubmodule) = (fields[0] == SparseTag, fields[1] == SubmoduleMode);
+            if (!isSparse && !isSubmodule)
+                continue;
+            var path = Path.GetFullPath(entry.Split('\t', 2)[1], repository);
+            if (FindOverlap(mounted, top, path) is not { } name)
+                continue;
+            if (isSparse && !Path.Exists(path))
+            {
+                yield return new(name, UnfetchedKind.OutsideSparseCheckout, repository);
+            }
+            else if (isSubmodule)
+            {
+                var isCheckedOut = Path.Exists(Path.Join(path, ".git"));
+                foreach (var absent in isCheckedOut ? ListAbsent(path, ".") : [new(name, UnfetchedKind.Submodule, repository)])
+                    yield return absent;
+            }
+        }
+    }
+
+    private IEnumerable<string>? List(params string[] arguments) => Ask(directory, [.. arguments, "-z", "--", $":(literal){prefix}"])?
         .Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(path => NameOf(path.TrimEnd('/'))).OfType<string>();
 
     private string? NameOf(string path)
