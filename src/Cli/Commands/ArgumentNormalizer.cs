@@ -50,7 +50,7 @@ internal static class ArgumentNormalizer
                         $"flag needs an argument: {word}\n\nRun '{path} --help' for more information", CommandLine.BadFlag);
                 tokens.Add(args[at]);
             }
-            else if (!inArguments && command.Subcommands.FirstOrDefault(c => c.Name == word || c.Aliases.Contains(word)) is { } next)
+            else if (!inArguments && FindSubcommand(command, word) is { } next)
             {
                 if (command.Name == "build" && !HasArgument(next, args.Skip(at + 1).ToList()))
                 {
@@ -67,7 +67,7 @@ internal static class ArgumentNormalizer
             {
                 return new NormalizedArguments(tokens, path, command, word);
             }
-            else if (ProgramCommands.Contains(path))
+            else if (ProgramCommands.Contains(path) || FindSubcommand(command, word) is not null) // as in "stack watch URL logs"
             {
                 tokens.Add("--");
                 return Rest(at);
@@ -82,6 +82,9 @@ internal static class ArgumentNormalizer
 
         NormalizedArguments Rest(int at) => new([.. tokens, .. args.Skip(at)], path, command, null);
     }
+
+    private static Command? FindSubcommand(Command command, string word) =>
+        command.Subcommands.FirstOrDefault(c => c.Name == word || c.Aliases.Contains(word));
 
     /// <summary>Whether the words give the command an argument, or ask for its help.</summary>
     private static bool HasArgument(Command command, List<string> words)

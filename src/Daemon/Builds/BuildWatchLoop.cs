@@ -31,7 +31,7 @@ internal sealed class BuildWatchLoop(
     /// <summary>The timeout for a Git server to name a branch's commit.</summary>
     private static readonly TimeSpan GitTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The tags being built. A push and a deploy go by the tag, so two builds must not share one.</summary>
+    /// <summary>The tags being built, and the stack watches. A push and a deploy go by the tag, so two builds must not share one.</summary>
     private ImmutableHashSet<string> building = [];
 
     private readonly LoopWork work = new("watched branches", time, log);
@@ -87,7 +87,8 @@ internal sealed class BuildWatchLoop(
             return;
         }
 
-        if (!ImmutableInterlocked.Update(ref building, tags => tags.Count < MaxBuilds ? tags.Add(watch.Tag) : tags))
+        var key = watch.IsOfStack ? $"stack {watch.Name}" : watch.Tag;
+        if (!ImmutableInterlocked.Update(ref building, keys => keys.Count < MaxBuilds ? keys.Add(key) : keys))
             return; // a later poll builds it
         try
         {
@@ -95,13 +96,14 @@ internal sealed class BuildWatchLoop(
         }
         finally
         {
-            ImmutableInterlocked.Update(ref building, tags => tags.Remove(watch.Tag));
+            ImmutableInterlocked.Update(ref building, keys => keys.Remove(key));
         }
     }
 
     private async Task BuildAndReportAsync(Config config, BuildWatch watch, string head, CancellationToken stop)
     {
-        var begun = watch with { Builder = managers().Self.Value, State = $"building {Short(head)}", Log = "" };
+        var activity = watch.IsOfStack ? "deploying" : "building";
+        var begun = watch with { Builder = managers().Self.Value, State = $"{activity} {Short(head)}", Log = "" };
         if (await ReportAsync(config, begun, stop) is not { } version)
             return; // somebody has changed or removed the watch
         log.BuildBegins(watch.Name, head);

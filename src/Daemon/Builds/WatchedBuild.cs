@@ -10,6 +10,7 @@ namespace Orchestrator.Daemon.Builds;
 
 /// <summary>
 /// One build of a watched branch. It runs <c>orch build</c>, <c>orch push</c> and <c>orch stack deploy</c>, as a person would.
+/// A stack watch runs only the last.
 /// </summary>
 internal sealed class WatchedBuild(SwarmParts parts)
 {
@@ -17,6 +18,9 @@ internal sealed class WatchedBuild(SwarmParts parts)
     private const int MaxLines = 200;
 
     private const int MaxLineLength = 200;
+
+    /// <summary>A longer line is wrapped, because the reason of an error and the advice of a warning come last.</summary>
+    private const int MaxPartsOfLine = 5;
 
     /// <summary>For each command.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(360);
@@ -50,36 +54,49 @@ internal sealed class WatchedBuild(SwarmParts parts)
     internal async Task<string> RunAsync(BuildWatch watch, string commit, CancellationToken stop)
     {
         environment[GitCommit.Variable] = commit; // the fetched folder is not a checkout
-        environment[ProjectPath.ConfineVariable] = "1";
+        var builds = parts.Worker.Builds;
         try
         {
-            return await parts.Worker.Builds.WithFetchedAsync(watch.Source, commit, async folder =>
-            {
-                if (!await OrchAsync(folder, stop, "build", "--tag", watch.Tag, "."))
-                    return "failed to build";
-                if (watch.Push && !await OrchAsync(folder, stop, "push", "--", watch.Tag))
-                    return "failed to push";
-                if (watch.Stack.Length == 0)
-                    return watch.Push ? "pushed" : "built";
-                var files = FileArguments(watch.Stack, name => File.Exists(Path.Combine(folder, name)));
-                return await OrchAsync(folder, stop, ["stack", "deploy", .. files, "--", watch.Name])
-                    ? "deployed"
-                    : "failed to deploy";
-            }, stop);
+            return await (watch.IsOfStack
+                ? builds.WithRepositoryAsync(watch.Source, commit, (root, folder) => DeployAsync(watch, root, folder, stop), stop)
+                : builds.WithFolderAsync(watch.Source, commit, folder => BuildAsync(watch, folder, stop), stop));
         }
         catch (ImageException failure)
         {
-            Add(failure.Message);
+            Array.ForEach(failure.Message.Split('\n'), Add);
             return "failed to fetch";
         }
     }
 
-    /// <summary>Only a deploy that finds its file by itself looks for the override file.</summary>
+    /// <summary>Only a deploy that finds its file by itself looks for the override file, which a build watch reads.</summary>
     /// <param name="exists">Tests a name in the fetched folder.</param>
-    internal static string[] FileArguments(string file, Func<string, bool> exists) =>
-        StackFileNames.Defaults.FirstOrDefault(exists) == file && StackFileNames.FindOverride(file, exists) is not null
-            ? []
-            : ["--compose-file", file];
+    internal static string[] FileArguments(BuildWatch watch, Func<string, bool> exists)
+    {
+        var file = watch.Stack;
+        var isFoundByDeploy = watch.IsOfStack
+            ? file.Length == 0
+            : StackFileNames.Defaults.FirstOrDefault(exists) == file && StackFileNames.FindOverride(file, exists) is not null;
+        return isFoundByDeploy ? [] : ["--compose-file", file];
+    }
+
+    private async Task<string> BuildAsync(BuildWatch watch, string folder, CancellationToken stop)
+    {
+        if (!await OrchAsync(folder, stop, "build", "--tag", watch.Tag, "."))
+            return "failed to build";
+        if (watch.Push && !await OrchAsync(folder, stop, "push", "--", watch.Tag))
+            return "failed to push";
+        if (watch.Deploys)
+            return await DeployAsync(watch, folder, folder, stop);
+        return watch.Push ? "pushed" : "built";
+    }
+
+    /// <param name="root">The top of the fetched files. The stack may mount those outside its folder too.</param>
+    private async Task<string> DeployAsync(BuildWatch watch, string root, string folder, CancellationToken stop)
+    {
+        environment[ProjectPath.ConfineVariable] = root;
+        var files = FileArguments(watch, name => File.Exists(Path.Combine(folder, name)));
+        return await OrchAsync(folder, stop, ["stack", "deploy", .. files, "--", watch.Name]) ? "deployed" : "failed to deploy";
+    }
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)
     {
@@ -100,8 +117,9 @@ internal sealed class WatchedBuild(SwarmParts parts)
             return;
         lock (lines)
         {
-            lines.Enqueue(line[..Math.Min(MaxLineLength, line.Length)]);
-            if (lines.Count > MaxLines)
+            foreach (var part in line.Chunk(MaxLineLength).Take(MaxPartsOfLine))
+                lines.Enqueue(new(part));
+            while (lines.Count > MaxLines)
                 lines.Dequeue();
         }
     }

@@ -4,8 +4,8 @@ using System.Text;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>
-/// A branch that the cluster builds whenever it moves. A config holds it, so it is replicated as every other object: the data are the
-/// repository's URL, and the labels say what to do and how the last build went.
+/// A branch that the cluster builds or deploys whenever it moves. A config holds it, so it is replicated as every other object: the data
+/// are the repository's URL, and the labels say what to do and how the last build went.
 /// </summary>
 public sealed record BuildWatch
 {
@@ -22,10 +22,10 @@ public sealed record BuildWatch
     /// <summary><c>URL#BRANCH:FOLDER</c></summary>
     public required string Source { get; init; }
 
-    /// <summary>The name that each new image gets.</summary>
+    /// <summary>The name that each new image gets; empty: see <see cref="IsOfStack"/>.</summary>
     public required string Tag { get; init; }
 
-    /// <summary>The stack file in the folder, which is deployed after each build; empty: none.</summary>
+    /// <summary>The stack file in the folder, which is deployed after each build. Empty: none, or a stack watch's default files.</summary>
     public string Stack { get => field ?? ""; init; } = "";
 
     /// <summary>Whether the image is pushed to the registry in its name.</summary>
@@ -48,6 +48,11 @@ public sealed record BuildWatch
 
     /// <summary>The last lines of what the last build printed.</summary>
     public string Log { get => field ?? ""; init; } = "";
+
+    /// <summary>A stack watch only deploys its folder as the stack <see cref="Name"/>. That deploy builds what its file builds.</summary>
+    public bool IsOfStack => Tag.Length == 0;
+
+    public bool Deploys => IsOfStack || Stack.Length > 0;
 
     /// <summary>Reads a config; null if it is not a watch.</summary>
     public static BuildWatch? FromConfig(ConfigSpec spec)

@@ -107,6 +107,7 @@ internal static class HelpExamples
         new("orch ps --all", "include stopped containers"),
         new("orch build -t shop:7 .", "build the Dockerfile in this folder"),
         new("orch build watch -t shop https://git.example/shop.git#main", "build every new commit"),
+        new("orch stack watch https://git.example/shop.git#main shop", "deploy every new commit"),
         new("orch secret create db_password password.txt", "store a file as a secret"),
         new("orch secret ls", "list the names, never the values"),
         new("orch config create nginx_conf nginx.conf", "store a file for services"),

@@ -22,16 +22,30 @@ internal static class BuildWatchCommands
             var wanted = new BuildWatch
             {
                 Name = call.Get(name) ?? NameOf(call.Get(source)), Source = call.Get(source),
-                Tag = call.Get(tag) ?? throw new CommandException("--tag is missing: specify the name of the image to build"),
+                Tag = call.Get(tag) ?? throw new CommandException(
+                    "--tag is missing: specify the name of the image to build. To deploy a folder of stack files, use orch stack watch"),
                 Stack = call.Get(stack) ?? "", Push = call.Get(push),
             };
             if (!ImageReference.TryParse(wanted.Tag, out _, out var problem))
                 throw new CommandException($"--tag: {problem}");
-            await call.Client.SendAsync<ConfigSpec, CreatedReply>(HttpMethod.Post, "/configs/create", wanted.ToConfig(), stop);
-            await call.Shell.Out.WriteLineAsync(wanted.Name);
-            return 0;
+            return await StoreAsync(call, wanted, stop);
         });
-        foreach (var command in (Command[])[List(shell), Logs(shell), Remove(shell), Run(shell)])
+        return AddSubcommands(watch, shell, _ => true, ["Name", "Source", "Tag", "State", "At"]);
+    }
+
+    internal static async Task<int> StoreAsync(Invocation call, BuildWatch watch, CancellationToken stop)
+    {
+        await call.Client.SendAsync<ConfigSpec, CreatedReply>(HttpMethod.Post, "/configs/create", watch.ToConfig(), stop);
+        await call.Shell.Out.WriteLineAsync(watch.Name);
+        return 0;
+    }
+
+    /// <summary>Adds the subcommands that <c>build watch</c> and <c>stack watch</c> share.</summary>
+    /// <param name="isListed">Chooses the watches of <c>ls</c>.</param>
+    /// <param name="columns">The default columns of <c>ls</c>.</param>
+    internal static Command AddSubcommands(Command watch, Shell shell, Func<BuildWatch, bool> isListed, string[] columns)
+    {
+        foreach (var command in (Command[])[List(shell, isListed, columns), Logs(shell), Remove(shell), Run(shell)])
             watch.Subcommands.Add(command);
         return watch;
     }
@@ -44,14 +58,14 @@ internal static class BuildWatchCommands
         return last.EndsWith(".git", StringComparison.Ordinal) ? last[..^".git".Length] : last;
     }
 
-    private static Command List(Shell shell)
+    private static Command List(Shell shell, Func<BuildWatch, bool> isListed, string[] columns)
     {
         var format = Flags.Format();
         return new Command("ls", "List the watched branches").Also("list").WithAction(shell, [format], async (call, stop) =>
         {
-            var all = (await AllAsync(call, stop)).Select(c => BuildWatch.FromConfig(c.Spec)!).OrderBy(w => w.Name, StringComparer.Ordinal)
-                .ToList();
-            await call.WriteAsync(Listing(call.Now), all, call.Get(format));
+            var all = (await AllAsync(call, stop)).Select(c => BuildWatch.FromConfig(c.Spec)!).Where(isListed)
+                .OrderBy(w => w.Name, StringComparer.Ordinal).ToList();
+            await call.WriteAsync(Listing(call.Now, columns), all, call.Get(format));
             return 0;
         });
     }
@@ -59,7 +73,7 @@ internal static class BuildWatchCommands
     private static Command Logs(Shell shell)
     {
         var name = Flags.One("WATCH");
-        return new Command("logs", "Show the last lines of the latest build's output").WithAction(shell, [name], async (call, stop) =>
+        return new Command("logs", "Show the last lines of the latest run's output").WithAction(shell, [name], async (call, stop) =>
         {
             var watch = BuildWatch.FromConfig((await FindAsync(call, call.Get(name), stop)).Spec)!;
             await call.Shell.Out.WriteLineAsync(string.Join('\n', new[] { watch.Log, watch.Problem }.Where(text => text.Length > 0)));
@@ -81,7 +95,7 @@ internal static class BuildWatchCommands
     private static Command Run(Shell shell)
     {
         var name = Flags.One("WATCH");
-        return new Command("run", "Rebuild the branch even if it has not changed").WithAction(shell, [name], async (call, stop) =>
+        return new Command("run", "Run again even if the branch has not changed").WithAction(shell, [name], async (call, stop) =>
         {
             var config = await FindAsync(call, call.Get(name), stop);
             var next = (BuildWatch.FromConfig(config.Spec)! with { Commit = "", State = "waiting" }).ToConfig();
@@ -98,7 +112,7 @@ internal static class BuildWatchCommands
         call.Client.GetAsync<IReadOnlyList<Config>>(
         EngineClient.Query("/configs", ("filters", $$"""{"label":["{{BuildWatch.Marker}}"]}""")), stop);
 
-    private static Listing<BuildWatch> Listing(DateTimeOffset now) => new(
+    private static Listing<BuildWatch> Listing(DateTimeOffset now, string[] columns) => new(
         [
             new("Name", "NAME", w => w.Name),
             new("Source", "SOURCE", w => w.Source),
@@ -111,7 +125,7 @@ internal static class BuildWatchCommands
             },
             new("At", "SINCE", w => w.At is { } at ? Humanized.Ago(at, now) : "") { Brief = Humanized.Abbreviate },
         ],
-        ["Name", "Source", "Tag", "State", "At"])
+        columns)
     {
         Terminal = new() { Optional = ["Source", "Tag", "At"] },
     };

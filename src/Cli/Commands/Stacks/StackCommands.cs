@@ -20,7 +20,8 @@ internal static class StackCommands
         "stack", "Deploy Compose files, roll them back, and read their logs", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), StackRemoveCommand.Create(shell),
         Services(shell), StackLogs.Create(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell),
         StackEnvCommands.Create(shell), StackMaintenanceCommands.Create(shell), StackStopCommands.Stop(shell),
-        StackStopCommands.Start(shell), StackMountsCommand.Create(shell), StackOutdatedCommand.Create(shell));
+        StackStopCommands.Start(shell), StackMountsCommand.Create(shell), StackOutdatedCommand.Create(shell),
+        StackWatchCommand.Create(shell));
 
     internal static string NamespaceLabel(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
 

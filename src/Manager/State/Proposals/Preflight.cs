@@ -73,7 +73,7 @@ internal static class Preflight
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             RemoveStack => ClusterCapabilities.StackRemoval.Check(state.NodeIndex.Outdated.Values),
-            CreateConfig create => PayloadValidation.Check(create.Spec),
+            CreateConfig create => Config(state, create.Spec),
             CreateNetwork create => Network(state, create.Spec),
             CreateClusterVolume create => ClusterVolume(state, create.Request),
             DeployStack deploy => Stack(state, deploy),
@@ -121,6 +121,10 @@ internal static class Preflight
             ? [new("", $"{about.Hostname} runs orch {release}, which cannot read the log of this cluster's managers: "
                 + "upgrade it before it becomes a manager. It can be a worker as it is")]
             : [];
+
+    private static IReadOnlyList<Problem> Config(ClusterState state, ConfigSpec spec) => BuildWatch.FromConfig(spec) is { IsOfStack: true }
+        ? [.. ClusterCapabilities.StackWatches.Check(state.NodeIndex.Outdated.Values), .. PayloadValidation.Check(spec)]
+        : PayloadValidation.Check(spec);
 
     private static IReadOnlyList<Problem> VolumeData(ClusterState state, SwarmSpec spec) =>
         spec.Orchestration.VolumeData is { } wanted && wanted != (state.Swarm?.Spec.Orchestration.VolumeData ?? VolumeDataMode.Local)

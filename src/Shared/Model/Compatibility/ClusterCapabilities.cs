@@ -198,6 +198,9 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Move.LeavesFullDisk", "Origin.FullDisk"],
     });
 
+    /// <summary>An older manager takes a watch without a tag for one that builds the folder's Dockerfile.</summary>
+    public static ClusterCapability StackWatches { get; } = Add(new("a stack watch", Release15, Managers));
+
     /// <summary>Without it, every deploy runs the completed services of Compose's dialect again, whatever their stack's release.</summary>
     public static ClusterCapability CompletedServices { get; } = Add(new("run: every-deploy or on-change", Release15, Managers)
     {

@@ -6,7 +6,10 @@ namespace Orchestrator.Shared.Model.Paths;
 /// <param name="Place">Without a slash at its end. A node's path that has become a volume is absolute.</param>
 public readonly record struct ProjectPath(string Place, bool IsFile)
 {
-    /// <summary>If it is set, a deploy sends no file from outside its working directory. A manager sets it for a watched branch.</summary>
+    /// <summary>
+    /// A manager sets it for a watched branch. A deploy then sends no file from outside the folder in it, or, if it is not an absolute
+    /// path, from outside the working directory.
+    /// </summary>
     public const string ConfineVariable = "ORCH_CONFINE_PATHS";
 
     /// <summary>The name under which a single file lies in its image or volume.</summary>

@@ -59,12 +59,24 @@ public sealed class BuildService
         }
     }
 
-    /// <summary>Fetches one commit of a Git repository, and deletes the files after their use.</summary>
+    /// <summary>Fetches a folder of one commit of a Git repository, with its LFS files, and deletes the files after their use.</summary>
     /// <param name="url"><c>URL#REF:FOLDER</c>. The reference may have moved on from the commit.</param>
     /// <exception cref="ImageException">They cannot be fetched.</exception>
-    public async Task<T> WithFetchedAsync<T>(string url, string commit, Func<string, Task<T>> use, CancellationToken stop)
+    public Task<T> WithFolderAsync<T>(string url, string commit, Func<string, Task<T>> use, CancellationToken stop) =>
+        WithCommitAsync(url, RemoteSource.Demand(url), commit, use, stop);
+
+    /// <summary>As <see cref="WithFolderAsync"/>, with the files outside the folder too.</summary>
+    /// <param name="use">Gets the top of the repository's files, and the folder in them.</param>
+    public Task<T> WithRepositoryAsync<T>(string url, string commit, Func<string, string, Task<T>> use, CancellationToken stop)
     {
-        var fetched = FetchAsync(url, RemoteSource.Demand(url) with { Commit = commit, IsFetchedByCommit = true }, stop);
+        var source = RemoteSource.Demand(url);
+        return WithCommitAsync(url, source with { Folder = "" }, commit, root => use(root, GitCheckout.FindFolder(source, root)), stop);
+    }
+
+    private async Task<T> WithCommitAsync<T>(
+        string url, RemoteSource source, string commit, Func<string, Task<T>> use, CancellationToken stop)
+    {
+        var fetched = FetchAsync(url, source with { Commit = commit, IsFetchedByCommit = true, HasLfsFiles = true }, stop);
         try
         {
             return await use(await fetched);

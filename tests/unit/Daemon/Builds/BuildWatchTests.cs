@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Builds;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;
@@ -92,6 +93,29 @@ public sealed class BuildWatchTests
             cluster.Do(new CreateConfig(tag, (Watch with { Name = $"other-{tag}", Tag = tag }).ToConfig()) { At = Scene.Start });
         loop.Begin(polls);
         Assert.Equal(builds, begun.Count);
+    }
+
+    [Fact]
+    public async Task Stack_watches_do_not_wait_for_each_other()
+    {
+        await using var polls = new KeyedWorkers<string>(default);
+        foreach (var stack in (string[])["a", "b"])
+            cluster.Do(new CreateConfig(stack, (Watch with { Name = stack, Tag = "" }).ToConfig()) { At = Scene.Start });
+        Loop(1).Begin(polls);
+        Assert.Equal(3, begun.Count);
+        Assert.Equal("deploying c0ffee", BuildWatch.FromConfig(cluster.Current.Configs["a"].Spec)!.State);
+    }
+
+    [Theory]
+    [InlineData("", "a stack watch needs orch 0.15.0 on every manager: upgrade host-3 first")]
+    [InlineData("image", null)]
+    public void An_older_manager_prevents_only_a_stack_watch(string tag, string? refusal)
+    {
+        var old = Scene.NodeOf(3, NodeRole.Manager);
+        old = old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.14.0" } } };
+        cluster.Do(new JoinNode(old) { At = Scene.Start });
+        var create = new CreateConfig("c2", (Watch with { Name = "other", Tag = tag }).ToConfig()) { At = Scene.Start };
+        Assert.Equal(refusal, Preflight.Check(cluster.Current, create)?.Message);
     }
 
     private async Task TurnAsync(int node)

@@ -17,12 +17,14 @@ internal sealed class ProjectFolder(Shell shell, string top)
 
     private bool IsConfined => shell.Environment.ContainsKey(ProjectPath.ConfineVariable);
 
+    private string BranchRoot => Resolve(shell.Environment[ProjectPath.ConfineVariable] is ['/', ..] root ? root : shell.Folder);
+
     /// <summary>The path on this machine, after all links, as a mount would follow them.</summary>
     /// <exception cref="IOException">It leads out of a watched branch.</exception>
     internal string Locate(string place)
     {
         var path = Resolve(place.StartsWith("~/", StringComparison.Ordinal) ? Path.Join(shell.Home, place[2..]) : Path.GetFullPath(place, top));
-        return IsConfined && ProjectPath.Below(Resolve(shell.Folder), path) is null
+        return IsConfined && ProjectPath.Below(BranchRoot, path) is null
             ? throw new IOException($"{place} is outside the branch's files")
             : path;
     }
@@ -67,7 +69,7 @@ internal sealed class ProjectFolder(Shell shell, string top)
     {
         if (!IsConfined)
             yield return path;
-        if ((IsConfined ? Resolve(shell.Folder) : GitStatus.FindRepository(Resolve(top))) is { } repository)
+        if ((IsConfined ? BranchRoot : GitStatus.FindRepository(Resolve(top))) is { } repository)
             yield return Path.GetRelativePath(repository, path) is not "." and var inside ? $"git:/{inside}" : "git:";
     }
 

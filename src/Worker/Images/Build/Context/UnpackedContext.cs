@@ -93,14 +93,12 @@ internal sealed record UnpackedContext
         if (source.IsGit)
         {
             var all = source.Folder.Length == 0 ? folder : StageFolders.New(Path.GetDirectoryName(folder)!, "git");
-            var commit = new Material(
-                url, Material.Commit, await GitCheckout.FetchAsync(source, all, checksum: null, keepHistory: false, stop));
+            var commit = Material.OfCommit(url, await GitCheckout.FetchAsync(source, all, checksum: null, keepHistory: false, stop));
             if (source.Folder.Length == 0)
                 return commit;
-            if (new LayeredView([all]).Find(source.Folder) is not { Status.Kind: FileKind.Directory } below)
-                throw ImageException.Invalid($"{source.ShownUrl} has no folder {source.Folder}");
+            var below = GitCheckout.FindFolder(source, all);
             Directory.Delete(folder);
-            Directory.Move(below.HostPath, folder);
+            Directory.Move(below, folder);
             return commit;
         }
         var downloadFolder = StageFolders.New(Path.GetDirectoryName(folder)!, "web");

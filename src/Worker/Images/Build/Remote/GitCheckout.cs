@@ -1,12 +1,15 @@
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Build.Remote;
 
 /// <summary>Gets the files of a Git repository with the host's <c>git</c>.</summary>
 internal static class GitCheckout
 {
+    private const int Sha256Digits = 64;
+
     /// <summary>For one command.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(60);
 
@@ -24,34 +27,39 @@ internal static class GitCheckout
         if (wanted.StartsWith('-') || source.Url.StartsWith('-') || source.Folder.Split('/').Contains(".."))
             throw ImageException.Invalid($"invalid Git reference: {source.ShownUrl}#{source.Reference}:{source.Folder}");
         async Task<string> GitAsync(params string[] arguments) => await RunAsync(source, folder, arguments, stop);
-        await GitAsync("init", "--quiet", ".");
-        await GitAsync("remote", "add", "origin", source.Url);
-        var version = "FETCH_HEAD";
+        string version;
         try
         {
-            await GitAsync("fetch", "--quiet", "--depth=1", "origin", wanted);
-        }
-        catch (ImageException) when (IsCommit(wanted))
-        {
-            // Some servers give a commit only as a part of a branch.
-            await GitAsync("fetch", "--quiet", "--tags", "origin", "+refs/heads/*:refs/remotes/origin/*");
-            version = wanted;
+            version = await InitAndFetchAsync(source, folder, wanted, [], stop);
         }
         catch (ImageException)
         {
-            // Plain file servers cannot give a part of the history. If the reference does not exist, this fails, too.
-            await GitAsync("fetch", "--quiet", "origin", wanted);
+            // Unlike a clone, a fetch does not take the hash function from the server.
+            if (!await UsesSha256Async(source, folder, stop))
+                throw;
+            FileTree.Delete(Path.Combine(folder, ".git"));
+            version = await InitAndFetchAsync(source, folder, wanted, ["--object-format=sha256"], stop);
         }
+
         await GitAsync("checkout", "--quiet", version);
         var head = (await GitAsync("rev-parse", "HEAD")).Trim();
         if (!string.IsNullOrEmpty(checksum) && !head.StartsWith(checksum, StringComparison.Ordinal))
             throw ImageException.Invalid($"{source.ShownUrl}#{source.Reference} is the commit {head}, but the checksum is {checksum}");
         if (source.HasSubmodules && File.Exists(Path.Combine(folder, ".gitmodules")))
             await GitAsync("submodule", "--quiet", "update", "--init", "--recursive", "--depth=1");
+        if (source.HasLfsFiles)
+            await GitLfs.PullAsync(source, folder, stop);
         if (!(source.KeepsHistory ?? keepHistory))
             FileTree.Delete(Path.Combine(folder, ".git"));
         return head;
     }
+
+    /// <summary>The source's folder in the files of its repository. No link leads out of them.</summary>
+    /// <exception cref="ImageException">There is no such folder.</exception>
+    internal static string FindFolder(RemoteSource source, string root) =>
+        new LayeredView([root]).Find(source.Folder) is { Status.Kind: FileKind.Directory } below
+            ? below.HostPath
+            : throw ImageException.Invalid($"{source.ShownUrl} has no folder {source.Folder}");
 
     /// <summary>The commit that a branch or tag leads to now, without fetching it.</summary>
     /// <param name="folder">Any folder that exists.</param>
@@ -76,7 +84,47 @@ internal static class GitCheckout
 
     private static bool IsCommit(string reference) => reference.Length is >= 7 and <= 64 && reference.All(char.IsAsciiHexDigitLower);
 
-    private static async Task<string> RunAsync(RemoteSource source, string folder, string[] arguments, CancellationToken stop)
+    /// <summary>Makes the folder a repository with the wanted version, and returns the name under which it has that version.</summary>
+    private static async Task<string> InitAndFetchAsync(
+        RemoteSource source, string folder, string wanted, string[] initOptions, CancellationToken stop)
+    {
+        Task<string> GitAsync(params string[] arguments) => RunAsync(source, folder, arguments, stop);
+        await GitAsync(["init", "--quiet", .. initOptions, "."]);
+        await GitAsync("remote", "add", "origin", source.Url);
+        try
+        {
+            await GitAsync("fetch", "--quiet", "--depth=1", "origin", wanted);
+        }
+        catch (ImageException) when (IsCommit(wanted))
+        {
+            // Some servers give a commit only as a part of a branch.
+            await GitAsync("fetch", "--quiet", "--tags", "origin", "+refs/heads/*:refs/remotes/origin/*");
+            return wanted;
+        }
+        catch (ImageException)
+        {
+            // Plain file servers cannot give a part of the history. If the reference does not exist, this fails, too.
+            await GitAsync("fetch", "--quiet", "origin", wanted);
+        }
+
+        return "FETCH_HEAD";
+    }
+
+    private static async Task<bool> UsesSha256Async(RemoteSource source, string folder, CancellationToken stop)
+    {
+        try
+        {
+            return (await RunAsync(source, folder, ["ls-remote", source.Url], stop)).Split('\t', 2)[0].Length == Sha256Digits;
+        }
+        catch (ImageException)
+        {
+            return false; // the caller reports the failure of its fetch
+        }
+    }
+
+    /// <summary>Runs git in the folder, and returns its output.</summary>
+    /// <exception cref="ImageException">It has failed.</exception>
+    internal static async Task<string> RunAsync(RemoteSource source, string folder, string[] arguments, CancellationToken stop)
     {
         var program = ChildEnvironment.FindProgram("git")
             ?? throw ImageException.Invalid("a Git repository needs the program git on this host: it is not in the daemon's PATH");

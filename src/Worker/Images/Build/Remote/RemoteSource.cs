@@ -26,6 +26,9 @@ internal sealed record RemoteSource(string Url, bool IsGit)
 
     public bool HasSubmodules { get; init; } = true;
 
+    /// <summary>Whether the files of Git LFS replace their pointers. A build's own sources keep the pointers.</summary>
+    public bool HasLfsFiles { get; init; }
+
     /// <summary>The URL for messages.</summary>
     internal string ShownUrl => Shown(Url);
 

@@ -8,11 +8,11 @@ using Orchestrator.Worker.Images.Content;
 namespace Orchestrator.Worker.Images.Build.Results;
 
 /// <summary>A SLSA material: an image, repository or file that a build fetched, with the digest that it had.</summary>
-/// <param name="Algorithm"><c>sha256</c>, or <see cref="Commit"/>.</param>
+/// <param name="Algorithm"><c>sha256</c>, or <c>sha1</c> for a commit of most repositories.</param>
 internal readonly record struct Material(string Uri, string Algorithm, string Hex)
 {
-    /// <summary>The hash is that of a Git commit.</summary>
-    internal const string Commit = "sha1";
+    internal static Material OfCommit(string uri, string hash) =>
+        new(uri, hash.Length == 2 * SHA256.HashSizeInBytes ? "sha256" : "sha1", hash);
 
     internal static async Task<Material> OfFileAsync(string uri, string path, CancellationToken stop)
     {

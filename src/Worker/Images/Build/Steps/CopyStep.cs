@@ -108,7 +108,7 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             using var agent = await session.Client.AgentAsync("default", session.Folder, stop);
             var commit = await GitCheckout.FetchAsync(
                 remote with { Agent = agent?.Address }, downloadFolder, checksum, step.Switch("keep-git-dir") ?? false, stop);
-            session.Materials.Add(new Material(path, Material.Commit, commit));
+            session.Materials.Add(Material.OfCommit(path, commit));
             return new(new([downloadFolder]), remote.Folder.Length > 0 ? remote.Folder : ".");
         }
         var file = Path.Combine(downloadFolder, remote.FileName);

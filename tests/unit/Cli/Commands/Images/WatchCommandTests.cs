@@ -32,6 +32,44 @@ public sealed class WatchCommandTests
         Assert.Equal(("shop", Source, "shop/web", "stack.yml", false), (stored.Name, stored.Source, stored.Tag, stored.Stack, stored.Push));
     }
 
+    [Theory]
+    [InlineData("staging", "")]
+    [InlineData("staging", "other.yml")]
+    [InlineData("logs", "")]
+    public async Task A_stack_watch_has_the_name_of_its_stack_and_no_tag(string stack, string file)
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /nodes", "[]").On("POST /configs/create", """{"ID":"c1"}""", 201);
+        string[] flags = file.Length == 0 ? [] : ["-c", file];
+        var ran = await engine.RunAsync(["stack", "watch", .. flags, Source, stack]);
+        Assert.Equal((0, $"{stack}\n"), (ran.Code, ran.Out));
+        Assert.Equal(
+            new() { Name = stack, Source = Source, Tag = "", Stack = file },
+            BuildWatch.FromConfig(ModelJson.Read<ConfigSpec>(Encoding.UTF8.GetBytes(engine.Calls[^1].Body))));
+    }
+
+    [Fact]
+    public async Task A_stack_watch_is_not_sent_to_a_cluster_with_an_older_manager()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /nodes", """
+            [{"ID":"n","Version":{"Index":1},"Spec":{"Role":"manager"},
+              "Description":{"Hostname":"old","Engine":{"EngineVersion":"0.14.0"}}}]
+            """);
+        var ran = await engine.RunAsync("stack", "watch", Source, "shop");
+        Assert.Equal((1, "a stack watch needs orch 0.15.0 on every manager: upgrade old first\n"), (ran.Code, ran.Error));
+    }
+
+    [Fact]
+    public async Task The_list_of_stack_watches_has_those_that_deploy()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        BuildWatch[] watches = [Watch, Watch with { Name = "image", Stack = "" }, Watch with { Name = "blog", Tag = "", Stack = "" }];
+        engine.On("GET /configs", Encoding.UTF8.GetString(ModelJson.Write<IReadOnlyList<Config>>(
+            [.. watches.Select(watch => new Config { Id = watch.Name, Version = new(7), Spec = watch.ToConfig() })])));
+        Assert.Equal("blog\nshop\n", (await engine.RunAsync("stack", "watch", "ls", "--format", "{{.Name}}")).Out);
+    }
+
     [Fact]
     public async Task Running_a_watch_again_forgets_the_commit_alone()
     {
