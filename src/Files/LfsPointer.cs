@@ -1,7 +1,6 @@
 namespace Orchestrator.Files;
 
 /// <summary>Recognises the text that a checkout has in place of a file of Git LFS until that file is fetched.</summary>
-/// <remarks>The format is in <c>docs/spec.md</c> of git-lfs.</remarks>
 public static class LfsPointer
 {
     /// <summary>The lines with the version and the hash alone are longer.</summary>
