@@ -192,11 +192,16 @@ public static partial class ClusterCapabilities
         StoredProperties = ["ForwardAuth.PreserveHost"],
     });
 
+    public static ClusterCapability ConnectionResets { get; } = Add(new("a reset of connections to lost tasks", Release15, OneNode));
+
     /// <summary>An older primary needs free space for a move, and an older leader would cancel the move.</summary>
     public static ClusterCapability FullDiskMoves { get; } = Add(new("a move off a full disk", Release15, AllNodes)
     {
         StoredProperties = ["Move.LeavesFullDisk", "Origin.FullDisk"],
     });
+
+    /// <summary>An older manager takes a watch without a tag for one that builds the folder's Dockerfile.</summary>
+    public static ClusterCapability StackWatches { get; } = Add(new("a stack watch", Release15, Managers));
 
     /// <summary>Without it, every deploy runs the completed services of Compose's dialect again, whatever their stack's release.</summary>
     public static ClusterCapability CompletedServices { get; } = Add(new("run: every-deploy or on-change", Release15, Managers)
