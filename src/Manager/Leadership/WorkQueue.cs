@@ -124,7 +124,7 @@ internal sealed class WorkQueue
         else if (task is { IsLive: true, Status.State: TaskState.Pending })
             Unplaced.Add(
                 task,
-                task.AwaitsHandover || LocalVolumes.MayPin(task.Spec) ? id : (PlacementGroup.For(State, task, now), task.Status.Err));
+                task.AwaitsHandover || LocalVolumes.MayPin(task.Spec) ? id : (SchedulingGroup.For(State, task, now), task.Status.Err));
     }
 
     /// <summary>Takes the next service. It is not queued again before it is given back by <see cref="Release"/>.</summary>

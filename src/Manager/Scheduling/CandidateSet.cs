@@ -70,7 +70,7 @@ internal sealed class CandidateSet
     }
 
     internal NodeFilter FilterFor(ServiceTask task) =>
-        lastFilter is { } last && PlacementGroup.HaveSameNeeds(last.Task, task) ? last : lastFilter = new(task, this);
+        lastFilter is { } last && SchedulingGroup.HaveSameNeeds(last.Task, task) ? last : lastFilter = new(task, this);
 
     internal ServiceCounts CountsOf(ServiceId service) =>
         services.TryGetValue(service, out var counts) ? counts : services[service] = new(State.Tasks.IndexFor(service).LiveByNode);

@@ -36,7 +36,7 @@ internal sealed class GroupScheduler(ClusterState state)
     /// <param name="tasks">Tasks of the group, in their order, with equal penalties.</param>
     /// <returns>The tasks that are left, and the reason why they have no node.</returns>
     internal (List<ServiceTask> Left, WaitReason? Reason) Place(
-        PlacementGroup group, IEnumerable<ServiceTask> tasks, DateTimeOffset now, List<TaskPlacement> placed)
+        SchedulingGroup group, IEnumerable<ServiceTask> tasks, DateTimeOffset now, List<TaskPlacement> placed)
     {
         Array.ForEach(refusals, nodes => nodes.Clear());
         var left = tasks.ToList();

@@ -67,9 +67,9 @@ internal static class SchedulePlan
     /// <summary>
     /// Oldest first. But pinned tasks come before all others, so that no other task takes the resources that their predecessors have freed.
     /// </summary>
-    private static PlacementGroup[] Order(ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now)
+    private static SchedulingGroup[] Order(ClusterState state, IReadOnlyList<ServiceTask> waiting, DateTimeOffset now)
     {
-        var groups = waiting.Select(task => PlacementGroup.For(state, task, now)).ToArray();
+        var groups = waiting.Select(task => SchedulingGroup.For(state, task, now)).ToArray();
         Array.Sort(groups, static (a, b) =>
             (a.Pin is null) != (b.Pin is null) ? (a.Pin is null ? 1 : -1)
             : a.Task.CreatedAt != b.Task.CreatedAt ? a.Task.CreatedAt.CompareTo(b.Task.CreatedAt)

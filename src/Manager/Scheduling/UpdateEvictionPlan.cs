@@ -20,11 +20,11 @@ internal static class UpdateEvictionPlan
     {
         // The resources of tasks that are already stopping become free without an eviction.
         var candidates = CandidateSet.WithoutStopping(state);
-        var fits = new Dictionary<PlacementGroup, bool>();
-        var stuck = new List<PlacementGroup>();
+        var fits = new Dictionary<SchedulingGroup, bool>();
+        var stuck = new List<SchedulingGroup>();
         foreach (var task in blocked.OrderBy(t => t.CreatedAt).ThenBy(t => t.Id))
         {
-            var group = PlacementGroup.For(state, task, now);
+            var group = SchedulingGroup.For(state, task, now);
             if (!fits.TryGetValue(group, out var fitsBeside))
                 fits[group] = fitsBeside = candidates.Allowed(task, group.Pin).Any(c => c.Passes(task));
             if (fitsBeside || candidates.Predecessors(task, group.Pin).Any(p => p.Node.PassesInsteadOf(task, p.Old)))
@@ -56,7 +56,7 @@ internal static class UpdateEvictionPlan
     }
 
     /// <summary>The tasks of one node that have to end for the group's task to fit: its slot's, then as few others as needed.</summary>
-    private static List<ServiceTask>? FindOld(CandidateSet candidates, PlacementGroup group, IEnumerable<ServiceTask> others)
+    private static List<ServiceTask>? FindOld(CandidateSet candidates, SchedulingGroup group, IEnumerable<ServiceTask> others)
     {
         var (task, slot) = (group.Task, SlotId.For(group.Task));
         var own = candidates.State.Tasks.InSlot(task.ServiceId, slot).Where(t => !ReferenceEquals(t, task));

@@ -55,7 +55,7 @@ public sealed class GroupPlacementTests
         Assert.All(Enumerable.Range(1, Seeds / 10), seed =>
         {
             var state = new RandomCluster(seed).Build();
-            foreach (var group in Waiting(state).GroupBy(task => PlacementGroup.For(state, task, Now)))
+            foreach (var group in Waiting(state).GroupBy(task => SchedulingGroup.For(state, task, Now)))
             {
                 var alone = group.Select(task => new ReferenceScheduler(state, state.Tasks.Scan()).Place([task], Now).Single());
                 Assert.Single(alone.Select(result => (result.Node, result.Reason)).Distinct());
@@ -105,7 +105,7 @@ public sealed class GroupPlacementTests
         var state = scene.State with { Tasks = scene.State.Tasks.SetItems([first with { DesiredState = TaskState.Shutdown }, running]) };
         var next = first with { Id = new("next"), NodeId = default, Status = new() { State = TaskState.Pending } };
 
-        Assert.Equal(isPinned ? first.NodeId : null, PlacementGroup.For(state, next, Now).FixedNode);
+        Assert.Equal(isPinned ? first.NodeId : null, SchedulingGroup.For(state, next, Now).FixedNode);
     }
 
     private static List<ServiceTask> Waiting(ClusterState state) =>

@@ -39,7 +39,7 @@ public sealed class PlacementCostTests
         var former = Running(2_000, 7) with { Spec = spec, DesiredState = TaskState.Shutdown, RunningSince = Scene.Start };
         state = state with { Services = state.Services.SetItem(service.Id, service), Tasks = state.Tasks.SetItems([former]) };
         var task = Pending("web", former.Slot) with { Id = new("next"), Spec = spec };
-        Assert.Equal(former.NodeId, PlacementGroup.For(state, task, Scene.Start).FixedNode);
+        Assert.Equal(former.NodeId, SchedulingGroup.For(state, task, Scene.Start).FixedNode);
         Assert.Equal(1, Reads(state, task));
     }
 

@@ -12,9 +12,9 @@ namespace Orchestrator.Manager.Scheduling;
 /// Everything that the scheduler reads of a pending task. In one state, tasks of equal groups pass on the same nodes, and get the same
 /// explanation if no node passes.
 /// </summary>
-internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
+internal readonly struct SchedulingGroup : IEquatable<SchedulingGroup>
 {
-    private PlacementGroup(ServiceTask task, VolumePin? pin) => (Task, Pin) = (task, pin);
+    private SchedulingGroup(ServiceTask task, VolumePin? pin) => (Task, Pin) = (task, pin);
 
     /// <summary>The task that the value was made for. It stands for all tasks of the group.</summary>
     internal ServiceTask Task { get; }
@@ -29,7 +29,7 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
     /// <summary>The time at which the volume's node, which is down, counts as lost. The tasks change their group then.</summary>
     internal DateTimeOffset? PinnedUntil => Pin?.Until;
 
-    internal static PlacementGroup For(ClusterState state, ServiceTask task, DateTimeOffset now) =>
+    internal static SchedulingGroup For(ClusterState state, ServiceTask task, DateTimeOffset now) =>
         new(task, VolumeAffinity.Find(state, task, now));
 
     /// <summary>Whether the filters treat the two tasks alike. The choice of a cluster volume depends on the task's slot.</summary>
@@ -38,14 +38,14 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
         && AreEqual(a.HostPorts, b.HostPorts, static (x, y) => x == y)
         && AreEqual(a.NetworksAttachments, b.NetworksAttachments, IsSameSubnet);
 
-    public static bool operator ==(PlacementGroup a, PlacementGroup b) => a.Equals(b);
+    public static bool operator ==(SchedulingGroup a, SchedulingGroup b) => a.Equals(b);
 
-    public static bool operator !=(PlacementGroup a, PlacementGroup b) => !a.Equals(b);
+    public static bool operator !=(SchedulingGroup a, SchedulingGroup b) => !a.Equals(b);
 
-    public bool Equals(PlacementGroup other) => Service == other.Service && FixedNode == other.FixedNode
+    public bool Equals(SchedulingGroup other) => Service == other.Service && FixedNode == other.FixedNode
         && Pin == other.Pin && HaveSameNeeds(Task, other.Task);
 
-    public override bool Equals(object? obj) => obj is PlacementGroup other && Equals(other);
+    public override bool Equals(object? obj) => obj is SchedulingGroup other && Equals(other);
 
     public override int GetHashCode() =>
         HashCode.Combine(RuntimeHelpers.GetHashCode(Task.Spec), Service, FixedNode, ClusterMounts.AreIn(Task.Spec) ? Task.Slot : 0);
