@@ -108,7 +108,7 @@ internal static class OneOffPlan
                 : volume.IsMountableOn(state, volume.Primary) ? null
                 : "is being moved, restored or put in place";
             if (reason is not null)
-                throw Refuse(service, $"{volume.Title} {reason}. See \"orch {(volume.IsPlacement ? "problems" : "volume ls")}\"");
+                throw Refuse(service, $"{volume.Title} {reason}. See \"orch {(volume.IsListed ? "volume ls" : "problems")}\"");
         }
 
         return state.Nodes[owned[0].Primary];

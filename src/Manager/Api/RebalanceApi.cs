@@ -23,11 +23,11 @@ internal sealed class RebalanceApi(ClusterAccess access, PlanGate gate)
         });
     }
 
-    /// <summary>A move needs its placement volumes, but lists omit them.</summary>
+    /// <summary>A move has all volumes of its task, also those that lists omit.</summary>
     internal static List<RebalanceMove> Show(ClusterState state, IEnumerable<RebalanceMove> moves) =>
     [
         .. from move in moves
-           let listed = move.Volumes.Where(name => state.Volumes.GetValueOrDefault(name) is not { IsPlacement: true })
+           let listed = move.Volumes.Where(name => state.Volumes.GetValueOrDefault(name) is null or { IsListed: true })
            select move with { Volumes = [.. listed] },
     ];
 

@@ -130,7 +130,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
         var warnings = Warnings(spec);
         spec = OmittedSettings.Merge(access.State, spec, OmittedSettings.AreKnownTo(request) ? null : service.Spec, warnings);
-        spec = HostTies.ReleaseReplicas(spec);
+        spec = HostGroupPlan.ReleaseReplicas(spec);
         if (service.AutoscaleStatus is not null && spec.Mode.Replicated != service.Spec.Mode.Replicated
             && AutoscaleOptions.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
             warnings.Add($"service {service.Spec.Name} is autoscaled, so the number of replicas in its spec has no effect");

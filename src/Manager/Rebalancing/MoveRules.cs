@@ -3,6 +3,7 @@ using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -71,9 +72,9 @@ internal static class MoveRules
         var owned = TaskVolumes.Used(context.State, task).ToList();
         if (owned.Count == 0)
             return null;
-        if (owned.Find(volume => volume.NodePath is not null) is { } tie)
-            return new($"it stays with {tie.Title}");
-        if (owned.Find(volume => volume is { IsGroupPlacement: true, Users.Count: > 1 }) is { } group)
+        if (owned.Find(volume => volume.NodePath is not null) is { } path)
+            return new($"it stays with {path.Title}");
+        if (owned.Find(volume => volume.Users.Count > 1 && PlacementGroup.Find(task.Spec, volume.Name) is not null) is { } group)
             return new($"it belongs to {group.Title}; \"orch volume move {group.Name} NODE\" moves them together");
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)
             return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together");
@@ -84,7 +85,7 @@ internal static class MoveRules
             : null;
     }
 
-    private static string ExplainData(List<OwnedVolume> owned) => owned.FindAll(volume => !volume.IsPlacement) is [_, ..] data
+    private static string ExplainData(List<OwnedVolume> owned) => owned.WithData().ToList() is [_, ..] data
         ? $"it has data in volume {string.Join(", ", data.Select(volume => volume.Name))}"
         : $"it belongs to {owned[0].Title}";
 

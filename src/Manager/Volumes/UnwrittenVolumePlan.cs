@@ -13,11 +13,7 @@ internal static class UnwrittenVolumePlan
 {
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
     {
-        var state = group.State;
-        var lost = group.Volumes.Where(volume => volume.Reset is null && volume.PrimaryIfUp(state) is null)
-            .Where(volume => volume.IsGroupPlacement || volume.Follows(state))
-            .GroupBy(volume => volume.Primary).Where(onNode => onNode.All(volume => MayBeginAgain(group, volume)))
-            .SelectMany(onNode => onNode).ToList();
+        var (state, lost) = (group.State, ListLost(group).ToList());
         if (lost.Count == 0 || group.Live.Count == 0)
             return VolumeDecision.Nothing;
         var alone = lost.FindAll(volume => !HasFailedOver(group, volume));
@@ -26,7 +22,7 @@ internal static class UnwrittenVolumePlan
             return VolumeDecision.WaitFor(VolumeWaits.None, due);
 
         // Without another node, the tasks would only come back to the same one, and find their last writes set aside.
-        var needsTarget = alone.Exists(volume => !volume.IsGroupPlacement);
+        var needsTarget = alone.WithDataOrPath().Any();
         return needsTarget && new NodeChoice(group).FindTarget([]) is null
             ? VolumeDecision.WaitFor(VolumeWaits.Capacity)
             : VolumeDecision.Edit(lost.Select(volume => VolumeEdits.Abandon(state, volume)));

@@ -15,9 +15,8 @@ internal static class DataOutcomePlan
     {
         var owned =
             from node in run.Scenario.Nodes
-            from name in run.Before.VolumeIndex.OnNode(node)
-            let volume = run.Before.Volumes[name]
-            where volume.Primary == node && !volume.IsGroupPlacement
+            from volume in run.Before.VolumeIndex.OnNode(node).Select(name => run.Before.Volumes[name]).WithDataOrPath()
+            where volume.Primary == node
             select Judge(run, volume, serving);
         return [.. owned.OfType<DataOutcome>(), .. slots.SelectMany(slot => Unowned(run, slot)).Distinct()];
     }
@@ -40,7 +39,7 @@ internal static class DataOutcomePlan
         var withoutData = user is null || (ServiceOutcomePlan.Majority(run, user) is { } needed && serving(user.Id) >= needed)
             ? WhatIfVerdict.Degraded
             : WhatIfVerdict.Fails;
-        if (volume.IsPlacement)
+        if (volume.NodePath is not null)
         {
             var away = new WhatIfFinding(
                 withoutData, $"{volume.Title} would be unavailable without {from}: it has no standby copy and no backup");

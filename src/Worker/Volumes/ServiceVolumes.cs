@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 
@@ -27,10 +27,10 @@ public sealed class ServiceVolumes(VolumeStore store, TimeProvider time)
     internal Task<HashSet<string>> ListNeededAsync(IEnumerable<VolumeView> volumes, CancellationToken stop) =>
         AskAsync(Prune, volumes, stop);
 
-    /// <summary>A device's files outlast its volume, and a plugin's may not. A placement volume's content is its node.</summary>
+    /// <summary>A device's files outlast its volume, and a plugin's may not. An unlisted volume matters also when it is empty.</summary>
     private bool HasContent(VolumeView view)
     {
-        if (!view.Volume.IsLocal || view.Volume.Labels.ContainsKey(PathMounts.PlacementLabel))
+        if (!view.Volume.IsLocal || !DataVolumes.IsListed(view.Volume.Labels))
             return true;
         return view.Volume.IsDirectory && Directory.Exists(view.Mountpoint) && !store.FolderOf(view.Volume.Name).IsEmpty;
     }

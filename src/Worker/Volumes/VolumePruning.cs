@@ -20,7 +20,7 @@ internal static class VolumePruning
         foreach (var name in unused.Except(await FindNeededAsync(store, unused, stop), StringComparer.Ordinal))
         {
             var size = await store.SizeAsync(name, stop);
-            var isListed = !PlacementVolumes.HasLabel(store.Find(name)?.Volume.Labels);
+            var isListed = DataVolumes.IsListed(store.Find(name)?.Volume.Labels);
             if (IsHeld(store, name, isClaimed) || !await store.RemoveUnusedAsync(new RemovalOrder(name), stop))
                 continue;
             if (isListed)

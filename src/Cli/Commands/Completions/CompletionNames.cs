@@ -35,7 +35,7 @@ internal static class CompletionNames
                 "CONTEXT" => [Client.Contexts.SelectedContext.Default, .. call.Contexts().List().Select(c => c.Name)],
                 "VOLUME" => [.. ((await call.Client.GetJsonAsync("/volumes", deadline.Token)).TryGetProperty("Volumes", out var volumes)
                     ? volumes.EnumerateArray().Select(v => v.GetProperty("Name").GetString()!) : [])
-                    .Union((await call.Client.OwnedVolumesAsync(deadline.Token)).Where(v => !v.Volume.IsPlacement)
+                    .Union((await call.Client.OwnedVolumesAsync(deadline.Token)).WithData()
                         .Select(v => v.Volume.Name), StringComparer.Ordinal)],
                 "REPOSITORY" when !noun.Contains('[') =>
                     [.. (await ListAsync("/orch/registry/images"))

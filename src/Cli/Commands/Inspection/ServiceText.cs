@@ -8,6 +8,7 @@ using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Inspection;
 
@@ -172,7 +173,7 @@ internal sealed class ServiceText
             Line($" Drop: {string.Join(", ", container.CapabilityDrop)}");
         Block("SysCtls:", container.Sysctls.OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => $" {s.Key}: {s.Value}"));
         Block("Ulimits:", container.Ulimits.Select(u => $" {u.Name}: {u.Soft}:{u.Hard}"));
-        Block("Mounts:", container.Mounts.Where(m => !PathMounts.IsPlacement(m)).Select(
+        Block("Mounts:", container.Mounts.InContainer().Select(
             m => $" Target:\t{m.Target}\n  Source:\t{SourceOf(m)}\n  ReadOnly:\t{(m.ReadOnly ? "true" : "false")}\n  Type:\t\t{m.Type}"));
         Block("Configs:", container.Configs.Select(c => $" Target:\t{c.File?.Name}\n  Source:\t{c.ConfigName}"));
         Block("Secrets:", container.Secrets.Select(s => $" Target:\t{s.File?.Name}\n  Source:\t{s.SecretName}"));

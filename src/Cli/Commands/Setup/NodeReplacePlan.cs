@@ -42,7 +42,7 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
             lost.Add($"node.hostname=={old.Description?.Hostname}");
         var stranded = services.Where(service => (service.Spec.TaskTemplate.Placement?.Constraints ?? [])
             .Any(constraint => lost.Contains(constraint.Replace(" ", "", StringComparison.Ordinal), StringComparer.OrdinalIgnoreCase)));
-        var data = volumes.Where(volume => !volume.IsPlacement).ToList();
+        var data = volumes.WithData().ToList();
         var only = data.Where(volume => old.Status.State != NodeState.Ready && volume.Standbys.Count == 0);
         var unmounted = from volume in data
                         where old.Status.State == NodeState.Ready && volume.Move is null

@@ -13,14 +13,14 @@ internal sealed class StackData(Invocation call, string stack)
     /// <summary>Nodes remove a task's container, and retire the copies of a volume, a moment after the cluster has told them.</summary>
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(60), PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private HashSet<string> names = [], placements = [];
+    private HashSet<string> names = [], unlisted = [];
     private List<VolumeOnNode> stored = [];
     private List<string> clusterVolumes = [], variables = [], warnings = [];
 
     internal bool IsEmpty => names.Count + clusterVolumes.Count + variables.Count == 0;
 
-    /// <summary>Placement volumes are deleted too, but hold nothing to ask about.</summary>
-    internal bool HasContent => names.Except(placements).Concat(clusterVolumes).Concat(variables).Any();
+    /// <summary>Unlisted volumes are deleted too, but hold nothing to ask about.</summary>
+    internal bool HasContent => names.Except(unlisted).Concat(clusterVolumes).Concat(variables).Any();
 
     /// <exception cref="CommandException">The user is no admin, or a node does not list its volumes.</exception>
     internal static async Task<StackData> ReadAsync(Invocation call, string stack, CancellationToken stop)
@@ -28,7 +28,7 @@ internal sealed class StackData(Invocation call, string stack)
         var data = new StackData(call, stack);
         var (nodes, owned) = (await data.ListNodesAsync(stop), await call.Client.OwnedVolumesAsync(stop));
         data.names = StackDataPlan.ListNames(stack, nodes, owned);
-        data.placements = StackDataPlan.ListPlacements(nodes, owned);
+        data.unlisted = StackDataPlan.ListUnlisted(nodes, owned);
         var listed = (await call.Client.GetAsync<VolumeListReply>("/volumes", stop)).Volumes;
         HashSet<string> ofCluster =
             [.. listed.Where(v => v.ClusterVolume is not null && StackDataPlan.IsOf(stack, v.Labels)).Select(v => v.Name)];
@@ -50,8 +50,8 @@ internal sealed class StackData(Invocation call, string stack)
     internal IEnumerable<string> Describe() =>
     [
         $"WARNING! This removes stack {stack}, and permanently deletes:",
-        .. stored.Where(volume => !placements.Contains(volume.Original)).Select(volume => $"  volume {volume.Name} on {volume.Hostname}"),
-        .. names.Except(stored.Select(volume => volume.Original)).Except(placements).Concat(clusterVolumes)
+        .. stored.Where(volume => !unlisted.Contains(volume.Original)).Select(volume => $"  volume {volume.Name} on {volume.Hostname}"),
+        .. names.Except(stored.Select(volume => volume.Original)).Except(unlisted).Concat(clusterVolumes)
             .Select(name => $"  volume {name}"),
         .. variables.Count == 0 ? [] : new[] { $"  the stored variables {string.Join(", ", variables)}" },
         .. warnings,
@@ -105,7 +105,7 @@ internal sealed class StackData(Invocation call, string stack)
         try
         {
             await call.Client.SendAsync(HttpMethod.Delete, path, stop);
-            if (!placements.Contains(volume))
+            if (!unlisted.Contains(volume))
                 await call.Shell.Out.WriteLineAsync($"Removing volume {subject}");
             await call.Shell.Out.FlushAsync(stop);
             return null;

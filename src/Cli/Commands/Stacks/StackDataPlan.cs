@@ -20,11 +20,10 @@ internal static class StackDataPlan
            select overview.Volume.Name,
     ];
 
-    internal static HashSet<string> ListPlacements(IEnumerable<NodeStorage> nodes, IEnumerable<VolumeOverview> owned) =>
+    internal static HashSet<string> ListUnlisted(IEnumerable<NodeStorage> nodes, IEnumerable<VolumeOverview> owned) =>
     [
-        .. nodes.SelectMany(node => node.Usage?.Volumes ?? []).Where(volume => PlacementVolumes.HasLabel(volume.Labels))
-            .Select(v => v.Name),
-        .. owned.Where(overview => overview.Volume.IsPlacement).Select(overview => overview.Volume.Name),
+        .. nodes.SelectMany(node => node.Usage?.Volumes ?? []).Where(volume => !DataVolumes.IsListed(volume.Labels)).Select(v => v.Name),
+        .. owned.Where(overview => !overview.Volume.IsListed).Select(overview => overview.Volume.Name),
     ];
 
     /// <summary>The volumes that a service of another stack, or of none, mounts too, with the name of such a service.</summary>

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -48,7 +49,7 @@ internal static class StackTagPlan
 
     internal static bool IsData(Mount mount) =>
         mount is { Type: "volume" or "bind" or ClusterMounts.Type, ReadOnly: false }
-        && !PathMounts.IsPlacement(mount) && !mount.Target.EndsWith(".sock", StringComparison.Ordinal);
+        && !mount.Target.EndsWith(".sock", StringComparison.Ordinal);
 
     /// <summary>Whether a service with <c>image</c> and <c>build</c> is built, if the manager lacks the image.</summary>
     /// <remarks>Docker Hub refuses a name that it does not have, and a cluster without a registry gets no response.</remarks>
@@ -85,7 +86,7 @@ internal static class StackTagPlan
 
     private static List<string> ListWritten(ServiceSpec? spec) =>
     [
-        .. (spec?.TaskTemplate.ContainerSpec?.Mounts ?? []).Where(IsData)
+        .. (spec?.TaskTemplate.ContainerSpec?.Mounts ?? []).InContainer().Where(IsData)
             .Select(mount => PathMounts.Label(mount, PathMounts.PathLabel)?.TrimEnd('/') ?? mount.Source ?? ""),
     ];
 }

@@ -6,6 +6,7 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -117,7 +118,7 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
         var wanted = new WantedImage(StackConversion.NameOf(service, stack), image, deployed.Find(service.Name))
         {
             IsDemanded = options.Pulls || service.Pull == PullPolicy.Always,
-            Written = [.. service.Container.Mounts.Where(StackTagPlan.IsData).Select(SourceOf)],
+            Written = [.. service.Container.Mounts.InContainer().Where(StackTagPlan.IsData).Select(SourceOf)],
         };
         return StackTagPlan.WithPeer(wanted, deployed.Services);
     }

@@ -15,7 +15,7 @@ internal static class DrainNotices
         if (await call.Client.OwnedVolumesAsync(stop) is not { Count: > 0 } volumes)
             return;
         var cluster = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.VolumeData;
-        await call.WarnAsync(volumes.Select(volume => Describe(volume, node, cluster)).OfType<string>());
+        await call.WarnAsync(volumes.WithDataOrPath().Select(volume => Describe(volume, node, cluster)).OfType<string>());
     }
 
     private static async Task<IEnumerable<string>> DescribeMigrationsAsync(Invocation call, NodeId node, CancellationToken stop)
@@ -39,12 +39,12 @@ internal static class DrainNotices
 
         // The leader may have begun the next epoch already.
         var wasLeft = !volume.IsActive && volume.FormerCopies.Any(copy => copy.Node == node && copy.Epoch == volume.Epoch - 1);
-        if (volume.IsGroupPlacement || (volume.Primary != node && !wasLeft))
+        if (volume.Primary != node && !wasLeft)
             return null;
         var host = overview.NameOf(node);
         if (volume.Users.Count == 0)
             return $"{VolumeText.Subject(volume)} stays on {host}, because no service uses it.";
-        if (volume.IsPlacement)
+        if (volume.NodePath is not null)
             return $"WARNING: {volume.Title} cannot move, and keeps {VolumeText.Users(overview)} from leaving {host}. See: orch problems";
         return volume.Policy.Follows(cluster)
             ? $"Volume {volume.Name} moves with {VolumeText.Users(overview)}. Keep {host} running until \"orch volume ls\" shows it "

@@ -13,7 +13,7 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
     /// <summary>The records stand in for a node that does not respond, and for an older one that does not list its replicas.</summary>
     internal IEnumerable<VolumeRow> Rows =>
         nodes.SelectMany(node => (node.Usage?.Volumes ?? []).Select(volume => ToRow(node.NodeId, node.Hostname, volume)))
-            .Concat(owned.SelectMany(Recorded)).DistinctBy(row => (row.NodeId, row.Volume.Name)).Where(row => !IsPlacement(row.Volume));
+            .Concat(owned.SelectMany(Recorded)).DistinctBy(row => (row.NodeId, row.Volume.Name)).Where(row => IsListed(row.Volume));
 
     internal IEnumerable<string> Warnings => nodes.Where(node => node.Usage is null).OrderBy(node => node.Hostname, StringComparer.Ordinal)
         .Select(node => $"WARNING: {node.Hostname} may have more volumes: {node.Problem}");
@@ -34,9 +34,9 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
         }
     }
 
-    /// <summary>Also for a copy of a placement volume, which may lack the label.</summary>
-    private bool IsPlacement(Volume volume) => PlacementVolumes.HasLabel(volume.Labels)
-        || records.GetValueOrDefault(VolumeCopyNames.FindOriginal(volume) ?? "") is { Volume.IsPlacement: true };
+    /// <summary>A copy may lack the labels of its original.</summary>
+    private bool IsListed(Volume volume) => DataVolumes.IsListed(volume.Labels)
+        && records.GetValueOrDefault(VolumeCopyNames.FindOriginal(volume) ?? "") is null or { Volume.IsListed: true };
 
     internal VolumeRow ToRow(NodeId node, string hostname, Volume volume)
     {

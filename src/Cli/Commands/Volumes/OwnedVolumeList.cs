@@ -35,8 +35,7 @@ internal static class OwnedVolumeList
     {
         CheckFilters(filters, "--owned");
         var owned = await call.Client.GetAsync<IReadOnlyList<VolumeOverview>>(VolumeQueries.All, stop);
-        await WriteAsync(
-            call, [.. owned.Where(v => !v.Volume.IsPlacement).Select(VolumeRow.From).Where(row => Matches(row, filters))], format);
+        await WriteAsync(call, [.. owned.WithData().Select(VolumeRow.From).Where(row => Matches(row, filters))], format);
         return 0;
     }
 

@@ -92,7 +92,7 @@ internal static class VolumeBackupCommand
         }
 
         var hasBackup = mounts.Where(mount => mount is { Users.Count: > 0, Volume: not null })
-            .ToLookup(mount => mount.Owned?.Volume is { IsPlacement: false, Policy.Backup: not null });
+            .ToLookup(mount => mount.Owned?.Volume is { IsListed: true, Policy.Backup: not null });
         if (!hasBackup[true].Any())
             throw new CommandException($"no volume of stack {stack} has a backup setting: deploy it with x-orch.volumes.backup");
         await call.WarnAsync(hasBackup[false].Where(mount => mount.IsWritten != false)

@@ -87,7 +87,7 @@ internal static class VolumeMoveCommand
 
         // A failover can end on the move's target too, but without the last writes.
         var hasMoved = seen.Volume.Primary == target && seen.Volume.Origin.Kind == VolumeOriginKind.Move;
-        var kept = begun.Volume.IsPlacement ? "" : $"; {begun.NameOf(begun.Volume.Primary)} keeps the old copy for 24 hours";
+        var kept = begun.Volume.IsListed ? $"; {begun.NameOf(begun.Volume.Primary)} keeps the old copy for 24 hours" : "";
         var result = hasMoved
             ? $"moved to {begun.NameOf(target)}{kept}"
             : $"the move to {begun.NameOf(target)} stopped early; the volume is on {VolumeText.Node(seen)}";

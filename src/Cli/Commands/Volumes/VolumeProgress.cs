@@ -10,20 +10,15 @@ internal static class VolumeProgress
 {
     internal static ProgressLine Annotate(ProgressLine line, ServiceId service, IReadOnlyList<VolumeOverview> volumes)
     {
-        foreach (var overview in volumes.Where(overview => overview.Volume.Users.Any(user => user.ServiceId == service)))
-        {
-            var title = overview.Volume.Title;
-            if (line.State == VerdictState.Progressing && VolumeText.Progress(overview) is { } step)
-                return line with { Text = $"{line.Text}; {title}: {step}" };
-            if (line.State == VerdictState.Running && HasLostItsData(overview))
-                return line with { Text = $"{line.Text}, but {title} started EMPTY", HasCaveat = true };
-        }
-
+        var used = volumes.Where(overview => overview.Volume.Users.Any(user => user.ServiceId == service)).ToList();
+        if (line.State == VerdictState.Progressing && used.Find(overview => VolumeText.Progress(overview) is not null) is { } busy)
+            return line with { Text = $"{line.Text}; {busy.Volume.Title}: {VolumeText.Progress(busy)}" };
+        if (line.State == VerdictState.Running && used.WithData().FirstOrDefault(HasLostItsData) is { } empty)
+            return line with { Text = $"{line.Text}, but {empty.Volume.Title} started EMPTY", HasCaveat = true };
         return line;
     }
 
     /// <summary>The first epoch of every new volume begins empty.</summary>
     private static bool HasLostItsData(VolumeOverview overview) =>
-        overview is { Volume: { Epoch: > 1, IsActive: true, Status.BeganEmpty: true }, Problems.Count: > 0 }
-        && overview.Volume is { IsPlacement: false, Origin.WasUnwritten: false };
+        overview is { Volume: { Epoch: > 1, IsActive: true, Status.BeganEmpty: true, Origin.WasUnwritten: false }, Problems.Count: > 0 };
 }

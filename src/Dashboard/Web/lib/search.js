@@ -3,7 +3,7 @@ import { get } from './api.js';
 import { live } from './live.js';
 import { routePath, volumePath } from './paths.js';
 import { stacks } from './stacks.js';
-import { isPlacement } from './storage.js';
+import { isListed } from './storage.js';
 import { nodeName, slotsOf, taskName } from './tasks.js';
 import { image } from './words.js';
 
@@ -23,7 +23,7 @@ export async function readOthers(signal) {
         ask('/networks', 'network', () => '/networks', all => all.map(one => one.Name)),
         ask('/images/json', 'image', () => '/images', all => all.flatMap(one => one.RepoTags ?? [])),
         ask('/volumes', 'volume', volumePath, all => (all.Volumes ?? []).map(one => one.Name)),
-        ask('/orch/volumes', 'volume', volumePath, all => all.filter(one => !isPlacement(one.Volume.Options)).map(one => one.Volume.Name)),
+        ask('/orch/volumes', 'volume', volumePath, all => all.filter(one => isListed(one.Volume)).map(one => one.Volume.Name)),
         ask('/orch/routes', 'route', routePath, all => all.map(one => one.Route.Host)),
         ask('/secrets', 'secret', () => '/secrets', all => all.map(one => one.Spec.Name)),
         ask('/configs', 'config', () => '/configs', all => all.map(one => one.Spec.Name)),

@@ -1,8 +1,10 @@
 // What nodes hold on their disks, and who uses it.
 import { get } from './api.js';
 
-/** A placement volume only records the node of a path or of a group of services. Only the mounts of its stack list it. */
-export const isPlacement = options => 'orch.placement' in (options?.Labels ?? {});
+/** A placement group is stored as a volume that no container mounts. Only the mounts of its stack list it. */
+const isPlacementGroup = options => 'orch.placement' in (options?.Labels ?? {});
+export const isListed = volume => !isPlacementGroup(volume.Options);
+export const mountsInContainer = spec => spec.Mounts?.filter(mount => !isPlacementGroup(mount.VolumeOptions));
 
 /** The node that the dashboard speaks to, with everything that is known of it. */
 export async function readStorage(signal) {

@@ -6,7 +6,7 @@ import { volumePath } from '../lib/paths.js';
 import { problemsOf } from '../lib/problems.js';
 import { mayAdminister, mayReadCluster } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
-import { isPlacement, usersOfVolume } from '../lib/storage.js';
+import { isListed, usersOfVolume } from '../lib/storage.js';
 import { h } from '../lib/view.js';
 import { count, size } from '../lib/words.js';
 import { command } from '../parts/command.js';
@@ -37,7 +37,7 @@ export function open(view) {
     const found = stored(view, ['volume', 'container']);
     view.show(() => {
         const { here } = found;
-        const owned = (status.volumes.value ?? []).filter(row => !isPlacement(row.Volume.Options));
+        const owned = (status.volumes.value ?? []).filter(row => isListed(row.Volume));
         const rows = here ? diskRows(found) : [];
         // Named volumes are removed one by one: an unused one may be the only copy of a database.
         const unused = here?.volumes.filter(volume => isAnonymous(volume) && usersOfVolume(volume, here.containers).length === 0) ?? [];

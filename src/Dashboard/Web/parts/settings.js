@@ -5,7 +5,7 @@ import { maskVariable } from '../lib/masking.js';
 import { volumePath } from '../lib/paths.js';
 import { mayChange } from '../lib/session.js';
 import { joinWords } from '../lib/shell.js';
-import { isPlacement } from '../lib/storage.js';
+import { mountsInContainer } from '../lib/storage.js';
 import { shortDigest } from '../lib/versions.js';
 import { h, unmasked } from '../lib/view.js';
 import { count, duration, memory } from '../lib/words.js';
@@ -29,7 +29,7 @@ export function settings(service, { revealed, networkName }) {
             card('Container', edit('Change command', setCommand), facts([
                 ['Image', code(shortDigest(container.Image ?? ''))], ['Entrypoint', code(joinWords(container.Command ?? []))],
                 ['Command', code(joinWords(container.Args ?? [])) || 'Image default'], ['User', container.User],
-                ['Mounts', list(container.Mounts?.filter(one => !isPlacement(one.VolumeOptions)), mount)],
+                ['Mounts', list(mountsInContainer(container), mount)],
                 ['Networks', list(task.Networks, network => networkName(network.Target))],
                 ['Secrets', list(container.Secrets, secret => secret.SecretName)],
                 ['Configs', list(container.Configs, config => config.ConfigName)],

@@ -2,7 +2,7 @@
 import { live } from '../lib/live.js';
 import { needsPerson, worded } from '../lib/problems.js';
 import { problems, status } from '../lib/status.js';
-import { isPlacement } from '../lib/storage.js';
+import { isListed } from '../lib/storage.js';
 import { h } from '../lib/view.js';
 import { capitalized, count, memory } from '../lib/words.js';
 import { icon } from './icon.js';
@@ -76,7 +76,7 @@ function backups() {
     if (status.volumes.value === undefined || status.health.value === undefined)
         return unknown(status.volumes);
     const volumes = (status.volumes.value ?? []).map(row => row.Volume)
-        .filter(volume => volume.Users?.length > 0 && !isPlacement(volume.Options));
+        .filter(volume => volume.Users?.length > 0 && isListed(volume));
     const saved = volumes.filter(volume => volume.Policy?.Backup).map(volume => volume.Status?.Backup ?? {});
     const cluster = clusterBackup();
     if (saved.length === 0 && !cluster.isSetUp)

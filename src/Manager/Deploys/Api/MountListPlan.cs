@@ -10,14 +10,14 @@ namespace Orchestrator.Manager.Deploys.Api;
 /// <param name="show">Returns null for a volume that the caller may not see.</param>
 internal sealed class MountListPlan(ClusterState state, string stack, Func<OwnedVolume, VolumeOverview?> show)
 {
-    private readonly List<OwnedVolume> placements =
-        [.. StoredMounts.ListVolumes(state, stack).Where(PathMounts.IsPlacement).Select(mount => state.Volumes[mount.Source!])];
+    private readonly List<OwnedVolume> groups =
+        [.. PlacementGroup.List(StoredMounts.ListVolumes(state, stack)).Select(group => state.Volumes[group.Name])];
 
-    /// <summary>Every placement volume has an item, because no other list has its name.</summary>
+    /// <summary>Every placement group has an item, because no other list has its name.</summary>
     internal List<MountOverview> List()
     {
         var sources = StoredMounts.Read(state, stack).SelectMany(Describe).OrderBy(item => item.Source, StringComparer.Ordinal).ToList();
-        return [.. sources, .. placements.Where(volume => !sources.Exists(item => item.Volume == volume.Name)).Select(DescribePlacement)];
+        return [.. sources, .. groups.Where(volume => !sources.Exists(item => item.Volume == volume.Name)).Select(DescribeGroup)];
     }
 
     private IEnumerable<MountOverview> Describe(MountRecord record)
@@ -27,8 +27,8 @@ internal sealed class MountListPlan(ClusterState state, string stack, Func<Owned
         {
             Volume = record.Volume, IsWritten = record.IsWritten, Users = [.. users.Select(user => user with { Files = null })],
         };
-        if (record is { Kind: MountKind.NodePath, NodePath: { } path } && FindTie(path, item.Users) is { } tie)
-            return [item with { Volume = tie.Name, Owned = show(tie), IsWritten = tie.NodePath == path ? tie.Status.IsWritten : null }];
+        if (record is { Kind: MountKind.NodePath, NodePath: { } path } && FindPinned(path, item.Users) is { } pin)
+            return [item with { Volume = pin.Name, Owned = show(pin), IsWritten = pin.NodePath == path ? pin.Status.IsWritten : null }];
         return StoredMounts.VolumesOf(state, record).Select(volume => WithVolume(item, volume)).DefaultIfEmpty(item);
     }
 
@@ -42,18 +42,18 @@ internal sealed class MountListPlan(ClusterState state, string stack, Func<Owned
         };
     }
 
-    /// <summary>A placement volume names one path, and ties the other paths of its users too.</summary>
-    private OwnedVolume? FindTie(string path, IReadOnlyList<MountUser> users)
+    /// <summary>A pinned group names one path, and stands for the other paths of its members too.</summary>
+    private OwnedVolume? FindPinned(string path, IReadOnlyList<MountUser> users)
     {
         if (NodePaths.IsOfSystem(path))
             return null;
-        var tied = users.Select(user => state.ServiceIndex.Named(user.Service)!)
+        var members = users.Select(user => state.ServiceIndex.Named(user.Service)!)
             .Where(service => !NodePaths.ListLocal(service.Spec.Labels).Contains(path)).Select(service => service.Id).ToHashSet();
-        return placements.Find(volume => volume.NodePath is not null && volume.Users.Any(user => tied.Contains(user.ServiceId)))
-            ?? placements.Find(volume => volume.NodePath == path && users.Count == 0);
+        return groups.Find(volume => volume.NodePath is not null && volume.Users.Any(user => members.Contains(user.ServiceId)))
+            ?? groups.Find(volume => volume.NodePath == path && users.Count == 0);
     }
 
-    private MountOverview DescribePlacement(OwnedVolume volume)
+    private MountOverview DescribeGroup(OwnedVolume volume)
     {
         var services = volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)?.Spec.Name).OfType<string>();
         MountOverview item = volume.NodePath is { } path

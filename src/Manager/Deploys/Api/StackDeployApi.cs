@@ -109,10 +109,9 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         if (MountResolver.Check(spec) is [_, ..] problems)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
         var tools = new SocketToolPlan(access.State, name, request.Deployer?.Spec);
-        var ties = new HostTiePlan(access.State, name, spec.Paths ?? new(), access.Manager.Self, tools);
-        var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name)) { TieToHosts = ties.Plan };
-        var resolved = resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
-        return resolved with { Lines = [.. resolved.Lines, .. ties.Lines], Warnings = [.. resolved.Warnings, .. ties.Warnings] };
+        var groups = new HostGroupPlan(access.State, name, spec.Paths ?? new(), access.Manager.Self, tools);
+        var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name)) { PlanHostGroups = groups.Plan };
+        return resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
     }
 
     /// <summary>The command that the request asks for.</summary>

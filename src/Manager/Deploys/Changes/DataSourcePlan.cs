@@ -31,26 +31,26 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
     private readonly Dictionary<string, NodeId> chosen = new(StringComparer.Ordinal);
 
     private List<OwnedVolume> Sources =>
-        field ??= [.. before.Volumes.Values.Where(volume => !volume.IsPlacement && IsOfStack(before, volume.Name, volume.Options, source))];
+        field ??= [.. before.Volumes.Values.WithData().Where(volume => IsOfStack(before, volume.Name, volume.Options, source))];
 
     /// <summary>The volumes of a removed stack are still sources.</summary>
     internal bool HasSourceStack => Sources.Count > 0 || before.ServiceIndex.InStack(source).Any();
 
     internal List<DataTarget> ListTargets() =>
     [
-        .. mounts.Where(use => !PathMounts.IsPlacement(use.Volume.Mount) && SlotVolumes.MayOwn(use.Service, use.Volume.Mount))
+        .. mounts.Where(use => DataVolumes.MountedBy(use.Service.Spec.TaskTemplate).Contains(use.Volume.Mount))
+            .Where(use => SlotVolumes.MayOwn(use.Service, use.Volume.Mount))
             .Where(use => IsOfStack(after, use.Volume.Name, use.Volume.Mount.VolumeOptions, stack))
             .DistinctBy(use => use.Volume.Name, StringComparer.Ordinal).OrderBy(use => use.Volume.Name, StringComparer.Ordinal)
             .Select(use => new DataTarget(use, IsNew(use.Volume), FindSource(use))),
     ];
 
     /// <summary>A sentence for each new source of data that is not filled because it is, or begins with, files of a node.</summary>
-    internal IEnumerable<string> DescribeNodeFiles() => mounts.Select(use => use.Volume)
-        .Where(volume => !before.Volumes.ContainsKey(volume.Name)).Select(volume => volume switch
+    internal IEnumerable<string> DescribeNodeFiles() => mounts.Where(use => !before.Volumes.ContainsKey(use.Volume.Name))
+        .Select(use => PlacementGroup.Find(use.Service.Spec.TaskTemplate, use.Volume.Name) switch
         {
-            _ when PathMounts.IsPathPlacement(volume.Mount) =>
-                $"Path {PathOf(volume.Mount.VolumeOptions)} is not filled: it is a path of a node, and no volume.",
-            _ when !IsNew(volume) => $"Volume {volume.Name} is not filled: it begins with files that a node has.",
+            { IsPinned: true, Path: var path } => $"Path {path} is not filled: it is a path of a node, and no volume.",
+            _ when !IsNew(use.Volume) => $"Volume {use.Volume.Name} is not filled: it begins with files that a node has.",
             _ => null,
         }).OfType<string>().Distinct(StringComparer.Ordinal);
 
@@ -63,10 +63,10 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
         if (chosen.TryGetValue(target.Name, out var known))
             return known;
         var group = ListConnected(target.Name);
-        var tied = group.Select(use => FindPresentNode(use.Volume)).FirstOrDefault(node => node is not null);
+        var present = group.Select(use => FindPresentNode(use.Volume)).FirstOrDefault(node => node is not null);
         var reader = BackupRepository.IsFolder(target.Source!.Policy.Backup!.To) ? target.Source.Primary : (NodeId?)null;
         var best = before.Nodes.Values.Where(node => NodeFit.TakesVolumes(node) && ClusterCapabilities.FilledVolumes.IsSupportedBy(node))
-            .Where(node => (tied ?? node.Id) == node.Id && group.TrueForAll(use => NodeFit.Allows(node, use.Service.Spec.TaskTemplate)))
+            .Where(node => (present ?? node.Id) == node.Id && group.TrueForAll(use => NodeFit.Allows(node, use.Service.Spec.TaskTemplate)))
             .OrderBy(node => node.Id == reader ? -1 : before.Tasks.OnNode(node.Id).Count(task => task.IsLive)).FirstOrDefault();
         foreach (var use in best is null ? [] : group)
             chosen[use.Volume.Name] = best!.Id;

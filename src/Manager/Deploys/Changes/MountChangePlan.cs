@@ -35,7 +35,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         .. after.Services.ChangesSince(before.Services).Where(change => change.After is { PendingDelete: true })
             .Select(change => change.Key).Concat(changed.Select(service => service.Id))
             .SelectMany(before.VolumeIndex.UsedBy).Distinct(StringComparer.Ordinal)
-            .Select(name => before.Volumes[name]).Where(volume => volume is { IsGroupPlacement: false, NodePath: null }),
+            .Select(name => before.Volumes[name]).WithData(),
     ];
 
     /// <summary>Null if the nodes need not be asked.</summary>

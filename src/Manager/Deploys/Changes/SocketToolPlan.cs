@@ -24,18 +24,15 @@ internal sealed class SocketToolPlan(ClusterState state, string stack, UserSpec?
 
     internal List<ServiceSpec> Tools => field ??= Others.FindAll(IsTool);
 
-    internal static Mount? FindSocket(ServiceSpec service) =>
-        service.TaskTemplate.ContainerSpec?.Mounts.FirstOrDefault(mount => mount.Type == "bind" && NodePaths.IsEngineSocket(mount.Source));
-
     internal bool ShareNetwork(ServiceSpec a, ServiceSpec b) => ListNetworks(a).Intersect(ListNetworks(b), StringComparer.Ordinal).Any();
 
-    /// <summary>A tie that a deployer may not mount would refuse its next deploy, also if an admin had added it.</summary>
-    internal bool MayMount(Mount tie) => state.Users.Values
+    /// <summary>Joining needs the grant <c>volume:GROUP</c>. Without it, a deployer's next deploy would be refused.</summary>
+    internal bool MayJoin(string group) => state.Users.Values
         .Select(stored => PatternRights.WithPreviews(stored.User.Spec, state, deployer is null ? null : stack))
         .Where(user => user.Role == UserRole.Deployer && user.HasStack(stack))
-        .SelectMany(user => MountPolicy.Refuse(new(state, user), state, new() { Name = stack }, tie)).All(refusal => refusal is null);
+        .All(user => MountPolicy.RefuseName(new(state, user), new() { Name = stack }, new() { Source = group }) is null);
 
-    /// <summary>Warns of the tools and stacks that no tie connects, when one of the two is new.</summary>
+    /// <summary>Warns of the tools and stacks that no group connects, when one of the two is new.</summary>
     internal IEnumerable<string> Warn(List<ServiceSpec> services)
     {
         const string Limit = "sees only its own node's containers through docker.sock";
@@ -45,16 +42,16 @@ internal sealed class SocketToolPlan(ClusterState state, string stack, UserSpec?
             yield return $"{tool.Name} {Limit}. If it has to find a service of this stack, give the two a common network";
         foreach (var tool in added.Where(IsTool))
         {
-            var groups = HostTies.ListGroups(tool).Select(mount => mount.Source).ToList();
-            if (Others.Exists(other => IsVisible(other) && !HostTies.ListGroups(other).Any(mount => groups.Contains(mount.Source))))
+            var groups = PlacementGroup.ListMovable(tool).Select(group => group.Name).ToList();
+            if (Others.Exists(other => IsVisible(other) && !PlacementGroup.ListMovable(other).Any(group => groups.Contains(group.Name))))
             {
                 yield return $"{tool.Name} {Limit}. If it has to find a service of another stack, give the two a common network, and "
-                    + $"deploy that stack with {HostTiePlan.DialectKey}";
+                    + $"deploy that stack with {HostGroupPlan.DialectKey}";
             }
         }
     }
 
-    private static bool IsTool(ServiceSpec service) => !service.Mode.IsGlobal && FindSocket(service) is not null;
+    private static bool IsTool(ServiceSpec service) => !service.Mode.IsGlobal && NodePaths.FindSocket(service) is not null;
 
     private bool IsVisible(ServiceSpec service) => deployer?.Owns(service.Labels) != false;
 

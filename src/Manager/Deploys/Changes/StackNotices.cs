@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
@@ -52,8 +51,7 @@ internal static class StackNotices
 
     private static IEnumerable<string> ListKept(ClusterState state, string stack)
     {
-        var hasVolumes = state.ServiceIndex.InStack(stack).SelectMany(service => VolumeMounts.All(service.Spec.TaskTemplate))
-            .Where(mount => !PathMounts.IsPlacement(mount))
+        var hasVolumes = state.ServiceIndex.InStack(stack).SelectMany(service => DataVolumes.MountedBy(service.Spec.TaskTemplate))
             .Any(mount => mount.Source is { Length: > 0 } && StackNames.FromLabels(VolumeMounts.Labels(mount)) == stack);
         var kept = (hasVolumes, state.StackEnvs.GetValueOrDefault(stack)?.Env.Count > 0) switch
         {

@@ -40,7 +40,7 @@ internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
     }
 
     private static List<Mount> ListMounts(Service? service) => service is { PendingDelete: false }
-        ? [.. VolumeMounts.All(service.Spec.TaskTemplate).Where(mount => mount.Source is { Length: > 0 } && !PathMounts.IsPlacement(mount))]
+        ? [.. DataVolumes.MountedBy(service.Spec.TaskTemplate).Where(mount => mount.Source is { Length: > 0 })]
         : [];
 
     private static bool Has(List<Mount> mounts, Mount mount) =>

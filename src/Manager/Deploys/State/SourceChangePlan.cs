@@ -24,7 +24,7 @@ internal sealed record SourceChange(MountRecord Record, MountUser User, string I
 internal sealed class SourceChangePlan(ClusterState state, IReadOnlyList<ServiceSpec> specs)
 {
     private readonly ILookup<string, MountRecord> mounts = specs
-        .SelectMany(spec => spec.TaskTemplate.ContainerSpec?.Mounts ?? [], (spec, mount) => MountRecords.From(spec.Name, mount))
+        .SelectMany(spec => spec.TaskTemplate.ContainerSpec?.Mounts.InContainer() ?? [], (spec, one) => MountRecords.From(spec.Name, one))
         .OfType<MountRecord>().ToLookup(record => record.Users[0].Service, StringComparer.Ordinal);
 
     internal List<SourceChange> List(IReadOnlyList<MountRecord> records) =>

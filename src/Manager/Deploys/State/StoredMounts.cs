@@ -43,12 +43,12 @@ public sealed record StoredMounts(string Stack)
     {
         if (record.Kind == MountKind.NodePath)
         {
-            var tie = record.Users.Select(user => state.ServiceIndex.Named(user.Service)).OfType<Service>()
+            var pin = record.Users.Select(user => state.ServiceIndex.Named(user.Service)).OfType<Service>()
                 .Where(service => !NodePaths.IsOfSystem(record.NodePath!))
                 .Where(service => !NodePaths.ListLocal(service.Spec.Labels).Contains(record.NodePath))
                 .SelectMany(service => state.VolumeIndex.UsedBy(service.Id)).Select(name => state.Volumes[name])
                 .FirstOrDefault(volume => volume.NodePath is not null);
-            return record with { Node = tie?.Primary.Value, IsWritten = tie?.NodePath == record.NodePath ? tie?.Status.IsWritten : null };
+            return record with { Node = pin?.Primary.Value, IsWritten = pin?.NodePath == record.NodePath ? pin?.Status.IsWritten : null };
         }
 
         if (VolumesOf(state, record) is not [var first, ..] volumes)

@@ -33,7 +33,7 @@ internal static class MountPolicy
             yield return UserGrants.Refuse(user, $"the propagation {propagation}", UserGrants.Privileged);
     }
 
-    private static string? RefuseName(DeployerScope scope, ServiceSpec service, Mount mount)
+    internal static string? RefuseName(DeployerScope scope, ServiceSpec service, Mount mount)
     {
         if (mount.Source is not { Length: > 0 } source)
             return null;
@@ -73,7 +73,5 @@ internal static class MountPolicy
         || (VolumeLabels.IsFailover(label) && scope.IsInApply)
         || (label.StartsWith(VolumeLabels.Prefix, StringComparison.Ordinal) && !VolumeLabels.IsPolicy(label) && !IsOfPath(scope, label));
 
-    private static bool IsOfPath(DeployerScope scope, string label) => !scope.IsInApply && label
-        is PathMounts.PathLabel or PathMounts.FilesLabel or PathMounts.NodeLabel or PathMounts.AnonymousLabel or PathMounts.PlacementLabel
-        or PathMounts.SharedLabel;
+    private static bool IsOfPath(DeployerScope scope, string label) => !scope.IsInApply && PathMounts.IsDeployerLabel(label);
 }

@@ -26,14 +26,14 @@ internal static class ServiceDataPlan
 
     /// <summary>
     /// The only replica of a stack's service has written a path on another node than its present one. That lasts while the history has the
-    /// former task. A service that was tied to its path has left it by an operator's decision.
+    /// former task. A service that was pinned to its path has left it by an operator's decision.
     /// </summary>
     internal static ClusterProblem? FindLeftPath(ClusterState state, Service service)
     {
         var (spec, template) = (service.Spec, service.Spec.TaskTemplate);
         var written = NodePaths.Written(template).Except(NodePaths.ListLocal(spec.Labels), StringComparer.Ordinal).ToList();
         if (written.Count == 0 || spec.Mode.Replicated?.Replicas != 1 || !spec.Labels.ContainsKey(StackSpec.NamespaceLabel)
-            || template.ContainerSpec!.Mounts.Any(PathMounts.IsPathPlacement))
+            || PlacementGroup.FindPinned(template) is not null)
             return null;
         var tasks = state.Tasks.OfService(service.Id).ToList();
         if (tasks.Find(task => task.IsServing) is not { } live)

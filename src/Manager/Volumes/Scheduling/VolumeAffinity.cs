@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Scheduling;
 
-/// <summary>A task's tie to the node that has its local volume.</summary>
+/// <summary>A task's pin to the node that has its local volume.</summary>
 /// <param name="Reason">Says why no other node is tried.</param>
 /// <param name="Until">When the node, which is down, counts as lost; null: it is up, or the task waits for it.</param>
 /// <param name="IsBlocked">The task gets no node at present.</param>
@@ -80,12 +80,12 @@ internal static class VolumeAffinity
     }
 
     /// <summary>The words for a volume that may have no record yet.</summary>
-    private static string Describe(ServiceTask task, string volume)
+    private static string Describe(ServiceTask task, string name) => PlacementGroup.Find(task.Spec, name) switch
     {
-        if (VolumeMounts.All(task.Spec).FirstOrDefault(mount => mount.Source == volume && PathMounts.IsPlacement(mount)) is not { } tie)
-            return $"volume {volume}";
-        return PathMounts.Label(tie, PathMounts.PathLabel) is { } path ? $"path {path}" : "group of services";
-    }
+        null => $"volume {name}",
+        { Path: { } path } => $"path {path}",
+        _ => "group of services",
+    };
 
     private static VolumePin Require(ClusterState state, ServiceTask task, List<OwnedVolume> volumes)
     {

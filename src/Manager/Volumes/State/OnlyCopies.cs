@@ -21,7 +21,8 @@ public static class OnlyCopies
             DataAct.Remove => following.SelectMany(volume => LostWith(state, volume, node)),
 
             // The host keeps its disk, so only the data that services would go on without counts.
-            DataAct.Leave => following.Where(volume => IsNeededOn(state, volume, node)).Select(volume => volume.NodePath ?? volume.Name),
+            DataAct.Leave => following.WithDataOrPath().Where(volume => IsNeededOn(state, volume, node))
+                .Select(volume => volume.NodePath ?? volume.Name),
             DataAct.Demote => [],
             DataAct.Prune when query.IsByName => MountedVolumeNames.ListUses(state, node, query.Volumes).Select(use => use.Volume),
             DataAct.Prune => MountedVolumeNames.Select(state, node, query.Volumes),
@@ -51,7 +52,7 @@ public static class OnlyCopies
     /// <summary>The volumes and the path whose data the removal of the node takes out of the cluster.</summary>
     internal static IEnumerable<string> LostWith(ClusterState state, OwnedVolume volume, NodeId node)
     {
-        if (volume.IsPlacement)
+        if (volume.IsPlacementGroup)
             return volume.Primary == node && volume.NodePath is { } path ? [path] : [];
         var beginsAgain = volume.Primary == node && UnwrittenVolumeRules.BeginsAgain(state, volume);
         return volume.OnlyOn(node).Where(name => !beginsAgain || name != volume.Name);
@@ -59,8 +60,7 @@ public static class OnlyCopies
 
     /// <summary>A primary that leaves hands the volume to a standby that is ready, with all writes.</summary>
     private static bool IsNeededOn(ClusterState state, OwnedVolume volume, NodeId node) =>
-        volume.Primary == node && !volume.IsGroupPlacement
-        && volume.Users.Any(user => state.Services.GetValueOrDefault(user.ServiceId) is { PendingDelete: false })
+        volume.Primary == node && volume.Users.Any(user => state.Services.GetValueOrDefault(user.ServiceId) is { PendingDelete: false })
         && !volume.Standbys.Any(standby =>
             volume.CopyOn(standby) is not null && state.Nodes.GetValueOrDefault(standby) is { } other && NodeFit.TakesVolumes(other));
 

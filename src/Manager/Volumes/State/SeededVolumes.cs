@@ -53,7 +53,7 @@ internal static class SeededVolumes
             && !WasUsedByTasks(state, holder.Node, volume.Name)
         select ProblemTypes.VolumeFilesPassedOver.On(
             VolumeReasons.Subject(volume), ("part", id.Value), ("node", VolumeReasons.Hostname(state, id)),
-            ("primary", VolumeReasons.Hostname(state, volume.Primary)), ("tie", VolumeReasons.FindTie(state, volume)?.Name));
+            ("primary", VolumeReasons.Hostname(state, volume.Primary)), ("tie", VolumeReasons.FindPinnedPath(state, volume)?.Name));
 
     private static IEnumerable<(Node Node, PlainVolume Volume)> Holders(ClusterState state, string name) =>
         from node in state.NodeIndex.WithPlainVolumes.Values

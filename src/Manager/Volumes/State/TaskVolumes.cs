@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
 
-/// <summary>The ties between a task and its owned volumes. A task without such volumes costs one comparison.</summary>
+/// <summary>The owned volumes of a task. A task without such volumes costs one comparison.</summary>
 internal static class TaskVolumes
 {
     /// <summary>The volumes that the task mounts, and of which its slot is a user.</summary>
@@ -45,16 +45,16 @@ internal static class TaskVolumes
         VolumeMounts.All(service.Spec.TaskTemplate).Any(mount => mount.Source == mounted.Mount.Source && PathMounts.IsShared(mount))
         || state.Volumes.GetValueOrDefault(mounted.Name) is { IsUnwritten: true };
 
-    /// <summary>A path with data that ties the service to its node, and that two of its tasks must not write at once.</summary>
+    /// <summary>A path with data that pins the service to its node, and that two of its tasks must not write at once.</summary>
     internal static string? FindExclusivePath(ClusterState state, Service service)
     {
-        var mount = VolumeMounts.All(service.Spec.TaskTemplate).FirstOrDefault(PathMounts.IsPathPlacement);
-        if (mount is null || PathMounts.IsShared(mount) || !VolumeFilesPlan.IsAvailable(state))
+        var group = PlacementGroup.FindPinned(service.Spec.TaskTemplate);
+        if (group is not { HasSharedPaths: false } || !VolumeFilesPlan.IsAvailable(state))
             return null;
-        if (state.Volumes.GetValueOrDefault(mount.Source ?? "") is not { } tie)
+        if (state.Volumes.GetValueOrDefault(group.Name) is not { } pin)
             return null;
         return NodePaths.Written(service.Spec.TaskTemplate).Except(NodePaths.ListLocal(service.Spec.Labels), StringComparer.Ordinal)
-            .FirstOrDefault(path => path != tie.NodePath || !tie.IsUnwritten);
+            .FirstOrDefault(path => path != pin.NodePath || !pin.IsUnwritten);
     }
 
     /// <summary>The task has to leave its node, or to end, because of a volume.</summary>

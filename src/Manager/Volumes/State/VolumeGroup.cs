@@ -66,8 +66,8 @@ internal sealed class VolumeGroup
             ? new(this, writers) { WantsUpdates = WantsUpdates }
             : this;
 
-    /// <summary>The volumes that tie the group to a node's path. An operator can give that up, and a lost host can join again.</summary>
-    internal IEnumerable<OwnedVolume> Ties =>
+    /// <summary>The records of the nodes' paths that pin the group. An operator can give that up, and a lost host can join again.</summary>
+    internal IEnumerable<OwnedVolume> PinnedPaths =>
         Volumes.Where(volume => volume is { NodePath: not null, Reset: null } && !volume.MayRejoin(State));
 
     /// <summary>Its tasks mount no other volume, which would stay on their node.</summary>
@@ -83,7 +83,7 @@ internal sealed class VolumeGroup
     /// <summary>A path of another node keeps the tasks away, but the copies still save the volumes if that node is lost.</summary>
     internal bool MayKeepCopies(Node node) => Templates.All(template => NodeFit.Allows(node, template));
 
-    internal OwnedVolume? FindPathElsewhere(Node node) => Ties.FirstOrDefault(volume => volume.Primary != node.Id);
+    internal OwnedVolume? FindPathElsewhere(Node node) => PinnedPaths.FirstOrDefault(volume => volume.Primary != node.Id);
 
     /// <summary>A slot's task on the node that writes a volume of its own with one of the group's names. It would lose that name.</summary>
     internal ServiceTask? FindOtherWriter(NodeId node) => (

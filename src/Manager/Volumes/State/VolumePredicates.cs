@@ -39,10 +39,6 @@ internal static class VolumePredicates
         /// <summary>The one definition of "no data": its node has looked, and no task has written there.</summary>
         internal bool IsUnwritten => volume.Status.IsWritten == false;
 
-        /// <summary>It can begin again on another node. A standby copy comes first, because it may have the very first write.</summary>
-        internal bool IsReplaceable => volume.IsGroupPlacement
-            || (volume is { IsUnwritten: true, NodePath: null } && volume.Standbys.All(node => volume.CopyOn(node) is null));
-
         internal bool Follows(ClusterState state) => volume.Policy.Follows(state.Swarm?.Spec.Orchestration.VolumeData);
 
         /// <summary>Its users' tasks run nowhere but with its data.</summary>

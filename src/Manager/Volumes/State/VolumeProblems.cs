@@ -28,7 +28,7 @@ internal static class VolumeProblems
             FindFilesProblem(volume),
             FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume),
         }.OfType<ClusterProblem>(),
-        .. volume.IsPlacement ? [] : ListForData(state, volume, now),
+        .. volume.IsPlacementGroup ? [] : ListForData(state, volume, now),
     ];
 
     private static List<ClusterProblem> ListForData(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
@@ -46,9 +46,9 @@ internal static class VolumeProblems
         var isSettled = volume is { Users.Count: > 0, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true });
         if (!isSettled || volume.PrimaryIfUp(state) is null || FailoverRules.FindBlocker(state, volume, now) is not { } blocker)
             return null;
-        var tie = volume.HasLostData ? FindTie(state, volume) : null;
+        var pin = volume.HasLostData ? FindPinnedPath(state, volume) : null;
         return VolumeCannotFailOver.On(
-            Subject(volume), ("reason", blocker), ("lost", volume.HasLostData), ("tie", tie?.Name), ("path", tie?.NodePath));
+            Subject(volume), ("reason", blocker), ("lost", volume.HasLostData), ("tie", pin?.Name), ("path", pin?.NodePath));
     }
 
     private static ClusterProblem? FindStay(ClusterState state, OwnedVolume volume)
@@ -152,7 +152,7 @@ internal static class VolumeProblems
         select (volume.IsLeftInPlace(copy) ? VolumeLeftBehind : VolumeDiverged).On(
             Subject(volume), ("part", FormattableString.Invariant($"{copy.Node}/{copy.Epoch}")), ("node", Hostname(state, copy.Node)),
             ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs), ("epoch", copy.Epoch), ("started", copy.LastTaskStart),
-            ("copy", copy.Node == volume.Primary || FindTie(state, volume) is null ? copy.KeptAs : null));
+            ("copy", copy.Node == volume.Primary || FindPinnedPath(state, volume) is null ? copy.KeptAs : null));
 
     private static IEnumerable<ClusterProblem> ListSeparate(ClusterState state, OwnedVolume volume) =>
         !volume.Follows(state) || volume.Users.Count == 0

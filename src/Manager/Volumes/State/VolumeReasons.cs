@@ -24,17 +24,17 @@ internal static class VolumeReasons
     internal static ProblemSubject Subject(OwnedVolume volume) =>
         new(ProblemSubject.Volume, volume.Name, volume.Name, volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel))
         {
-            Title = volume.IsPlacement ? volume.Title : null,
+            Title = volume.IsPlacementGroup ? volume.Title : null,
         };
 
-    /// <summary>The placement volume of a path, because of which no copy on another node can be promoted.</summary>
-    internal static OwnedVolume? FindTie(ClusterState state, OwnedVolume volume) =>
-        new VolumeGroup(state, volume).Ties.FirstOrDefault(tie => tie.Primary == volume.Primary);
+    /// <summary>The record of a path, because of which no copy on another node can be promoted.</summary>
+    internal static OwnedVolume? FindPinnedPath(ClusterState state, OwnedVolume volume) =>
+        new VolumeGroup(state, volume).PinnedPaths.FirstOrDefault(pin => pin.Primary == volume.Primary);
 
     /// <summary>Null if tasks wait only for a moment, or not at all.</summary>
     internal static WaitReason? Explain(ClusterState state, OwnedVolume volume)
     {
-        if (UnwrittenVolumeRules.BeginsAgain(state, volume) || volume is { IsPlacement: true, Reset: not null })
+        if (UnwrittenVolumeRules.BeginsAgain(state, volume) || volume is { IsPlacementGroup: true, Reset: not null })
         {
             return new(
                 $"{volume.Title} starts over when its tasks have left node {Hostname(state, volume.Primary)}, and a node can run them",
@@ -65,14 +65,14 @@ internal static class VolumeReasons
             return null;
         var hasCopy = FailoverRules.Candidates(state, volume).Any();
         var blocker = hasCopy ? FailoverRules.FindBlocker(state, volume, now: default) : null;
-        var tie = blocker is null ? null : FindTie(state, volume);
+        var pin = blocker is null ? null : FindPinnedPath(state, volume);
         var older = volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.KeptAs != volume.Name)
             .Where(copy => state.Nodes.GetValueOrDefault(copy.Node) is { Status.State: NodeState.Ready }).MaxBy(copy => copy.Epoch);
         return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
             Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
             ("disk", volume.LeaseRevokedAt is not null && volume.IsOnFailedDisk(state)),
             ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is { Dump: null }),
-            ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", tie?.Name), ("path", tie?.NodePath),
+            ("idle", !volume.Tasks(state).Any(task => task.IsLive)), ("tie", pin?.Name), ("path", pin?.NodePath),
             ("copy", older?.KeptAs), ("holder", older is null ? null : Hostname(state, older.Node)));
     }
 
@@ -153,7 +153,7 @@ internal static class VolumeReasons
 
     private static string ExplainProgress(ClusterState state, OwnedVolume volume)
     {
-        if (volume.IsPlacement)
+        if (volume.IsPlacementGroup)
             return $"{volume.Title} is moving from node {Hostname(state, volume.Primary)} to {Hostname(state, volume.TargetNode)}";
         var stage = volume.Move is { IsStopping: true } ? "the last changes"
             : volume.Progress is { TotalBytes: > 0 and var total, CopiedBytes: var copied }

@@ -83,9 +83,8 @@ internal static class VolumeRequestSteps
 
     /// <summary>The reason why a node is removed only by force; null if it has no such data.</summary>
     internal static string? DescribeOnlyCopies(Draft draft, NodeId node) => VolumeCopies.DescribeOnlyCopies(
-        from name in draft.State.VolumeIndex.OnNode(node)
-        let volume = draft.State.Volumes[name]
-        where volume.Follows(draft.State) && !volume.IsGroupPlacement
+        from volume in draft.State.VolumeIndex.OnNode(node).Select(name => draft.State.Volumes[name]).WithDataOrPath()
+        where volume.Follows(draft.State)
         where !draft.Has(ClusterCapabilities.MountRecords) || OnlyCopies.LostWith(draft.State, volume, node).Any()
         select volume,
         node);
@@ -139,8 +138,8 @@ internal static class VolumeRequestSteps
     internal static string? CheckNode(Draft draft, VolumeGroup? group, NodeId id)
     {
         var name = VolumeReasons.Hostname(draft.State, id);
-        if (draft.Nodes.TryGetValue(id, out var node) && group?.FindPathElsewhere(node) is { } tie)
-            return VolumeReasons.ExplainStay(draft.State, tie);
+        if (draft.Nodes.TryGetValue(id, out var node) && group?.FindPathElsewhere(node) is { } path)
+            return VolumeReasons.ExplainStay(draft.State, path);
         return node is null ? $"node {name} is not in the cluster"
             : !ClusterCapabilities.VolumeRoles.IsSupportedBy(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
             : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"

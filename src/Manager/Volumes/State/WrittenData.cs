@@ -13,8 +13,8 @@ namespace Orchestrator.Manager.Volumes.State;
 /// <remarks>Apply depends on the results, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
 internal static class WrittenData
 {
-    internal static IEnumerable<string> For(ServiceId service, TaskSpec template) => VolumeMounts.All(template)
-        .Where(mount => mount.Source is { Length: > 0 } && !PathMounts.IsPlacement(mount) && new SlotVolume("", mount).NeedsOneWriter)
+    internal static IEnumerable<string> For(ServiceId service, TaskSpec template) => DataVolumes.MountedBy(template)
+        .Where(mount => mount.Source is { Length: > 0 } && new SlotVolume("", mount).NeedsOneWriter)
         .Select(mount => VolumeMounts.Key(service.Value, mount)).Concat(NodePaths.Written(template));
 
     /// <summary>The data that the service's spec asks to write. A service that is removed or scaled to zero asks for none.</summary>

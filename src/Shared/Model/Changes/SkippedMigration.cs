@@ -10,8 +10,7 @@ public static class SkippedMigration
     /// <summary>Null if the migration can write no volume and no path of a node.</summary>
     public static string? Describe(ServiceSpec migration)
     {
-        var volumes = VolumeMounts.All(migration.TaskTemplate)
-            .Where(mount => DataServices.IsWritable(mount) && !PathMounts.IsPlacement(mount)).Select(mount => $"volume {mount.Source}");
+        var volumes = DataVolumes.MountedBy(migration.TaskTemplate).Where(DataServices.IsWritable).Select(one => $"volume {one.Source}");
         var written = volumes.Concat(NodePaths.Written(migration.TaskTemplate)).Distinct(StringComparer.Ordinal).ToList();
         if (written.Count == 0)
             return null;

@@ -26,7 +26,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("environment", YamlMap.Variables(container.Env))
             .Add("ports", YamlMap.List((service.EndpointSpec?.Ports ?? []).Select(Port)))
             .Add("networks", Networks()).Add("network_mode", Mode())
-            .Add("volumes", YamlMap.List(container.Mounts.Where(m => !HasOptions(m) && !PathMounts.IsPlacement(m)).Select(Mount)))
+            .Add("volumes", YamlMap.List(container.Mounts.InContainer().Where(m => !HasOptions(m)).Select(Mount)))
             .Add("tmpfs", container.Mounts.Where(HasOptions).Select(Tmpfs))
             .Add("configs", YamlMap.List(container.Configs.Select(c => Reference(file.Config(c.ConfigName), c.File, "/"))))
             .Add("secrets", YamlMap.List(container.Secrets.Select(s => Reference(file.Secret(s.SecretName), s.File, ""))))
@@ -203,7 +203,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
     }
 
     private bool IsShared(Mount mount) => NodePaths.WritesData(mount)
-        ? VolumeMounts.All(service.TaskTemplate).Where(PathMounts.IsPlacement).Any(PathMounts.IsShared)
+        ? PlacementGroup.List(service.TaskTemplate).Any(group => group.HasSharedPaths)
         : PathMounts.IsShared(mount);
 
     /// <summary>Only the key <c>tmpfs</c> takes other options than size and mode.</summary>

@@ -9,7 +9,7 @@ public sealed record MountOverview(string Kind, string Source)
     /// <summary>The name that the commands for volumes take.</summary>
     public string? Volume { get; init; }
 
-    /// <summary>Null if the source is tied to no node, or the caller may not see its volume.</summary>
+    /// <summary>Null if no node holds the source, or the caller may not see its volume.</summary>
     public VolumeOverview? Owned { get; init; }
 
     /// <summary>Null: no node reports it.</summary>

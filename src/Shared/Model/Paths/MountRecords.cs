@@ -20,17 +20,18 @@ public static class MountRecords
         var names = volumes.Select(volume => volume.Source!).ToHashSet(StringComparer.Ordinal);
         var former = stored.Select(record => record with { Users = [.. record.Users.Where(user => !present.Contains(user.Service))] })
             .ToList();
-        var mounted = services.SelectMany(service => service.Mounts, (service, mount) => From(service.Name, mount)).OfType<MountRecord>()
-            .Select(record => WithFormerWriter(record, stored))
+        var mounted = services.SelectMany(service => service.Mounts.InContainer(), (service, mount) => From(service.Name, mount))
+            .OfType<MountRecord>().Select(record => WithFormerWriter(record, stored))
             .GroupBy(record => record.Key, StringComparer.Ordinal).OrderBy(same => same.Key, StringComparer.Ordinal)
             .Select(same => Join([.. same], former.Find(record => record.Key == same.Key))).ToList();
         var kept = former.Where(MayHaveData).Where(record => !mounted.Exists(other => IsOfSameData(other, record)));
         List<MountRecord> records = [.. mounted, .. kept.DistinctBy(record => record.Key, StringComparer.Ordinal)];
-        var unlisted = volumes.ExceptBy(records.SelectMany(record => ListVolumes(record, names.Contains)), volume => volume.Source!);
+        var unlisted = volumes.InContainer()
+            .ExceptBy(records.SelectMany(record => ListVolumes(record, names.Contains)), volume => volume.Source!);
         return [.. records, .. unlisted.Select(volume => From("", volume)).OfType<MountRecord>().Select(one => one with { Users = [] })];
 
         bool MayHaveData(MountRecord record) => record.Kind == MountKind.NodePath
-            ? record.Users.Any(user => !user.ReadOnly) && volumes.Any(PathMounts.IsPlacement)
+            ? record.Users.Any(user => !user.ReadOnly) && PlacementGroup.List(volumes).Any()
             : ListVolumes(record, names.Contains).Any();
     }
 
@@ -52,10 +53,10 @@ public static class MountRecords
         }
     }
 
-    /// <summary>The record that one mount would have; null if the mount holds neither data nor files.</summary>
+    /// <summary>The record that one mount of a container would have; null if the mount holds neither data nor files.</summary>
     public static MountRecord? From(string service, Mount mount)
     {
-        if (mount.Source is not [_, ..] source || PathMounts.IsPlacement(mount))
+        if (mount.Source is not [_, ..] source)
             return null;
         var user = new MountUser(service, mount.Target.TrimEnd('/'))
         {

@@ -21,6 +21,9 @@ public static class NodePaths
 
     public static bool IsEngineSocket(string? source) => source is "/var/run/docker.sock" or "/run/docker.sock";
 
+    public static Mount? FindSocket(ServiceSpec service) =>
+        service.TaskTemplate.ContainerSpec?.Mounts.FirstOrDefault(mount => mount.Type == "bind" && IsEngineSocket(mount.Source));
+
     public static bool IsOfSystem(string source) => source.EndsWith(".sock", StringComparison.Ordinal)
         || SystemPaths.Contains(source.TrimEnd('/'), StringComparer.Ordinal)
         || SystemTrees.Any(tree => ProjectPath.Below(tree, source) is not null);

@@ -35,24 +35,25 @@ public static class PathMounts
     /// <summary>Two tasks of a slot may write the volume at once.</summary>
     public const string SharedLabel = "orch.shared";
 
-    /// <summary>Marks an empty volume that no container mounts. It keeps its users on one node.</summary>
+    /// <summary>Marks the volume that stores a <see cref="PlacementGroup"/>.</summary>
     public const string PlacementLabel = "orch.placement";
 
-    /// <summary>The values of <see cref="PlacementLabel"/>: the users move as one, or they stay with a path of their node.</summary>
+    /// <summary>The values of <see cref="PlacementLabel"/>: the group is movable, or pinned to a path of its node.</summary>
     public const string GroupPlacement = "group", PathPlacement = "path";
 
     public static string? Label(Mount mount, string name) => VolumeMounts.Labels(mount).GetValueOrDefault(name);
 
-    public static bool IsPlacement(Mount mount) => Label(mount, PlacementLabel) is not null;
-
-    public static bool IsPathPlacement(Mount mount) => Label(mount, PlacementLabel) == PathPlacement;
+    /// <summary>Whether a deployer's mounts may have the label.</summary>
+    public static bool IsDeployerLabel(string name) =>
+        name is PathLabel or FilesLabel or NodeLabel or AnonymousLabel or PlacementLabel or SharedLabel;
 
     public static bool IsShared(Mount mount) => Label(mount, SharedLabel) == "true";
 
     public static bool IsAnonymous(Mount mount) => Label(mount, AnonymousLabel) is not null;
 
     /// <summary>Whether a node of an older release would misread the mount.</summary>
-    public static bool IsMadeByDeploy(Mount mount) => Label(mount, PathLabel) is not null || IsPlacement(mount) || IsAnonymous(mount);
+    public static bool IsMadeByDeploy(Mount mount) =>
+        VolumeMounts.Labels(mount).Keys.Any(name => name is PathLabel or PlacementLabel or AnonymousLabel);
 
     /// <summary>The image with the mount's files; null if it has none.</summary>
     public static string? ImageOf(Mount mount) => mount.Type == FilesType ? mount.Source : Label(mount, FilesLabel);

@@ -10,8 +10,8 @@ public static class VolumeCopies
 
     public static DateTimeOffset? NewestStandbyTime(this OwnedVolume volume) => volume.StandbyTimes().Max(i => (DateTimeOffset?)i);
 
-    /// <summary>The diverged copies that their nodes keep as volumes with other names. A placement volume has no data to keep.</summary>
-    public static IEnumerable<FormerCopy> DivergedCopies(this OwnedVolume volume) => volume.IsPlacement
+    /// <summary>The diverged copies that their nodes keep as volumes with other names. A placement group has no data to keep.</summary>
+    public static IEnumerable<FormerCopy> DivergedCopies(this OwnedVolume volume) => volume.IsPlacementGroup
         ? []
         : volume.FormerCopies.Where(copy => copy is { Kind: FormerCopyKind.Diverged, KeptAs: { } name } && name != volume.Name);
 
@@ -36,6 +36,14 @@ public static class VolumeCopies
         .Where(copy => copy.Node == node
             && (copy is { Kind: FormerCopyKind.Diverged, KeptAs: not null } || (copy.Kind == FormerCopyKind.Source && !volume.IsActive)))
         .Select(copy => copy.KeptAs ?? volume.Name).Concat(volume.Primary == node ? [volume.Name] : []);
+
+    /// <summary>Whether the removal of a drained node has to wait for the volume.</summary>
+    public static bool StillNeeds(this OwnedVolume volume, NodeId node) => volume switch
+    {
+        { IsMovableGroup: true, Move: null } => false,
+        { IsPlacementGroup: true } => volume.Primary == node,
+        _ => volume.OnlyOn(node).Any(),
+    };
 
     /// <summary>The reason why the node should not be taken out of the cluster, with what to do; null if the node may go.</summary>
     public static string? DescribeOnlyCopies(IEnumerable<OwnedVolume> volumes, NodeId node)

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Plan;
@@ -94,7 +94,7 @@ internal static class TaskContainerPlan
             ],
             StringComparer.Ordinal),
         LogConfig = task.Spec.LogDriver is { } driver ? new LogConfig { Type = driver.Name, Config = driver.Options } : null,
-        Mounts = [.. spec.Mounts.Where(m => !PathMounts.IsPlacement(m)).Select(m => Mount(m, expand))],
+        Mounts = [.. spec.Mounts.InContainer().Select(m => Mount(m, expand))],
         DeviceRequests = AssignedDevices(task),
         CapAdd = spec.CapabilityAdd,
         CapDrop = spec.CapabilityDrop,

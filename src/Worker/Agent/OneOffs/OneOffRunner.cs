@@ -1,7 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Volumes;
@@ -143,8 +142,7 @@ public sealed class OneOffRunner
             throw new TaskFailedException($"{reason}: try again");
         if (order.OwnedVolumes.FirstOrDefault(name => services.Volumes.Find(name)?.Volume.Owner is null) is not { } gone)
             return;
-        var isPlacement = VolumeMounts.All(order.Assignment.Task.Spec).Where(PathMounts.IsPlacement).Any(mount => mount.Source == gone);
-        var subject = isPlacement ? "the service" : $"volume {gone}";
+        var subject = PlacementGroup.Find(order.Assignment.Task.Spec, gone) is null ? $"volume {gone}" : "the service";
         throw new TaskFailedException($"{subject} has left node {Environment.MachineName}: try again");
     }
 }

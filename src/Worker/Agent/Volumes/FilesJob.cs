@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Engine.Containers.Paths;
 
@@ -77,7 +76,7 @@ internal sealed class FilesJob(ActiveVolume volume)
 
     private async Task WatchWritesAsync(FolderVolumes folders, CancellationToken stop)
     {
-        if (Record.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.GroupPlacement)
+        if (Record.IsMovableGroup)
             return;
         var began = services.Time.GetTimestamp();
         for (var scan = began; Record.Status.IsWritten != true && volume.Observed.IsWritten != true;)
@@ -90,11 +89,10 @@ internal sealed class FilesJob(ActiveVolume volume)
         }
     }
 
-    /// <summary>A placement volume stands for a path. Anybody can name a path, so it is read only while a container mounts it.</summary>
+    /// <summary>Anybody can name a path, so it is read only while a container mounts it.</summary>
     private async Task<bool?> ObserveAsync(FolderVolumes folders, CancellationToken stop)
     {
-        var labels = (Record.Options ?? new()).Labels;
-        if (labels.ContainsKey(PathMounts.PlacementLabel) && labels.TryGetValue(PathMounts.PathLabel, out var path))
+        if (Record.NodePath is { } path)
             return folders.ListBinds(path).Any(bind => bind.Source == path) ? PathInspector.HasContent(path) : null;
         try
         {

@@ -119,15 +119,15 @@ internal static class VolumeStepPlan
         return new(facts.Staged is null ? VolumeStepKind.Claim : VolumeStepKind.Install);
     }
 
-    /// <summary>A group has no data to lose. The files of a path may have vanished with its placement volume, as on a new host.</summary>
+    /// <summary>A movable group has no data to lose. The files of a path may have vanished with its volume, as on a new host.</summary>
     private static VolumeStep PlanMissing(VolumeFacts facts, OwnedVolume record) => record switch
     {
-        { IsGroupPlacement: true } => new(VolumeStepKind.Claim),
+        { IsMovableGroup: true } => new(VolumeStepKind.Claim),
 
         // The node has left its cluster, and a restore has given it the same role again.
         _ when facts.Local?.Volume.FormerOwner is { } last && last.Id == record.Id && last.Epoch >= record.Epoch =>
             new(VolumeStepKind.Claim),
-        { IsPlacement: true } => new(VolumeStepKind.Wait)
+        { IsPlacementGroup: true } => new(VolumeStepKind.Wait)
         {
             Error = "the node's disk is not the one that its tasks have used. Put the files back if they are missing; "
                 + $"'orch volume abandon {facts.Name}' then continues with the files that the path has",

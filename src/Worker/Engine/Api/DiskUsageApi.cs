@@ -76,7 +76,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
     /// <summary>
     /// Internal copies are listed as volumes, so that the sums of every client count them. Beyond Docker's API, <c>volume=NAME</c> selects
     /// a volume with its copies, and <c>size=0</c> measures nothing and asks no manager. Only a request with <c>volume</c>, which may be
-    /// empty, gets placement volumes: the removal of a stack has to find them.
+    /// empty, gets unlisted volumes: the removal of a stack has to find them.
     /// </summary>
     private async Task<List<Volume>> ListVolumesAsync(ApiRequest request)
     {
@@ -89,7 +89,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
         [
             .. from used in own.Concat(copies)
                let volume = used.Volume
-               where name is not null || !PlacementVolumes.HasLabel(volume.Labels)
+               where name is not null || DataVolumes.IsListed(volume.Labels)
                where string.IsNullOrEmpty(name) || volume.Name == name || VolumeCopyNames.FindOriginal(volume) == name
                select volume with { UsageData = new(measures ? TreeSize.Measure(volume.Mountpoint, request.Stop) : -1, used.Count) },
         ];

@@ -61,7 +61,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
         if (wanted.Dangling is not null)
             wanted = wanted with { OfServices = await Services.ListNeededAsync(volumes, request.Stop) };
         var ofCluster = parts.ClusterVolumes() is { } cluster ? await cluster.ListAsync(filters, request.Stop) : [];
-        var visible = volumes.Where(wanted.Fits).Select(Show).Where(volume => !PlacementVolumes.HasLabel(volume.Labels))
+        var visible = volumes.Where(wanted.Fits).Select(Show).Where(volume => DataVolumes.IsListed(volume.Labels))
             .Concat(ofCluster).Where(volume => IsVisible(request, volume));
         await request.ReplyAsync(new VolumeListReply { Volumes = [.. visible], Warnings = warnings });
     }

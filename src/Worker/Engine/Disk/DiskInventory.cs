@@ -146,7 +146,7 @@ internal sealed class DiskInventory(ContainerHost containers, ImageStore images,
         [
             .. from view in volumes.List()
                let volume = view.Volume
-               where volume.IsLocal && !PlacementVolumes.HasLabel(volume.Labels)
+               where volume.IsLocal && DataVolumes.IsListed(volume.Labels)
                let kind = volume.Kept is null ? DiskItemKind.Volume : DiskItemKind.FormerCopy
                select new DiskItem(kind, volume.Name, volume.IsDirectory ? [view.Mountpoint] : [])
                {

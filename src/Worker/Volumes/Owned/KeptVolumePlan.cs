@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Owned;
@@ -31,8 +30,7 @@ internal static class KeptVolumePlan
     {
         Owner = null,
         Kept = copy,
-        Labels = new Dictionary<string, string>(
-            volume.Labels.Where(label => label.Key == PathMounts.PlacementLabel), StringComparer.Ordinal)
+        Labels = new Dictionary<string, string>(volume.Labels.Where(DataVolumes.HidesFromLists), StringComparer.Ordinal)
         {
             [VolumeCopyNames.KeptLabel] = copy.Volume,
             [ReasonLabel] = copy switch

@@ -85,8 +85,8 @@ public sealed class SecondWriterTests
         StackSpec Web(string image)
         {
             const string Keys = "volumes: ['/srv/a:/a', '/srv/b:/b', 'tie:/tie:ro'], deploy: {update_config: {order: start-first}}";
-            const string Tie = $"{VolumeLabels.Data}: follow, {PathMounts.PlacementLabel}: path, {PathMounts.PathLabel}: /srv/a";
-            var spec = FileScene.Read($"{{services: {{web: {{image: '{image}', {Keys}}}}}, volumes: {{tie: {{labels: {{{Tie}}}}}}}}}");
+            const string Pinned = $"{VolumeLabels.Data}: follow, {PathMounts.PlacementLabel}: path, {PathMounts.PathLabel}: /srv/a";
+            var spec = FileScene.Read($"{{services: {{web: {{image: '{image}', {Keys}}}}}, volumes: {{tie: {{labels: {{{Pinned}}}}}}}}}");
             var labels = new Dictionary<string, string>(spec.Services[0].Labels) { [StackReleases.Label] = release };
             return spec with { Services = [spec.Services[0] with { Labels = labels }] };
         }

@@ -24,7 +24,7 @@ public sealed class MountDisplayTests
     private static readonly Mount Data = Volume("app_data");
     private static readonly Mount Group = Volume("app_engine-group", (PathMounts.PlacementLabel, PathMounts.GroupPlacement));
 
-    private static readonly Mount Tie =
+    private static readonly Mount Pinned =
         Volume("app_path-srv-db", (PathMounts.PlacementLabel, PathMounts.PathPlacement), (PathMounts.PathLabel, "/srv/db"));
 
     private readonly ProblemScene scene = new(3);
@@ -39,7 +39,7 @@ public sealed class MountDisplayTests
     [Fact]
     public void Each_source_is_listed_with_its_volume_also_after_the_stack_s_removal()
     {
-        Run(Data, Bind, Bind with { Source = "/etc/localtime", Target = "/tz", ReadOnly = true }, Tie, Group);
+        Run(Data, Bind, Bind with { Source = "/etc/localtime", Target = "/tz", ReadOnly = true }, Pinned, Group);
         Report(isWritten: true);
         Assert.Equal(
             [
@@ -69,7 +69,7 @@ public sealed class MountDisplayTests
     [Fact]
     public async Task The_loss_of_a_path_s_node_names_the_path_and_no_group()
     {
-        Run(Bind, Group, Tie);
+        Run(Bind, Group, Pinned);
         var report = await PredictAsync();
         Assert.Equal((WhatIfVerdict.Fails, 0), (report.Verdict, report.Volumes.Count));
         Assert.All(
@@ -142,7 +142,7 @@ public sealed class MountDisplayTests
     {
         labels = [.. labels, (VolumeLabels.Data, "follow"), (StackSpec.NamespaceLabel, "app"), (PathMounts.NodeLabel, Home.Value)];
         var options = new VolumeOptions { Labels = labels.ToDictionary(label => label.Name, label => label.Value) };
-        var isPlacement = PlacementVolumes.HasLabel(options.Labels);
+        var isPlacement = !DataVolumes.IsListed(options.Labels);
         return new() { Type = "volume", Source = name, Target = $"/{name}", VolumeOptions = options, ReadOnly = isPlacement };
     }
 

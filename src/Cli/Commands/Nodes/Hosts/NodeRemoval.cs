@@ -69,7 +69,7 @@ internal sealed class NodeRemoval(Invocation call, NodeId node, string name)
 
             // A manager that cannot respond must not count as one without volumes.
             var volumes = await call.Client.OwnedVolumesOrFailAsync(stop);
-            List<OwnedVolume> left = [.. volumes.Select(v => v.Volume).Where(IsNeeded)];
+            List<OwnedVolume> left = [.. volumes.Select(v => v.Volume).Where(volume => volume.StillNeeds(node))];
             if (left.Exists(volume => volume.Move is not null))
                 movedAt = time.GetTimestamp();
             else if (!runsTasks && left.Count == 0)
@@ -82,14 +82,7 @@ internal sealed class NodeRemoval(Invocation call, NodeId node, string name)
             + $"'orch node ps {node.Value}' lists the tasks; --force does not wait for them");
     }
 
-    private bool IsNeeded(OwnedVolume volume) => volume switch
-    {
-        { IsGroupPlacement: true } => volume.Primary == node && volume.Move is not null,
-        { IsPlacement: true } => volume.Primary == node,
-        _ => volume.OnlyOn(node).Any(),
-    };
-
-    private string? Describe(List<OwnedVolume> left) => VolumeCopies.DescribeOnlyCopies(left.Where(volume => !volume.IsPlacement), node)
+    private string? Describe(List<OwnedVolume> left) => VolumeCopies.DescribeOnlyCopies(left.WithData(), node)
         ?? $"only that node has {string.Join(" and ", left.Select(volume => volume.Title))}. Copy them away, and use \"--force\"";
 
     private async Task<bool> RunsTasksAsync(CancellationToken stop)

@@ -62,7 +62,7 @@ internal sealed class MountPreparer(Invocation call, ComposeFile file, string st
     /// <summary>Only the image says whether a target that has left the file is one of its volumes. An anonymous one stays.</summary>
     private static bool HasFurtherTargets(ServiceMounts former, ServiceSpec service) => former.Mounts
         .ExceptBy(service.TaskTemplate.ContainerSpec!.Mounts.Select(mount => mount.Target), mount => mount.Target, StringComparer.Ordinal)
-        .Any(mount => !PathMounts.IsPlacement(mount) && !PathMounts.IsAnonymous(mount));
+        .InContainer().Any(mount => !PathMounts.IsAnonymous(mount));
 
     private StackPaths Describe()
     {

@@ -10,24 +10,21 @@ internal static class ColocationPlan
     internal static List<ServiceSpec> Plan(List<ServiceSpec> services, MountContext context) =>
         ForEngine(ForNetworks(services, context), context);
 
-    private static ServiceSpec With(ServiceSpec service, string volume, MountContext context) =>
-        MountContext.WithMounts(service, [.. MountContext.MountsOf(service), context.Placement(volume, PathMounts.GroupPlacement)]);
-
     /// <summary>A global service has a task on every node, so a service that joins its namespaces can run anywhere.</summary>
     private static List<ServiceSpec> ForNetworks(List<ServiceSpec> services, MountContext context)
     {
-        var volumes = new Dictionary<string, string>(StringComparer.Ordinal);
+        var groups = new Dictionary<string, PlacementGroup>(StringComparer.Ordinal);
         var everywhere = services.Where(service => service.Mode.IsGlobal).Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
         IEnumerable<string> Owners(ServiceSpec spec) => JoinedServices.List(spec.TaskTemplate).Where(one => !everywhere.Contains(one));
-        foreach (var group in ServiceGroups.Connect(services, service => [service.Name, .. Owners(service)]))
+        foreach (var members in ServiceGroups.Connect(services, service => [service.Name, .. Owners(service)]))
         {
-            if (group.Count == 1 || group.Find(service => !Owners(service).Any()) is not { } owner)
+            if (members.Count == 1 || members.Find(service => !Owners(service).Any()) is not { } owner)
                 continue;
-            foreach (var member in group)
-                volumes[member.Name] = $"{context.Stack}_network-{context.KeyOf(owner)}";
+            foreach (var member in members)
+                groups[member.Name] = PlacementGroup.CreateMovable($"{context.Stack}_network-{context.KeyOf(owner)}", context.Stack);
         }
 
-        return services.ConvertAll(service => volumes.TryGetValue(service.Name, out var volume) ? With(service, volume, context) : service);
+        return services.ConvertAll(service => groups.GetValueOrDefault(service.Name)?.Add(service) ?? service);
     }
 
     /// <summary>
@@ -36,12 +33,12 @@ internal static class ColocationPlan
     /// </summary>
     private static List<ServiceSpec> ForEngine(List<ServiceSpec> services, MountContext context)
     {
-        var user = services.Find(service => MountContext.MountsOf(service).Any(IsSocket));
+        var user = services.Find(service => NodePaths.FindSocket(service) is not null);
         if (user is null || services.Count == 1)
             return services;
-        var written = context.FindStated(MountContext.MountsOf(user).First(IsSocket).Source!);
-        var volume = $"{context.Stack}_engine-group";
-        var isKept = context.Deployed.Services.Any(service => service.Mounts.Any(mount => mount.Source == volume));
+        var written = context.FindStated(NodePaths.FindSocket(user)!.Source);
+        var group = PlacementGroup.CreateMovable($"{context.Stack}_engine-group", context.Stack);
+        var isKept = context.Deployed.Services.SelectMany(one => PlacementGroup.List(one.Mounts)).Any(kept => kept.Name == group.Name);
         var isForOneHost = context.Paths.Dialect == Dialect.Compose.Name;
         if (written is { IsLocal: true })
             return services;
@@ -65,10 +62,8 @@ internal static class ColocationPlan
         }
 
         return services.ConvertAll(service =>
-            WithComposeLabels(MountContext.CanStayOnOneNode(service) ? With(service, volume, context) : service, context));
+            WithComposeLabels(MountContext.CanStayOnOneNode(service) ? group.Add(service) : service, context));
     }
-
-    private static bool IsSocket(Mount mount) => mount.Type == "bind" && NodePaths.IsEngineSocket(mount.Source);
 
     private static ServiceSpec WithComposeLabels(ServiceSpec service, MountContext context)
     {

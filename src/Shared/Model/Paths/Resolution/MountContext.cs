@@ -72,12 +72,6 @@ internal sealed class MountContext(string stack, StackPaths paths, StackMounts d
     internal Mount Volume(string name, string target, params IEnumerable<(string Name, string? Value)> labels) =>
         WithLabels(new() { Type = "volume", Source = name, Target = target }, labels.Append((StackSpec.NamespaceLabel, stack)));
 
-    /// <summary>The mount of a volume that keeps its users on one node. It is read-only, so it changes no order of an update.</summary>
-    internal Mount Placement(string name, string kind, string? path = null, string? node = null) => Volume(
-        name, $"/.orch/{name}",
-        (VolumeLabels.Data, "follow"), (PathMounts.PlacementLabel, kind), (PathMounts.PathLabel, path), (PathMounts.NodeLabel, node))
-        with { ReadOnly = true };
-
     internal static IEnumerable<(string Name, string? Value)> Labels(StatedSource stated) => stated.Settings
         .Select(setting => (setting.Key, (string?)setting.Value)).Append((PathMounts.SharedLabel, stated.IsShared ? "true" : null));
 }

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Volumes;
+
 namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>A deploy's request with the mounts that its services get.</summary>
@@ -13,6 +15,9 @@ public sealed record MountResolution(StackSpec Spec, MountPreview Preview, IRead
     /// <summary>The services with <see cref="ServiceMounts.HasUnreadImage"/>.</summary>
     public required IReadOnlyList<string> UnreadImages { get; init; }
 }
+
+/// <summary>Services with the placement groups that a plan has given them, and the plan's messages for the user.</summary>
+public sealed record GroupedServices(List<ServiceSpec> Services, IReadOnlyList<string> Lines, IReadOnlyList<string> Warnings);
 
 /// <summary>
 /// Gives the services of a request the mounts that <see cref="SourcePlan"/> decides on. A manager runs it. A client does so only for a
@@ -35,8 +40,8 @@ public sealed class MountResolver
         sources = new(stated, context);
     }
 
-    /// <summary>Adds the ties that depend on the cluster's nodes and on other stacks, which only a manager knows.</summary>
-    public Func<List<ServiceSpec>, List<ServiceSpec>> TieToHosts { get; init; } = services => services;
+    /// <summary>Adds the groups that depend on the cluster's nodes and on other stacks, which only a manager knows.</summary>
+    public Func<List<ServiceSpec>, GroupedServices> PlanHostGroups { get; init; } = services => new(services, [], []);
 
     /// <summary>The paths and volumes that the nodes must inspect, or null when the stack needs no inspection.</summary>
     public PathQuery? Query => HasPaths && sources.Query is not { Paths.Count: 0, Volumes.Count: 0 } ? sources.Query : null;
@@ -57,7 +62,8 @@ public sealed class MountResolver
 
     public MountResolution Resolve(IReadOnlyList<PathReport> reports)
     {
-        var services = VolumeDefaultsPlan.Plan(HasPaths ? ResolvePaths(reports) : stated, context).GetRange(0, spec.Services.Count);
+        var grouped = HasPaths ? ResolvePaths(reports) : new(stated, [], []);
+        var services = VolumeDefaultsPlan.Plan(grouped.Services, context).GetRange(0, spec.Services.Count);
         services.ForEach(service => ReplicaVolumePlan.Describe(service, context));
         var folders = sources.Folders.Select(folder => Complete(folder, services)).Where(folder => folder.Record.Users.Count > 0)
             .OrderBy(folder => folder.Place, StringComparer.Ordinal).ToList();
@@ -69,13 +75,13 @@ public sealed class MountResolver
             new() { Folders = folders, Problems = [.. context.Problems.Distinct(StringComparer.Ordinal)] },
             [.. sent, .. ofNodes, .. sources.Aliases])
         {
-            Lines = context.Lines, Sources = context.Paths.Sources,
-            Warnings = [.. context.Warnings.Distinct(StringComparer.Ordinal).Select(warning => $"WARNING: {warning}")],
+            Lines = [.. context.Lines, .. grouped.Lines], Sources = context.Paths.Sources,
+            Warnings = [.. context.Warnings.Distinct(StringComparer.Ordinal).Concat(grouped.Warnings).Select(text => $"WARNING: {text}")],
             UnreadImages = [.. services.Where(one => HasPaths && AnonymousVolumePlan.IsLeftToNodes(one, context)).Select(one => one.Name)],
         };
     }
 
-    private List<ServiceSpec> ResolvePaths(IReadOnlyList<PathReport> reports)
+    private GroupedServices ResolvePaths(IReadOnlyList<PathReport> reports)
     {
         sources.Decide(reports);
         var asked = sources.OfNodes.Concat(sources.Travelling).Where(path => sources.Query.Paths.Contains(path.NodeSource));
@@ -87,7 +93,8 @@ public sealed class MountResolver
 
         var services = stated.ConvertAll(service => AnonymousVolumePlan.Plan(
             MountContext.WithMounts(service, MountContext.MountsOf(service).SelectMany(mount => Convert(service, mount))), context));
-        return NodePathPlan.Tie(TieToHosts(ColocationPlan.Plan(services, context)), sources.OfNodes, context);
+        var grouped = PlanHostGroups(ColocationPlan.Plan(services, context));
+        return grouped with { Services = NodePathPlan.Plan(grouped.Services, sources.OfNodes, context) };
     }
 
     /// <summary>The mount of a folder also gets the volumes below it. So all services see the same files, as on one host.</summary>
@@ -157,8 +164,8 @@ public sealed class MountResolver
     private PlannedFolder Complete(PlannedFolder folder, List<ServiceSpec> services)
     {
         var users = from service in services
-                    from mount in MountContext.MountsOf(service)
-                    where PathMounts.Label(mount, PathMounts.PathLabel)?.TrimEnd('/') == folder.Place && !PathMounts.IsPlacement(mount)
+                    from mount in MountContext.MountsOf(service).InContainer()
+                    where PathMounts.Label(mount, PathMounts.PathLabel)?.TrimEnd('/') == folder.Place
                     select new MountUser(service.Name, mount.Target)
                     {
                         Subpath = mount.VolumeOptions?.Subpath ?? "", Files = FormerVersion(folder.Record, service.Name),

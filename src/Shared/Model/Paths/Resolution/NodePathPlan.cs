@@ -3,8 +3,8 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Shared.Model.Paths.Resolution;
 
 /// <summary>
-/// Plans the bind mounts that stay paths of a node. The services that write one, or need one that only some nodes have, get a placement
-/// volume that ties them to that node. A service that has its mount already stays as it is, because its path may be on shared storage.
+/// Plans the bind mounts that stay paths of a node. The services that write one, or need one that only some nodes have, join a placement
+/// group on that node. A service that has its mount already stays as it is, because its path may be on shared storage.
 /// </summary>
 internal static class NodePathPlan
 {
@@ -36,45 +36,40 @@ internal static class NodePathPlan
         return use.Mount with { Source = use.Deployed?.Source ?? path.NodeSource, BindOptions = options };
     }
 
-    /// <summary>
-    /// Services that share a path or a volume get one placement volume. Two of them could be put on different nodes, and neither can move.
-    /// </summary>
-    internal static List<ServiceSpec> Tie(List<ServiceSpec> services, IReadOnlyList<BoundPath> paths, MountContext context)
+    /// <summary>Services that share a path or a volume get one group. Two could be put on different nodes, and neither can move.</summary>
+    internal static List<ServiceSpec> Plan(List<ServiceSpec> services, IReadOnlyList<BoundPath> paths, MountContext context)
     {
         var data = paths.Where(path => !path.Stated.IsLocal && !NodePaths.IsOfSystem(path.NodeSource)).ToList();
-        var placements = new Dictionary<string, Mount>(StringComparer.Ordinal);
-        foreach (var group in ServiceGroups.Connect(services, service => Keys(service, data)))
+        var groups = new Dictionary<string, PlacementGroup>(StringComparer.Ordinal);
+        foreach (var members in ServiceGroups.Connect(services, service => Keys(service, data)))
         {
             var uses = data.SelectMany(path => path.Uses, (path, use) => (Path: path, Use: use))
-                .Where(one => group.Exists(service => service.Name == one.Use.Service.Name) && NeedsTie(one.Path, one.Use, data, context))
-                .ToList();
+                .Where(one => members.Exists(service => service.Name == one.Use.Service.Name))
+                .Where(one => NeedsGroup(one.Path, one.Use, data, context)).ToList();
             if (uses.Count == 0)
                 continue;
 
             // A service whose paths are all new follows them, and does not stay on the node of its former ones.
-            var ties = uses.Where(one => one.Use.Deployed is not null).Select(one => one.Use.Service).DistinctBy(service => service.Name)
-                .ToDictionary(service => service.Name, service => FindTie(service, context)!, StringComparer.Ordinal);
-            var shared = ties.Values.FirstOrDefault() ?? NewTie(group, [.. uses.Select(one => one.Path).Distinct()], context);
+            var kept = uses.Where(one => one.Use.Deployed is not null).Select(one => one.Use.Service).DistinctBy(service => service.Name)
+                .ToDictionary(service => service.Name, service => FindGroup(service, context)!, StringComparer.Ordinal);
+            var shared = kept.Values.FirstOrDefault() ?? CreateGroup(members, [.. uses.Select(one => one.Path).Distinct()], context);
             foreach (var service in uses.Select(one => one.Use.Service))
-                placements[service.Name] = ties.GetValueOrDefault(service.Name, shared);
+                groups[service.Name] = kept.GetValueOrDefault(service.Name, shared);
         }
 
         foreach (var path in paths.Where(path => path is { IsOnNoNode: true, IsDeployedAsBind: false, Stated.MayCreate: false }))
             context.Problems.Add($"{path.Stated.At}: no node has the path {path.NodeSource}: create it there, or set bind.create_host_path");
         foreach (var path in paths.Where(path => !NodePaths.IsOfSystem(path.NodeSource)))
-            Describe(path, placements, context);
+            Describe(path, groups, context);
         return services.ConvertAll(service => WithLocalPaths(service, paths)).ConvertAll(service =>
-            placements.TryGetValue(service.Name, out var tie)
-                ? MountContext.WithMounts(service, [.. MountContext.MountsOf(service), WithShared(tie, service, data)])
-                : service);
+            groups.TryGetValue(service.Name, out var group) ? Join(service, group, data) : service);
     }
 
-    /// <summary>A bind mount has no labels, so the tie says whether all paths that the service writes are shared.</summary>
-    private static Mount WithShared(Mount tie, ServiceSpec service, List<BoundPath> data)
+    private static ServiceSpec Join(ServiceSpec service, PlacementGroup group, List<BoundPath> data)
     {
         var written = data.FindAll(path => path.Uses.Any(use => use.Service.Name == service.Name && !use.Mount.ReadOnly));
         var isShared = written.Count > 0 && written.TrueForAll(path => path.Stated.IsShared);
-        return isShared ? MountContext.WithLabels(tie, (PathMounts.SharedLabel, "true")) : tie;
+        return (isShared ? group.WithSharedPaths() : group).Add(service);
     }
 
     private static ServiceSpec WithLocalPaths(ServiceSpec service, IReadOnlyList<BoundPath> paths)
@@ -98,26 +93,20 @@ internal static class NodePathPlan
         : data.Where(path => path.Uses.Any(use => use.Service.Name == service.Name)).SelectMany(path => Overlapping(path, data))
             .Where(path => path.IsWritable).Select(path => path.NodeSource).Concat(ServiceGroups.VolumesOf(service));
 
-    private static bool NeedsTie(BoundPath path, PathUse use, List<BoundPath> data, MountContext context)
+    private static bool NeedsGroup(BoundPath path, PathUse use, List<BoundPath> data, MountContext context)
     {
         if (!MountContext.CanStayOnOneNode(use.Service))
             return false;
         if (use.Deployed is not null)
-            return FindTie(use.Service, context) is not null;
+            return FindGroup(use.Service, context) is not null;
         var isOnlyOnSomeNodes = path is { Holders.Count: > 0, IsMissingOnANode: true };
         return isOnlyOnSomeNodes || Overlapping(path, data).Any(other => other.IsWritable);
     }
 
-    private static Mount? FindTie(ServiceSpec service, MountContext context) =>
-        context.FindDeployed(service)?.Mounts.FirstOrDefault(IsTie) is { } known ? Repeat(known, context) : null;
+    private static PlacementGroup? FindGroup(ServiceSpec service, MountContext context) => PlacementGroup
+        .List(context.FindDeployed(service)?.Mounts ?? []).FirstOrDefault(group => group.Path is not null)?.ForNewMember(context.Stack);
 
-    private static bool IsTie(Mount mount) => PathMounts.IsPlacement(mount) && PathMounts.Label(mount, PathMounts.PathLabel) is not null;
-
-    private static Mount Repeat(Mount known, MountContext context) => context.Placement(
-        known.Source!, PathMounts.Label(known, PathMounts.PlacementLabel)!,
-        PathMounts.Label(known, PathMounts.PathLabel), PathMounts.Label(known, PathMounts.NodeLabel));
-
-    private static Mount NewTie(List<ServiceSpec> group, List<BoundPath> paths, MountContext context)
+    private static PlacementGroup CreateGroup(List<ServiceSpec> members, List<BoundPath> paths, MountContext context)
     {
         var first = paths.Find(path => path.IsWritable) ?? paths[0];
         var name = $"{context.Stack}_path-{MountContext.Slug(first.NodeSource)}";
@@ -134,18 +123,18 @@ internal static class NodePathPlan
         var filled = choices.Where(one => node is not null && one.Path.IsWritable && Rank(one.Path).First().Status.HasContent);
         foreach (var (path, nodes) in filled)
             WarnOfSplit(path, [.. nodes.OrderBy(other => other != node)], context);
-        return MayLeavePaths(group, paths)
-            ? context.Placement($"{name}-group", PathMounts.GroupPlacement, first.NodeSource, node?.NodeId)
-            : context.Placement(name, PathMounts.PathPlacement, first.NodeSource, node?.NodeId);
+        return MayLeavePaths(members, paths)
+            ? PlacementGroup.CreateMovable($"{name}-group", context.Stack, node?.NodeId, first.NodeSource)
+            : PlacementGroup.CreatePinned(name, context.Stack, node?.NodeId, first.NodeSource);
     }
 
     /// <summary>
     /// With <c>copies</c> on a volume, the user has said which data the services take to another node. That holds only if the paths are
     /// prepared there too. The stack's defaults come later and do not count, because they ask to protect all data.
     /// </summary>
-    private static bool MayLeavePaths(List<ServiceSpec> group, List<BoundPath> paths)
+    private static bool MayLeavePaths(List<ServiceSpec> members, List<BoundPath> paths)
     {
-        var asksForFailover = group.SelectMany(MountContext.MountsOf).Any(mount => VolumeMounts.Policy(mount).Copies > 0);
+        var asksForFailover = members.SelectMany(MountContext.MountsOf).Any(mount => VolumeMounts.Policy(mount).Copies > 0);
         return asksForFailover && paths.TrueForAll(IsOnSeveralNodes);
     }
 
@@ -155,16 +144,16 @@ internal static class NodePathPlan
     private static List<PathReport> Best(BoundPath path) =>
         [.. Rank(path).GroupBy(holder => Weight(holder.Status), holder => holder.Node).FirstOrDefault() ?? Enumerable.Empty<PathReport>()];
 
-    private static void Describe(BoundPath path, Dictionary<string, Mount> placements, MountContext context)
+    private static void Describe(BoundPath path, Dictionary<string, PlacementGroup> groups, MountContext context)
     {
-        var isTied = path.Uses.All(use => placements.ContainsKey(use.Service.Name));
-        var lacksTie = !isTied && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service));
+        var isGrouped = path.Uses.All(use => groups.ContainsKey(use.Service.Name));
+        var lacksGroup = !isGrouped && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service));
         var mayHaveData = path is { IsWritable: true, Stated.IsLocal: false };
         if (!path.IsDeployedAsBind)
         {
-            var mayBeLeft = path.Uses.Any(use => placements.TryGetValue(use.Service.Name, out var tie) && !PathMounts.IsPathPlacement(tie));
+            var mayBeLeft = path.Uses.Any(use => groups.GetValueOrDefault(use.Service.Name) is { IsPinned: false });
             var stay = path.IsWritable ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";
-            var owner = isTied && !mayBeLeft ? $"one node{stay}" : "each node that runs its users";
+            var owner = isGrouped && !mayBeLeft ? $"one node{stay}" : "each node that runs its users";
             context.Lines.Add($"Path {path.Place} is {path.NodeSource} of {owner}");
             if (mayBeLeft && mayHaveData)
             {
@@ -172,7 +161,7 @@ internal static class NodePathPlan
                     + "the mount \"x-orch: {data: follow, copies: 1}\" to take them along, or \"data: local\" to accept that");
             }
         }
-        else if (mayHaveData && lacksTie)
+        else if (mayHaveData && lacksGroup)
         {
             context.Lines.Add($"Path {path.Place} stays {path.NodeSource} of each node, so a task that moves leaves its data behind: give "
                 + "the mount \"x-orch: {data: follow}\" to make it a volume, or \"data: local\" if every node has the data");

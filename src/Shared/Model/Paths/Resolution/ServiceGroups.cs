@@ -21,7 +21,7 @@ public static class ServiceGroups
         return groups.ConvertAll(group => group.Members);
     }
 
-    /// <summary>The volumes by which a service is tied to others.</summary>
+    /// <summary>The volumes that keep a service on one node with their other users.</summary>
     public static IEnumerable<string> VolumesOf(ServiceSpec service) => service.Mode.IsGlobal
         ? []
         : MountContext.MountsOf(service).Where(VolumeMounts.IsOwnable).Select(mount => VolumeMounts.Key(service.Name, mount));

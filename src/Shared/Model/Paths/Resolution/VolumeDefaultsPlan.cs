@@ -10,13 +10,14 @@ internal static class VolumeDefaultsPlan
         var defaults = context.Paths.VolumeDefaults;
         if (defaults.Count == 0)
             return services;
-        var tied = ServiceGroups.Connect(services, ServiceGroups.VolumesOf)
-            .Where(group => group.SelectMany(MountContext.MountsOf).Any(PathMounts.IsPathPlacement))
+        var pinned = ServiceGroups.Connect(services, ServiceGroups.VolumesOf)
+            .Where(group => group.Exists(service => PlacementGroup.FindPinned(service.TaskTemplate) is not null))
             .SelectMany(group => group).Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
         var own = services.SelectMany(MountContext.MountsOf).Where(HasOwnSettings).Select(mount => mount.Source).ToHashSet();
+        var unset = services.SelectMany(MountContext.MountsOf).InContainer().Where(mount => !own.Contains(mount.Source)).ToHashSet();
         var gaps = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var planned = services.ConvertAll(service => MountContext.WithMounts(service, MountContext.MountsOf(service).Select(mount =>
-            own.Contains(mount.Source) ? mount : Apply(service, mount))));
+            unset.Contains(mount) ? Apply(service, mount) : mount)));
         if (VolumeLabels.Parse(defaults) is { Copies: > 0 } or { Backup: not null })
             context.Warnings.AddRange(gaps.Select(gap => $"x-orch.volumes does not cover {gap.Key}: {gap.Value}"));
         return planned;
@@ -25,7 +26,7 @@ internal static class VolumeDefaultsPlan
         {
             if (NodePaths.WritesData(mount))
                 gaps[$"the path {mount.Source}"] = "it belongs to a node; \"x-orch: {data: follow}\" on its mount makes it a volume";
-            if (mount.Type != "volume" || PathMounts.IsPlacement(mount) || context.FindPath(service, mount).IsLocal)
+            if (mount.Type != "volume" || context.FindPath(service, mount).IsLocal)
                 return mount;
             var subject = mount.Source is null ? $"the anonymous volume at {mount.Target} of {service.Name}" : $"volume {mount.Source}";
             if (FindBlocker(service, mount, context) is { } blocker)
@@ -36,9 +37,9 @@ internal static class VolumeDefaultsPlan
             }
 
             var labels = new SortedDictionary<string, string>(VolumeMounts.Labels(mount).ToDictionary(), StringComparer.Ordinal);
-            foreach (var (name, value) in defaults.Where(label => !tied.Contains(service.Name) || !IsOfCopies(label.Key)))
+            foreach (var (name, value) in defaults.Where(label => !pinned.Contains(service.Name) || !IsOfCopies(label.Key)))
                 labels.TryAdd(name, value);
-            if (tied.Contains(service.Name) && VolumeLabels.Parse(defaults).Copies > 0)
+            if (pinned.Contains(service.Name) && VolumeLabels.Parse(defaults).Copies > 0)
                 gaps[$"{subject} with standby copies"] = "its users stay with a path of their node";
             return mount with { VolumeOptions = mount.VolumeOptions! with { Labels = labels } };
         }

@@ -41,7 +41,7 @@ internal static class ChecklistQueries
         return isAutomatic && (FailoverPolicy.After(volume) ?? TimeSpan.Zero) <= FailoverPolicy.DiskTimeout;
     }
 
-    internal static bool IsPinnedDespiteCopies(ServiceSpec spec) => VolumeMounts.All(spec.TaskTemplate).Any(PathMounts.IsPathPlacement)
+    internal static bool IsPinnedDespiteCopies(ServiceSpec spec) => PlacementGroup.FindPinned(spec.TaskTemplate) is not null
         && VolumeMounts.All(spec.TaskTemplate).Any(mount => VolumeMounts.Policy(mount).Copies > 0);
 
     internal static IEnumerable<string> NodesShortOfDisk(ChecklistState state) =>

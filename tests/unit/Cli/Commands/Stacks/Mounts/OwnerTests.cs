@@ -46,9 +46,9 @@ public sealed class OwnerTests : MountScene
         var name = MountsOf("db")[^1].Source;
 
         await DeployAsync(compose);
-        Assert.All([MountsOf("db")[^1], MountsOf("shipper")[^1]], tie => Assert.Equal(
+        Assert.All([MountsOf("db")[^1], MountsOf("shipper")[^1]], group => Assert.Equal(
             (name, placement, "b"),
-            (tie.Source, PathMounts.Label(tie, PathMounts.PlacementLabel), PathMounts.Label(tie, PathMounts.NodeLabel))));
+            (group.Source, PathMounts.Label(group, PathMounts.PlacementLabel), PathMounts.Label(group, PathMounts.NodeLabel))));
     }
 
     [Fact]

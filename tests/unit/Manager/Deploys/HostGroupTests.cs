@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;
 
-public sealed class HostTieTests : ComposeScene
+public sealed class HostGroupTests : ComposeScene
 {
     private static readonly StackSpec OnHost = Stack(
         Service("a_one", "host"), Service("a_two", "host"),
