@@ -56,11 +56,11 @@ internal sealed class StackRestore(Invocation call, RepositoryFlags repository, 
     }
 
     /// <summary>The restore of a stack does not replace the data of another one, which it only mounts.</summary>
-    private bool IsOwn(VolumeOverview one) => !one.Volume.IsPlacement && (VolumeQueries.StackOf(one.Volume) ?? stack) == stack;
+    private bool IsOwn(VolumeOverview one) => one.Volume.IsListed && (VolumeQueries.StackOf(one.Volume) ?? stack) == stack;
 
     private string DescribeSkipped(MountOverview mount) => $"WARNING: {mount.Source} is not restored: " + mount.Owned switch
     {
-        null or { Volume: { IsPlacement: true } or { Policy.Backup: null } } => "no backup setting covers it",
+        null or { Volume: { IsListed: false } or { Policy.Backup: null } } => "no backup setting covers it",
         var other when !IsOwn(other) => $"it belongs to stack {VolumeQueries.StackOf(other.Volume)}",
         _ => "it has no snapshot yet",
     };

@@ -84,7 +84,7 @@ internal sealed class VolumeRestoreCommand
         if (volume.Users.Count == 0 || VolumeQueries.StackOf(volume) is not { } stack)
             return;
         var others = (await call.Client.FindMountsAsync(stack, stop) ?? [])
-            .Where(mount => mount is { Users.Count: > 0, IsWritten: not false, Owned.Volume.IsPlacement: false })
+            .Where(mount => mount is { Users.Count: > 0, IsWritten: not false, Owned.Volume.IsListed: true })
             .Select(mount => mount.Owned!.Volume).Where(other => !changed.Contains(other.Name)).DistinctBy(other => other.Name).ToList();
         if (others.Count == 0)
             return;

@@ -1,8 +1,6 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Changes;
-using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Proposals;
@@ -16,7 +14,6 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
@@ -49,14 +46,13 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
     /// <summary>A client also asks for this stage alone, to learn which files it has to upload.</summary>
     internal static async Task<MountResolution> ResolveAsync(ClusterAccess access, ApiRequest request, StackSpec spec)
     {
-        var name = StackApi.Name(request);
+        var stack = StackApi.Name(request);
         if (MountResolver.Check(spec) is [_, ..] problems)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
-        var tools = new SocketToolPlan(access.State, name, request.Deployer?.Spec);
-        var ties = new HostTiePlan(access.State, name, spec.Paths ?? new(), access.Manager.Self, tools);
-        var resolver = new MountResolver(name, spec, StackPathAccess.ListMounts(access.State, name)) { TieToHosts = ties.Plan };
-        var resolved = resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, name, query) : []);
-        return resolved with { Lines = [.. resolved.Lines, .. ties.Lines], Warnings = [.. resolved.Warnings, .. ties.Warnings] };
+        var tools = new SocketToolPlan(access.State, stack, request.Deployer?.Spec);
+        var groups = new HostGroupPlan(access.State, stack, spec.Paths ?? new(), access.Manager.Self, tools);
+        var resolver = new MountResolver(stack, spec, StackPathAccess.ListMounts(access.State, stack)) { PlanHostGroups = groups.Plan };
+        return resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, stack, query) : []);
     }
 
     /// <summary>Gives each service the credentials for its own image's registry and no others.</summary>

@@ -1,20 +1,15 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Users;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Protocol;
 
