@@ -25,6 +25,21 @@ public sealed record VolumeAssignment
 
     /// <summary>For the node that downloads <see cref="OwnedVolume.Restore"/>: its repository. The secrets stay in memory.</summary>
     public BackupAccess? RestoreAccess { get; init; }
+
+    /// <summary>For the primary of a volume with backups: the stack's databases that a backup takes before it.</summary>
+    public IReadOnlyList<DatabaseBackup>? EarlierBackups { get; init; }
+}
+
+/// <summary>The backups of a database's volume, as far as the other volumes of its stack wait for them.</summary>
+public sealed record DatabaseBackup(string Volume)
+{
+    public string? Schedule { get; init; }
+
+    /// <summary>The set of a request that has not ended.</summary>
+    public string? RequestedSet { get; init; }
+
+    /// <inheritdoc cref="BackupStatus.TakenSet"/>
+    public string? TakenSet { get; init; }
 }
 
 /// <summary>A node's report on a volume. The leader ignores what the node's role in the record's present epoch does not cover.</summary>

@@ -15,21 +15,21 @@ internal static class VolumeBackupCommand
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the backup to finish", "-d");
         var init = Flags.Switch("--init", "Recreate a repository that has disappeared, and accept the loss of its snapshots");
         var name = Flags.One("VOLUME|STACK");
-        name.Description = "A volume, or a stack to back up all of its volumes that have a backup setting";
+        name.Description = "A volume, or a stack for one backup of all its volumes that have a backup setting";
         return new Command("backup", "Back up a volume now, together with the other volumes of its tasks. These snapshots do not expire")
             .WithAction(shell, [detach, init, name], async (call, stop) =>
         {
             var (all, failures) = (new List<VolumeOverview>(), new List<string>());
             try
             {
-                await RequestAsync(call.Get(name));
+                await RequestAsync(call.Get(name), stack: []);
             }
             catch (EngineException unknown) when (unknown.Status is 403 or 404)
             {
                 if (await ListOfStackAsync(call, call.Get(name), stop) is not { } volumes)
                     throw;
                 foreach (var volume in volumes.Where(volume => !all.Exists(one => one.Volume.Name == volume)))
-                    await RequestOneOfStackAsync(volume);
+                    await RequestOneOfStackAsync(volume, volumes.FindAll(other => !all.Exists(one => one.Volume.Name == other)));
             }
 
             if (call.Get(detach))
@@ -44,14 +44,15 @@ internal static class VolumeBackupCommand
 
             return failures.Count == 0 ? 0 : throw new CommandException(string.Join('\n', failures));
 
-            async Task RequestAsync(string volume) => all.AddRange(await RequestGroupAsync(call, volume, call.Get(init), stop));
+            async Task RequestAsync(string volume, List<string> stack) =>
+                all.AddRange(await RequestGroupAsync(call, volume, stack, call.Get(init), stop));
 
             // A volume that cannot be backed up must not cost the others their backups.
-            async Task RequestOneOfStackAsync(string volume)
+            async Task RequestOneOfStackAsync(string volume, List<string> stack)
             {
                 try
                 {
-                    await RequestAsync(volume);
+                    await RequestAsync(volume, stack);
                 }
                 catch (EngineException refused)
                 {
@@ -61,16 +62,21 @@ internal static class VolumeBackupCommand
         });
     }
 
-    /// <summary>Returns the volume, and the other volumes of its tasks that are backed up with it.</summary>
-    private static async Task<List<VolumeOverview>> RequestGroupAsync(Invocation call, string volume, bool isInit, CancellationToken stop)
+    /// <summary>Returns the volume, and the other volumes that are backed up with it.</summary>
+    /// <param name="stack">The volumes for one backup of a stack. Managers before 0.15.0 take only those of the volume's tasks.</param>
+    private static async Task<List<VolumeOverview>> RequestGroupAsync(
+        Invocation call, string volume, List<string> stack, bool isInit, CancellationToken stop)
     {
-        var path = EngineClient.Query($"{VolumeQueries.PathOf(volume)}/backup", ("init", isInit ? "1" : null));
+        var names = stack.Count > 0 ? string.Join(',', stack) : null;
+        var path = EngineClient.Query($"{VolumeQueries.PathOf(volume)}/backup", ("init", isInit ? "1" : null), ("set", names));
         var begun = await call.Client.SendRawAsync(
             HttpMethod.Post, path, body: null, static body => ModelJson.Read<VolumeOverview>(body), stop);
         List<VolumeOverview> group = [begun];
-        foreach (var other in begun.Group ?? [])
+        var (ofTasks, set) = (begun.Group ?? [], begun.Volume.BackupSet);
+        foreach (var other in ofTasks.Union(set is null ? [] : stack, StringComparer.Ordinal).Where(other => other != volume))
         {
-            if (await call.Client.FindOwnedVolumeAsync(other, stop) is { Volume: { Policy.Backup: not null, BackupRequest: > 0 } } found)
+            if (await call.Client.FindOwnedVolumeAsync(other, stop) is { Volume: { Policy.Backup: not null, BackupRequest: > 0 } } found
+                && (found.Volume.BackupSet == set || ofTasks.Contains(other, StringComparer.Ordinal)))
                 group.Add(found);
         }
 

@@ -25,6 +25,7 @@ internal static class BackupAdmission
             // With newer rules, a prune passes over such a secret.
             DeployStack { Spec.Prune: true } or RestoreStack when !ClusterCapabilities.BackupChecks.IsAvailable(outdated) =>
                 CheckRemoval(state, command),
+            BackUpVolume { Set: not null } => ClusterCapabilities.BackupSets.Check(outdated),
             VerifyVolume or BackUpVolume { IsInit: not null } => ClusterCapabilities.BackupChecks.Check(outdated),
             RestoreVolume restore when restore.Parts().Any(part => part.SourceVolume is not null) =>
                 ClusterCapabilities.RestoreOfOther.Check(outdated),

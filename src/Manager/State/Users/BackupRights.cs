@@ -24,6 +24,7 @@ internal static class BackupRights
                 .. restore.Parts().Select(part => part.SourceVolume).OfType<string>().Select(name => RefuseRead(state, user, name)),
             ],
             BackUpVolume { IsInit: true } => ["only an admin can continue without the snapshots that have vanished"],
+            BackUpVolume { With: { } others } => others.Prepend(command.Name).Select(name => RefuseChange(state, user, name)),
             _ => [RefuseChange(state, user, command.Name)],
         };
         return refusals.OfType<string>();

@@ -1,9 +1,11 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
@@ -23,8 +25,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         router.Map("POST", "/orch/volumes/{name}/move", Permission.Admin, MoveAsync);
         router.Map("POST", "/orch/volumes/{name}/abandon", Permission.Admin,
             r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
-        router.Map("POST", "/orch/volumes/{name}/backup", Permission.Deploy,
-            r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now, IsInit = r.Flag("init") ? true : null }));
+        router.Map("POST", "/orch/volumes/{name}/backup", Permission.Deploy, BackUpAsync);
         router.Map("POST", "/orch/volumes/{name}/verify", Permission.Deploy,
             r => ChangeAsync(r, new VerifyVolume(r.Argument("name")) { At = access.Now }));
         router.Map("POST", "/orch/volumes/{name}/promote", Permission.Admin, PromoteAsync);
@@ -96,6 +97,21 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
             : []);
         var node = ClusterLookup.Node(access.State, wanted.Node);
         await ChangeAsync(request, new MoveVolume(request.Argument("name"), node.Id, wanted.BytesPerSecond) { At = access.Now });
+    }
+
+    /// <summary>
+    /// With the parameter <c>set</c>, which lists the volumes of a stack, it is one backup of them all. The caller sees by their
+    /// <see cref="OwnedVolume.BackupSet"/> which of them it covers, and gets the reason for any other from a request of its own.
+    /// </summary>
+    private Task BackUpAsync(ApiRequest request)
+    {
+        var (state, name) = (access.State, request.Argument("name"));
+        var command = new BackUpVolume(name) { At = access.Now, IsInit = request.Flag("init") ? true : null };
+        if (request.Query("set") is not { Length: > 0 } set || !ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values))
+            return ChangeAsync(request, command);
+        var others = set.Split(',').Distinct(StringComparer.Ordinal).Where(other => other != name && state.Volumes.ContainsKey(other)
+            && (request.Deployer is not { } user || BackupRights.RefuseChange(state, user.Spec, other) is null)).ToList();
+        return ChangeAsync(request, command with { Set = BackupSetId.Create(), With = others.Count > 0 ? others : null });
     }
 
     private async Task RestoreAsync(ApiRequest request)

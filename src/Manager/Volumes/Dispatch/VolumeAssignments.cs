@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 
@@ -10,13 +11,15 @@ namespace Orchestrator.Manager.Volumes.Dispatch;
 /// <summary>Makes a node's list of volumes, and finds the nodes whose list a change concerns.</summary>
 internal static class VolumeAssignments
 {
-    internal static List<VolumeAssignment> For(ClusterState state, NodeId node) =>
+    internal static List<VolumeAssignment> For(ClusterState state, NodeId node) => For(state, node, new(state));
+
+    private static List<VolumeAssignment> For(ClusterState state, NodeId node, DatabaseOrderPlan order) =>
     [
         .. from name in state.VolumeIndex.OnNode(node)
            let stored = state.Volumes[name]
            let volume = stored with { FormerCopies = [.. stored.FormerCopies.Where(copy => !stored.IsLeftInPlace(copy))] }
            where volume.Nodes.Contains(node)
-           let assignment = volume.Primary == node ? ForPrimary(state, volume) : new VolumeAssignment { Volume = volume }
+           let assignment = volume.Primary == node ? ForPrimary(state, volume, order) : new VolumeAssignment { Volume = volume }
            select assignment with { Addresses = Addresses(state, volume, node), RestoreAccess = RestoreAccess(state, volume, node) },
     ];
 
@@ -35,7 +38,27 @@ internal static class VolumeAssignments
         var withSecrets = secrets.Count == 0 ? [] : after.Volumes.Values
             .Where(volume => secrets.Any(name => volume.Policy.Backup?.UsesSecret(name) == true
                 || volume.Restore?.From.UsesSecret(name) == true));
-        return edited.Concat(readdressed).Concat(withSecrets.SelectMany(volume => volume.Nodes));
+        return edited.Concat(readdressed).Concat(withSecrets.SelectMany(volume => volume.Nodes))
+            .Concat(FollowersOfDatabases(before, after));
+    }
+
+    private static IEnumerable<NodeId> FollowersOfDatabases(ClusterState before, ClusterState after)
+    {
+        var edited = after.Volumes.ChangesSince(before.Volumes)
+            .Where(change => (change.Before?.Policy.Backup ?? change.After?.Policy.Backup) is not null)
+            .Where(change => DatabaseOrderPlan.Describe(change.Before) != DatabaseOrderPlan.Describe(change.After)
+                || !IsSameForNodes(change.Before, change.After))
+            .SelectMany(change => new[] { change.Before, change.After });
+        var nodes = after.Nodes.ChangesSince(before.Nodes).Where(change => Condition(change.Before) != Condition(change.After)).ToList();
+        var onNodes = IsAvailable(before) != IsAvailable(after)
+            ? after.Volumes.Values
+            : nodes.SelectMany(change => after.VolumeIndex.OnNode(change.Key)).Select(name => after.Volumes[name]);
+        return edited.Concat(onNodes).SelectMany(new DatabaseOrderPlan(after).ListFollowers);
+
+        static (NodeState?, bool) Condition(Node? node) =>
+            (node?.Status.State, node is not null && ClusterCapabilities.BackupSets.IsSupportedBy(node));
+
+        static bool IsAvailable(ClusterState state) => ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values);
     }
 
     /// <summary>Of the status, nodes need only the active epoch: the source of a move is kept for a time after it.</summary>
@@ -43,9 +66,10 @@ internal static class VolumeAssignments
         && before.Status.ActiveEpoch == after.Status.ActiveEpoch
         && StateJson.Same(before with { Status = after.Status, Revision = after.Revision }, after, StateJson.OwnedVolume);
 
-    private static VolumeAssignment ForPrimary(ClusterState state, OwnedVolume volume) => new()
+    private static VolumeAssignment ForPrimary(ClusterState state, OwnedVolume volume, DatabaseOrderPlan order) => new()
     {
         Volume = volume,
+        EarlierBackups = order.ListEarlier(volume),
         BackupPassword = Payload(state, volume.Policy.Backup?.Password),
         BackupEnv = Payload(state, volume.Policy.Backup?.Env),
     };

@@ -23,14 +23,14 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
            let known = VolumeIncidents.AreStored(state) ? report : report with { StoppedNodes = null }
-           let limited = VolumeReports.Limit(volume, ForAllManagers(state, WithoutRelease14(state, known)))
+           let limited = VolumeReports.Limit(volume, ForAllManagers(state, WithoutUnstored(state, known)))
            where VolumeReports.Merge(state, volume, node, limited) is not { } merged
                || !StateJson.Same(volume, merged, StateJson.OwnedVolume)
            select new NodeVolumeReport(node, limited),
     ];
 
-    /// <summary>A manager of release 0.13.0 would drop these members.</summary>
-    private static VolumeReport WithoutRelease14(ClusterState state, VolumeReport report)
+    /// <summary>A manager of release 0.13.0 or 0.14.0 would drop these members.</summary>
+    private static VolumeReport WithoutUnstored(ClusterState state, VolumeReport report)
     {
         if (report.Status is not { } status)
             return report;
@@ -42,6 +42,8 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
             status = status with { Fingerprint = null };
         if (!ClusterCapabilities.Measurements.IsAvailable(state.NodeIndex.Outdated.Values))
             status = status with { Standbys = [.. status.Standbys.Select(standby => standby with { Needs = null })] };
+        if (!ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values))
+            status = status with { HasDatabase = false, Backup = status.Backup is { } backup ? backup with { TakenSet = null } : null };
         return report with { Status = status };
     }
 

@@ -15,19 +15,27 @@ internal static class VolumeBackupSteps
     {
         if (Find(draft, command) is not { } volume)
             return;
+        List<OwnedVolume> named = [volume];
         if (IsReady(draft, volume, "backed up"))
         {
-            IEnumerable<OwnedVolume> group = draft.Has(ClusterCapabilities.BackupChecks)
-                ? new VolumeGroup(draft.State, volume).Volumes.Where(other => other.Policy.Backup is not null && other.IsActive)
-                : [volume];
-            foreach (var one in group)
+            named.AddRange((command.With ?? []).Select(name => draft.State.Volumes.GetValueOrDefault(name ?? "")).OfType<OwnedVolume>()
+                .Where(other => other.Policy.Backup is { } policy && FindProblem(draft, other, policy) is null));
+            var all = draft.Has(ClusterCapabilities.BackupChecks)
+                ? named.SelectMany(one => new VolumeGroup(draft.State, one).Volumes)
+                    .Where(one => one.Policy.Backup is not null && one.IsActive)
+                : named;
+            foreach (var one in all.DistinctBy(one => one.Name, StringComparer.Ordinal).ToList())
             {
                 var request = Math.Max(one.BackupRequest, one.Status.Backup?.Request ?? 0) + 1;
-                VolumeSteps.Put(draft, one with { BackupRequest = request, InitRequest = command.IsInit == true ? request : null });
+                VolumeSteps.Put(draft, one with
+                {
+                    BackupRequest = request, BackupSet = command.Set, InitRequest = command.IsInit == true ? request : null,
+                });
             }
         }
 
-        draft.RecordChange(new VolumeAction("backup", volume.Name));
+        foreach (var name in named.Select(one => one.Name).Distinct(StringComparer.Ordinal))
+            draft.RecordChange(new VolumeAction("backup", name));
     }
 
     internal static void Verify(Draft draft, VerifyVolume command)
@@ -127,8 +135,11 @@ internal static class VolumeBackupSteps
     {
         if (volume.Policy.Backup is not { } policy)
             draft.Refuse(RefusalKind.Conflict, ExplainNoBackups(draft.State, volume));
-        else if ((VolumeReasons.FindMissingSecret(draft.State, policy) ?? CheckPrimary(draft, volume)) is { } problem)
+        else if (FindProblem(draft, volume, policy) is { } problem)
             draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} cannot be {done}: {problem}");
         return draft.Refused is null;
     }
+
+    private static string? FindProblem(Draft draft, OwnedVolume volume, VolumeBackupPolicy policy) =>
+        VolumeReasons.FindMissingSecret(draft.State, policy) ?? CheckPrimary(draft, volume);
 }

@@ -22,6 +22,12 @@ internal sealed record BackUpVolume(string Name) : VolumeCommand(Name)
 {
     /// <summary>The backup may go on without the snapshots that have vanished.</summary>
     public bool? IsInit { get; init; }
+
+    /// <summary>For a backup of a stack: its <see cref="BackupSetId"/>.</summary>
+    public string? Set { get; init; }
+
+    /// <summary>The other volumes of that backup. Those that are not ready are left out.</summary>
+    public IReadOnlyList<string>? With { get; init; }
 }
 
 /// <summary>Asks the primary for a test restore.</summary>

@@ -70,7 +70,7 @@ internal static class VolumeReports
     {
         Error = Cut(status.Error), Snapshot = Cut(status.Snapshot), Repository = Cut(status.Repository), Node = Cut(status.Node),
         MissingSnapshot = Cut(status.MissingSnapshot), Waiting = Cut(status.Waiting), RetentionError = Cut(status.RetentionError),
-        RepositoryError = Cut(status.RepositoryError),
+        RepositoryError = Cut(status.RepositoryError), TakenSet = Cut(status.TakenSet),
     };
 
     private static string? Cut(string? text) => text is not { Length: > MaxTextLength } ? text

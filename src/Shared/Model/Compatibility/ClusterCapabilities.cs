@@ -198,6 +198,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Move.LeavesFullDisk", "Origin.FullDisk"],
     });
 
+    /// <summary>Without it, the volumes of a stack get one request each. An older node tags no snapshot, and is not waited for.</summary>
+    public static ClusterCapability BackupSets { get; } = Add(new("one backup of a stack", Release15, Managers)
+    {
+        StoredProperties = ["(kind=volume-backup).Set", "(kind=volume-backup).With", "BackupSet", "Status.HasDatabase", "TakenSet"],
+    });
+
     /// <summary>Without it, every deploy runs the completed services of Compose's dialect again, whatever their stack's release.</summary>
     public static ClusterCapability CompletedServices { get; } = Add(new("run: every-deploy or on-change", Release15, Managers)
     {

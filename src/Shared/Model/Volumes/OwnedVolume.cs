@@ -67,6 +67,9 @@ public sealed record OwnedVolume
     /// <summary>Grows with each <c>volume backup</c>. The primary makes a backup while its status has a lower number.</summary>
     public ulong BackupRequest { get; init; }
 
+    /// <summary>The <see cref="BackupSetId"/> of the last <see cref="BackupRequest"/>; null: that was not for a stack.</summary>
+    public string? BackupSet { get; init; }
+
     /// <summary>The last <see cref="BackupRequest"/> that may go on without the snapshots that have vanished.</summary>
     public ulong? InitRequest { get; init; }
 
@@ -78,6 +81,10 @@ public sealed record OwnedVolume
     /// <summary>The primary has the data of this epoch in place, so tasks may start.</summary>
     [JsonIgnore]
     public bool IsActive => Status.ActiveEpoch == Epoch;
+
+    /// <summary>Null: it is external, or was not made by a deploy.</summary>
+    [JsonIgnore]
+    public string? Stack => Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { Length: > 0 } stack ? stack : null;
 
     /// <summary>Its <see cref="Restore"/> reads the repository of another stack, which its own deployers must not see.</summary>
     [JsonIgnore]

@@ -26,6 +26,9 @@ public sealed record VolumeStatus
     /// <summary>Whether the volume has had a file that no deploy has sent. Null counts as true: the primary has not looked yet.</summary>
     public bool? IsWritten { get; init; }
 
+    /// <summary>The primary has found the files of a database. It looks only in a stack's volume with copies or backups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasDatabase { get; init; }
+
     public VolumeFilesStatus? Files { get; init; }
     public long? SizeBytes { get; init; }
     public MoveProgress? Move { get; init; }
@@ -98,6 +101,9 @@ public sealed record BackupStatus
 {
     /// <summary>The newest <see cref="OwnedVolume.BackupRequest"/> that has ended, well or not.</summary>
     public ulong Request { get; init; }
+
+    /// <summary>The last <see cref="BackupSetId"/> for which the volume has taken its instant, ended its dump, or failed.</summary>
+    public string? TakenSet { get; init; }
 
     /// <summary>The instant of the last backup that succeeded.</summary>
     [JsonPropertyName("Instant")] public DateTimeOffset? SnapshotTime { get; init; }

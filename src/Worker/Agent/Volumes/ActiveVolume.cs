@@ -37,6 +37,8 @@ internal sealed class ActiveVolume(
     /// <summary>The results of the jobs. A member that is null or missing here is reported as the record has it.</summary>
     internal VolumeStatus Observed => observed;
 
+    internal bool HasDatabase => observed.HasDatabase;
+
     /// <summary>The daemon has found the data on its disk, and a standby may yet reply that it has a newer copy.</summary>
     internal bool IsComparing => isComparing;
 
@@ -99,6 +101,8 @@ internal sealed class ActiveVolume(
         CompareAsync(stop),
         FollowAsync("renewing a lease", role => role.NeedsLease ? "" : null, token => lease.RunAsync(first, connect, token), stop),
         FollowAsync("tracking a volume's writes", CopyTracking.KeyOf, tracking.RunAsync, stop),
+        FollowAsync("looking for a database", role => local.IsDirectory ? DatabaseMonitor.KeyOf(role) : null,
+            new DatabaseMonitor(this).RunAsync, stop),
         FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
         FollowAsync("copying a volume to its standbys", role => $"{StandbySender.KeyOf(role)} {volume.LastCopyAfter:O}",
             new StandbySender(this).RunAsync, stop),
@@ -115,18 +119,22 @@ internal sealed class ActiveVolume(
     }
 
     /// <summary>Sends one copy to a standby or a move's target, together with the other volumes of the group.</summary>
+    /// <param name="unchanged">See <see cref="VolumeCopy.Unchanged"/>. It is returned if it has the instant of the stack's copy.</param>
     /// <exception cref="IOException">The message is for the operator.</exception>
     internal async Task<(CopyResult Result, GroupCopy Group)> CopyAsync(
-        NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress, CancellationToken stop)
+        NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress, GroupCopy? unchanged, CancellationToken stop)
     {
         // A move is the way off a full disk, and its copies ahead write a list of the files.
         using var loan = Role.Record.Move?.Target == node ? volume.Services.Store.Reserve?.Lend() : null;
         while (true)
         {
-            var part = new VolumeCopy(this, node, kind, bytesPerSecond, progress);
+            var part = new VolumeCopy(this, node, kind, bytesPerSecond, progress)
+            {
+                Unchanged = unchanged is { Idle.IsOutdated: false } ? unchanged : null,
+            };
             var group = await volume.Services.Groups.JoinCopyAsync(part, node, kind, stop);
             if (await group.TrySendAsync(part, stop) is { } result)
-                return (result, group);
+                return (result, group.IsIdle ? unchanged! : group);
         }
     }
 

@@ -5,8 +5,8 @@ using Orchestrator.Worker.Volumes.Backups;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>
-/// Brings the backups of a group's volumes together. A request goes to all of them. A scheduled backup calls those that have the same
-/// schedule, also when it is tried again. Thread-safe.
+/// Brings together the backups of a stack's or a group's volumes on this node. A request waits for those that have one too. A scheduled
+/// backup calls those that are due at the same time or have the same schedule, also when it is tried again. Thread-safe.
 /// </summary>
 internal sealed class BackupGroups(VolumeGroups groups, TimeProvider time)
 {
@@ -19,18 +19,20 @@ internal sealed class BackupGroups(VolumeGroups groups, TimeProvider time)
     /// <summary>By the names of the volumes whose backups this node schedules now.</summary>
     internal ConcurrentDictionary<string, BackupSender> Senders { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Adds the volume to the backup of its group that has not taken its instant yet, or to a new one.</summary>
-    internal GroupBackup Join(ActiveVolume volume, BackupRun run)
+    /// <summary>Adds the volume to the backup of its stack that has not taken its instant yet, or to a new one.</summary>
+    /// <param name="due">The time of the schedule that the run serves.</param>
+    internal GroupBackup Join(ActiveVolume volume, BackupRun run, DateTimeOffset? due)
     {
         var (name, schedule) = (volume.Context.Name, volume.Role.Record.Policy.Backup?.Schedule);
         lock (guard)
         {
             backups.RemoveAll(backup => !backup.IsOpen);
-            var group = groups.GroupOf(name) is [var first, ..] ? first.Name : name;
+            var group = groups.StackOf(name) is [var first, ..] ? first.Name : name;
             if (backups.Find(backup => backup.Group == group && backup.TryAdd(volume)) is { } joined)
                 return joined;
-            var expected = () => groups.GroupOf(name).Where(other => IsExpected(other, run, schedule)).Select(other => other.Name);
-            backups.Add(new(group, volume, expected, groups.Changed, time) { Call = run.Request is null ? Wake : null });
+            var expected = () => groups.StackOf(name).Where(other => IsExpected(other, run, schedule, due)).Select(other => other.Name)
+                .Where(other => Senders.ContainsKey(other) || groups.GroupOf(other) == groups.GroupOf(name));
+            backups.Add(new(group, volume, expected, groups, time) { Call = run.Request is null ? Wake : null });
             return backups[^1];
         }
     }
@@ -43,11 +45,12 @@ internal sealed class BackupGroups(VolumeGroups groups, TimeProvider time)
     }
 
     /// <summary>A volume that still uploads an earlier snapshot holds up only a request.</summary>
-    private bool IsExpected(OwnedVolume other, BackupRun run, string? schedule) =>
+    private bool IsExpected(OwnedVolume other, BackupRun run, string? schedule, DateTimeOffset? due) =>
         other is { Policy.Backup: { Dump: null } policy, Status.Error: null } && Senders.GetValueOrDefault(other.Name) is var sender
         && (run.Request is not null
             ? other.BackupRequest > (sender?.Status ?? other.Status.Backup ?? new()).Request
-            : policy.Schedule == schedule && run.Failures <= MaxSharedRetries && sender is not { IsUploading: true });
+            : (policy.Schedule == schedule || BackupSetPlan.IsDueAt(policy.Schedule, due))
+                && run.Failures <= MaxSharedRetries && sender is not { IsUploading: true });
 
     private void Wake(string volume) => Senders.GetValueOrDefault(volume)?.Wake();
 }

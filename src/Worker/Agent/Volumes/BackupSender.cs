@@ -17,6 +17,7 @@ internal sealed class BackupSender
     private readonly VolumeServices services;
     private readonly BackupScheduler backups, tests;
     private volatile bool isUploading;
+    private DateTimeOffset? lastDue;
 
     private BackupSender(ActiveVolume volume, BackupStatus backup, BackupStatus verification)
     {
@@ -121,10 +122,10 @@ internal sealed class BackupSender
 
     private async Task<BackupResult> BackUpAsync(BackupRun run, CancellationToken stop)
     {
-        var (record, history) = (Record, Status.History!);
+        var record = Record;
         var policy = record.Policy.Backup ?? throw new ResticException("its backups were turned off");
         var hooks = new BackupHooks(volume, policy);
-        var group = policy.Dump is null ? services.Backups.Join(volume, run) : null;
+        var (group, set, due) = Join(record, policy, run);
         ResticClient? restic = null;
         BackupWriter? writer = null;
         try
@@ -139,6 +140,7 @@ internal sealed class BackupSender
             {
                 await using var instant = await group.SnapshotAsync(volume, PrepareAsync, stop);
                 isUploading = true;
+                ReportTaken(set);
                 if (instant.IsRepaired)
                     volume.ReportRepair(volume.Role.Node);
                 saved = await writer!.SaveAsync(instant.Folder, instant.SnapshotTime, stop);
@@ -150,6 +152,7 @@ internal sealed class BackupSender
         finally
         {
             isUploading = false;
+            ReportTaken(set);
             restic?.Dispose();
             if (!KeepsBase(record))
                 await volume.Context.Folder.DeleteBaseAsync();
@@ -157,23 +160,62 @@ internal sealed class BackupSender
 
         async Task PrepareAsync()
         {
-            var template = new BackupSnapshot
-            {
-                Id = "", Volume = record.Name, Source = record.Id, History = history.Id, BeganEmpty = history.BeganEmpty,
-                Node = Environment.MachineName, IsRequested = run.Request is not null,
-            };
-            writer = new(restic = OpenCached("the backup"), template)
-            {
-                InitCommand = $"orch volume backup --init {record.Name}",
-                OnListed = found => backups.Update(known => BackupStatusPlan.Compare(known, found, record.Id)),
-            };
+            writer = CreateWriter(restic = OpenCached("the backup"), record, run, set);
             var expected = run.Request is not null && record.InitRequest > Status.Request ? RepositoryExpectation.Nothing
                 : (Status.Snapshot ?? Status.MissingSnapshot) is null ? RepositoryExpectation.FirstUse
                 : RepositoryExpectation.Snapshots;
             await writer.PrepareAsync(services.RepositoryLock!, expected, stop);
+            await WaitForDatabasesAsync(set, due, stop);
             await hooks.RunBeforeAsync(stop);
         }
     }
+
+    /// <returns>The backup that shares the instant, null for a dump; the set; and the scheduled time from which that is derived.</returns>
+    private (GroupBackup? Group, string? Set, DateTimeOffset? Due) Join(OwnedVolume record, VolumeBackupPolicy policy, BackupRun run)
+    {
+        // A second attempt comes after the backups of the other nodes, so it is not of their set.
+        var due = run.Request is null ? BackupSetPlan.FindDueTime(policy.Schedule, services.Time.GetUtcNow()) : null;
+        (due, lastDue) = (due == lastDue ? null : due, due ?? lastDue);
+        var group = policy.Dump is null ? services.Backups.Join(volume, run, due) : null;
+        if (run.Request is not null)
+            return (group, record.BackupSet, null);
+        var own = record.Stack switch
+        {
+            null => null,
+            var stack => due is { } time ? BackupSetPlan.CreateId(stack, time) : BackupSetId.Create(),
+        };
+        var set = group is null ? own : group.ShareSet(own);
+        return (group, set, set == own ? due : null);
+    }
+
+    private BackupWriter CreateWriter(ResticClient restic, OwnedVolume record, BackupRun run, string? set)
+    {
+        var history = Status.History!;
+        var template = new BackupSnapshot
+        {
+            Id = "", Volume = record.Name, Source = record.Id, History = history.Id, BeganEmpty = history.BeganEmpty,
+            Node = Environment.MachineName, IsRequested = run.Request is not null,
+        };
+        return new(restic, template)
+        {
+            InitCommand = $"orch volume backup --init {record.Name}", Set = set,
+            OnListed = found => backups.Update(known => BackupStatusPlan.Compare(known, found, record.Id)),
+        };
+    }
+
+    /// <summary>A backup in the wrong order is better than none, so the wait has a limit.</summary>
+    private async Task WaitForDatabasesAsync(string? set, DateTimeOffset? due, CancellationToken stop)
+    {
+        var limit = BackupSetPlan.LimitWait(Record.Policy.Backup?.Schedule, due, services.Time.GetUtcNow());
+        if (set is not null && !await volume.Context.Changed.UntilAsync(() => FindAwaited() is null, limit, services.Time, stop)
+            && FindAwaited() is { } late)
+            services.Log.BackupBeforeDatabase(Record.Name, late);
+
+        string? FindAwaited() =>
+            volume.Role.Assignment.EarlierBackups?.FirstOrDefault(one => BackupSetPlan.IsAwaited(one, set, due))?.Volume;
+    }
+
+    private void ReportTaken(string? set) => backups.Update(known => known with { TakenSet = set ?? known.TakenSet });
 
     private async Task<BackupResult> VerifyAsync(BackupRun run, CancellationToken stop)
     {

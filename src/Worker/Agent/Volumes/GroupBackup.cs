@@ -1,27 +1,26 @@
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>
-/// Gives one instant to the backups of a group's volumes. A backup of its own instant is better than none, so a volume that fails or is
+/// Gives one instant to the backups of a stack's volumes. A backup of its own instant is better than none, so a volume that fails or is
 /// late does not take the others with it. Thread-safe.
 /// </summary>
 /// <param name="expected">Lists the volumes that should join, as things are now.</param>
-/// <param name="changed">Announces that this list may have changed.</param>
+/// <param name="groups">Announces that this list may have changed.</param>
 internal sealed class GroupBackup(
-    string group, ActiveVolume first, Func<IEnumerable<string>> expected, AsyncSignal changed, TimeProvider time)
+    string group, ActiveVolume first, Func<IEnumerable<string>> expected, VolumeGroups groups, TimeProvider time)
 {
-    /// <summary>The longest wait for the repositories and hooks of the other volumes.</summary>
+    /// <summary>The longest wait for the repositories and hooks of the other volumes, and again for their passes.</summary>
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Lock guard = new();
     private readonly List<ActiveVolume> preparing = [first], ready = [];
     private readonly HashSet<string> joined = [first.Context.Name];
-    private GroupFreeze? freeze;
-    private volatile bool isBroken, isTaken;
+    private List<SharedSnapshot>? attempts;
+    private string? set;
 
-    /// <summary>The name of the group's first volume.</summary>
+    /// <summary>The name of the stack's first volume.</summary>
     internal string Group => group;
 
     /// <summary>Wakes the schedule of a volume that this backup <see cref="Calls"/>; null: all come by themselves.</summary>
@@ -33,7 +32,7 @@ internal sealed class GroupBackup(
         get
         {
             lock (guard)
-                return freeze is null && (preparing.Count > 0 || Missing().Count > 0);
+                return attempts is null && (preparing.Count > 0 || Missing().Count > 0);
         }
     }
 
@@ -51,33 +50,39 @@ internal sealed class GroupBackup(
         }
     }
 
+    /// <summary>The scheduled backups that share the instant take the set of the first one.</summary>
+    internal string? ShareSet(string? own)
+    {
+        lock (guard)
+            return set ??= own;
+    }
+
     /// <param name="prepare">The steps before the instant.</param>
     internal async Task<VolumeSnapshot> SnapshotAsync(ActiveVolume volume, Func<Task> prepare, CancellationToken stop)
     {
-        VolumeSnapshot? snapshot = null;
         try
         {
             await prepare();
-            if (await ArriveAsync(volume, stop) is { } shared)
+            foreach (var attempt in await ArriveAsync(volume, stop))
             {
-                await changed.RunWhileAsync(
-                    () => !isBroken, async ends => snapshot = await volume.Sender.SnapshotAsync(shared, ends), stop);
+                if (await attempt.TrySnapshotAsync(volume, stop) is { } snapshot)
+                    return snapshot;
             }
         }
         finally
         {
             Remove(volume);
-            changed.NotifyAll();
+            groups.Changed.NotifyAll();
         }
 
-        return snapshot ?? await volume.Sender.SnapshotAsync(null, stop);
+        return await volume.Sender.SnapshotAsync(null, stop);
     }
 
     /// <summary>Only a volume that is ready waits for others, so one whose repository is away causes no further snapshots.</summary>
     private List<string> Missing()
     {
         lock (guard)
-            return freeze is null && ready.Count > 0 ? [.. expected().Where(name => !joined.Contains(name))] : [];
+            return attempts is null && ready.Count > 0 ? [.. expected().Where(name => !joined.Contains(name))] : [];
     }
 
     private void Remove(ActiveVolume volume)
@@ -85,35 +90,34 @@ internal sealed class GroupBackup(
         lock (guard)
         {
             preparing.Remove(volume);
-            isBroken |= ready.Remove(volume) && freeze is not null && !isTaken;
+            ready.Remove(volume);
+            attempts?.FindAll(attempt => attempt.Has(volume)).ForEach(attempt => attempt.Break());
         }
     }
 
-    /// <summary>Null: the others have gone on without this volume.</summary>
-    private async Task<SharedFreeze?> ArriveAsync(ActiveVolume volume, CancellationToken stop)
+    /// <summary>Returns the instants to try: that of all, and then that of the volume's tasks. None: the others have gone on.</summary>
+    private async Task<List<SharedSnapshot>> ArriveAsync(ActiveVolume volume, CancellationToken stop)
     {
         lock (guard)
         {
-            if (freeze is not null)
-                return null;
+            if (attempts is not null)
+                return [];
             preparing.Remove(volume);
             ready.Add(volume);
         }
 
         if (Call is { } call)
             Missing().ForEach(call);
-        await changed.UntilAsync(() => !IsOpen, ReadyTimeout, time, stop);
+        await groups.Changed.UntilAsync(() => !IsOpen, ReadyTimeout, time, stop);
         lock (guard)
         {
-            var freezers = ready.ConvertAll(member => member.Freezer);
-            freeze ??= new(freezers.Count, cancel => VolumeFreezer.FreezeAllAsync(freezers, cancel), _ =>
-            {
-                isTaken = true;
-                return Task.CompletedTask;
-            }, time);
+            var all = ready.GroupBy(member => groups.GroupOf(member.Context.Name)).Select(members => members.ToList()).ToList();
+            attempts ??= [Share(all), .. all.Where(members => all.Count > 1 && members.Count > 1).Select(members => Share([members]))];
         }
 
-        changed.NotifyAll();
-        return freeze.For(volume.Context.Name);
+        groups.Changed.NotifyAll();
+        return attempts.FindAll(attempt => attempt.Has(volume));
+
+        SharedSnapshot Share(List<List<ActiveVolume>> members) => new(members, ReadyTimeout, time);
     }
 }

@@ -18,26 +18,32 @@ internal sealed class GroupCopy
     private readonly AsyncSignal changed = new();
     private readonly GroupBarrier sent;
     private Abort? abort;
+    private volatile bool hasAllParts;
 
-    internal GroupCopy(NodeId node, CopyKind kind, IReadOnlyList<string> volumes, VolumeServices services)
+    internal GroupCopy(StackCopy stack, CopyTarget target, CopyKind kind, VolumeServices services)
     {
-        (Node, Kind, Volumes, this.services, sent) = (node, kind, volumes, services, new(volumes.Count));
-        Commit = volumes.Count > 1 ? new(Guid.NewGuid().ToString("N"), volumes.Count) : null;
+        (Stack, Target, Kind, this.services, sent) = (stack, target, kind, services, new(target.Volumes.Count));
         Idle = new(() => [.. Parts], services);
-        Freeze = new(
-            volumes.Count, stop => VolumeFreezer.FreezeAllAsync(Parts.Select(part => part.Volume.Freezer), stop),
-            instant => Task.WhenAll(Parts.Select(part => part.RecordAsync(instant))), services.Time);
     }
 
-    internal NodeId Node { get; }
+    internal StackCopy Stack { get; }
+
+    internal CopyTarget Target { get; }
+
+    internal NodeId Node => Target.Node;
 
     internal CopyKind Kind { get; }
 
-    internal IReadOnlyList<string> Volumes { get; }
+    internal IReadOnlyList<string> Volumes => Target.Volumes;
 
-    internal GroupCommitRequest? Commit { get; }
+    /// <summary>The <see cref="Stack"/> sets it before any part is sent.</summary>
+    internal GroupCommitRequest? Commit { get; set; }
 
-    internal GroupFreeze Freeze { get; }
+    /// <inheritdoc cref="PlannedCommit.IsLast"/>
+    internal bool CommitsLast { get; set; }
+
+    /// <summary>All parts have joined with the same <see cref="VolumeCopy.Unchanged"/> copy, so nothing is frozen or sent.</summary>
+    internal bool IsIdle { get; private set; }
 
     /// <summary>For the time after the copy has succeeded.</summary>
     internal IdleCheck Idle { get; }
@@ -46,11 +52,16 @@ internal sealed class GroupCopy
     internal DateTimeOffset BeganAt { get; private set; }
 
     /// <summary>It still waits for a part.</summary>
-    internal bool IsOpen => !IsAborted && parts.Count < Volumes.Count;
+    internal bool IsOpen => !IsAborted && !hasAllParts;
+
+    internal bool HasAllParts => hasAllParts;
+
+    /// <summary>That of the slowest part.</summary>
+    internal CopyStage Stage => Parts.Min(part => part.Stage);
+
+    internal IEnumerable<VolumeCopy> Parts => Volumes.Select(name => parts[name]);
 
     private bool IsAborted => Volatile.Read(ref abort) is not null;
-
-    private IEnumerable<VolumeCopy> Parts => Volumes.Select(name => parts[name]);
 
     internal bool Awaits(string volume) => !IsAborted && Volumes.Contains(volume, StringComparer.Ordinal) && !parts.ContainsKey(volume);
 
@@ -59,10 +70,12 @@ internal sealed class GroupCopy
     {
         BeganAt = services.Time.GetUtcNow();
         Invariant.Assert(parts.TryAdd(part.Name, part), "a volume joins a copy once");
+        IsIdle = part.Unchanged is not null && parts.Values.All(other => other.Unchanged == part.Unchanged);
+        hasAllParts = parts.Count == Volumes.Count;
         changed.NotifyAll();
     }
 
-    /// <summary>Ends the copy without an error, so that its parts join another one.</summary>
+    /// <summary>Ends the copy and those of its stack without an error, so that their parts join other ones.</summary>
     internal void Cancel() => End(new("", null));
 
     /// <summary>Returns when the node has all parts. Null: see <see cref="Cancel"/>.</summary>
@@ -79,17 +92,21 @@ internal sealed class GroupCopy
             await changed.RunWhileAsync(() => !IsAborted, async ends =>
             {
                 ends.ThrowIfCancellationRequested();
-                await part.SendAsync(this, ends);
-                await sent.ArriveAsync(ReportAsync, ends);
-                result = part.Result;
+                await Stack.BeginAsync(this, ends);
+                result = IsIdle ? await TryKeepAsync(part, ends) : await SendAsync(part, ends);
             }, stop);
         }
         catch (Exception e) when (!LoopWork.EndsProcess(e))
         {
-            End(new(part.Name, stop.IsCancellationRequested ? null : e));
+            var isOwn = !stop.IsCancellationRequested && !IsAborted && Stack.AssignFailure(this, part);
+            End(isOwn ? new(part.Name, e) : new("", null));
             stop.ThrowIfCancellationRequested();
             if (abort!.Volume == part.Name)
                 throw;
+        }
+        finally
+        {
+            part.Unchanged = null; // or each copy would keep all earlier ones in memory
         }
 
         if (result is not null || abort!.Error is not { } error)
@@ -100,10 +117,33 @@ internal sealed class GroupCopy
         throw error is ReplicationException ? new ReplicationException(reason, error) : new IOException(error.Message, error);
     }
 
+    private async Task<CopyResult> SendAsync(VolumeCopy part, CancellationToken stop)
+    {
+        await part.SendAsync(this, stop);
+        Stack.End(part);
+        await sent.ArriveAsync(ReportAsync, stop);
+        return part.Result!;
+    }
+
+    /// <summary>Returns the result of the unchanged copy. Null: a volume has been written, so all begin again.</summary>
+    private async Task<CopyResult?> TryKeepAsync(VolumeCopy part, CancellationToken stop)
+    {
+        if (!await Stack.IsStillIdleAsync(part, stop))
+        {
+            Cancel();
+            return null;
+        }
+
+        Stack.End(part);
+        return part.Unchanged!.parts[part.Name].Result;
+    }
+
     private void End(Abort reason)
     {
-        Interlocked.CompareExchange(ref abort, reason, null);
+        if (Interlocked.CompareExchange(ref abort, reason, null) is not null)
+            return;
         changed.NotifyAll();
+        Stack.Cancel();
     }
 
     private Task ReportAsync()

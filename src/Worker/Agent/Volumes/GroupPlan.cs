@@ -13,9 +13,17 @@ internal sealed record FailoverCopy(string Volume, ulong Epoch, DateTimeOffset? 
 internal static class GroupPlan
 {
     /// <summary>For each volume, those that a chain of users connects it with, itself among them, sorted by name.</summary>
-    internal static IReadOnlyDictionary<string, IReadOnlyList<OwnedVolume>> Partition(IReadOnlyList<OwnedVolume> volumes)
+    internal static IReadOnlyDictionary<string, IReadOnlyList<OwnedVolume>> Partition(IReadOnlyList<OwnedVolume> volumes) =>
+        Partition(volumes, volume => volume.Users);
+
+    /// <summary>The same, but the volumes that a stack uses are connected too. They share their instants, and nothing else.</summary>
+    internal static IReadOnlyDictionary<string, IReadOnlyList<OwnedVolume>> PartitionByStack(IReadOnlyList<OwnedVolume> volumes) =>
+        Partition(volumes, volume => volume is { Stack: { } stack, Users.Count: > 0 } ? volume.Users.Append<object>(stack) : volume.Users);
+
+    private static Dictionary<string, IReadOnlyList<OwnedVolume>> Partition(
+        IReadOnlyList<OwnedVolume> volumes, Func<OwnedVolume, IEnumerable<object>> links)
     {
-        var byUser = volumes.SelectMany(volume => volume.Users, (volume, user) => (volume, user)).ToLookup(u => u.user, u => u.volume);
+        var byLink = volumes.SelectMany(links, (volume, link) => (volume, link)).ToLookup(one => one.link, one => one.volume);
         var groups = new Dictionary<string, IReadOnlyList<OwnedVolume>>(StringComparer.Ordinal);
         foreach (var first in volumes)
         {
@@ -23,7 +31,7 @@ internal static class GroupPlan
             if (!groups.TryAdd(first.Name, group))
                 continue;
             for (var i = 0; i < group.Count; i++)
-                group.AddRange(group[i].Users.SelectMany(user => byUser[user]).Where(other => groups.TryAdd(other.Name, group)));
+                group.AddRange(links(group[i]).SelectMany(link => byLink[link]).Where(other => groups.TryAdd(other.Name, group)));
             group.Sort((one, other) => string.CompareOrdinal(one.Name, other.Name));
         }
 

@@ -19,10 +19,23 @@ internal sealed class IdleCheck(Func<List<VolumeCopy>> listParts, VolumeServices
     private DateTimeOffset confirmedUntil;
     private long? checkedAt;
     private bool wasConfirmed;
-    private bool isOutdated;
+    private volatile bool isOutdated;
+    private object? lastOccasion;
 
     /// <summary>The time that the last look at the volumes' files took.</summary>
     internal TimeSpan CheckTime { get; private set; }
+
+    internal bool IsOutdated => isOutdated;
+
+    /// <summary>Looks at the volumes again, once for each occasion. The standby hears nothing of it.</summary>
+    internal async Task<bool> IsUnchangedAsync(object occasion, CancellationToken stop)
+    {
+        using var held = await turn.AcquireAsync(stop);
+        if (lastOccasion != occasion)
+            isOutdated = isOutdated || !await AreUnchangedAsync(listParts(), stop);
+        lastOccasion = occasion;
+        return !isOutdated;
+    }
 
     /// <summary>False, from then on: the standby needs another copy.</summary>
     /// <param name="period">The standby and the leader hear of it once in each such period of the clock; null: now.</param>

@@ -59,8 +59,8 @@ internal sealed class MoveSender(ActiveVolume volume)
         while (true)
         {
             var began = services.Time.GetTimestamp();
-            var (result, _) =
-                await volume.CopyAsync(move.Target, kind, move.BytesPerSecond, passes.Count == 0 ? ShowProgress() : null, stop);
+            var (result, _) = await volume.CopyAsync(
+                move.Target, kind, move.BytesPerSecond, passes.Count == 0 ? ShowProgress() : null, unchanged: null, stop);
             var duration = services.Time.GetElapsedTime(began);
             if (!isCaughtUp)
                 passes.Add(new(result.SentBytes, duration));
@@ -114,7 +114,7 @@ internal sealed class MoveSender(ActiveVolume volume)
             await volume.Context.Containers.KillWritersAsync(stop); // the users' tasks have ended, and are down until the move ends
             if (services.Folders is { } folders)
                 await folders[volume.Context.Name].EndTrialsAsync(FilesJob.StackOf(volume.Role.Record), stop);
-            return (await volume.CopyAsync(move.Target, CopyKind.Final, bytesPerSecond: 0, progress: null, stop)).Result;
+            return (await volume.CopyAsync(move.Target, CopyKind.Final, bytesPerSecond: 0, progress: null, unchanged: null, stop)).Result;
         }
         finally
         {

@@ -33,6 +33,12 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(71, LogLevel.Warning, "The last copy of volume {Name} and its group to node {Standby} has failed: {Reason}")]
     public static partial void LastCopyFailed(this ILogger log, string name, NodeId standby, string reason);
 
+    [LoggerMessage(72, LogLevel.Warning, "Volume {Name} is copied to node {Standby} without the other volumes of its stack: {Reason}")]
+    public static partial void CopySeparated(this ILogger log, string name, NodeId standby, string reason);
+
+    [LoggerMessage(73, LogLevel.Warning, "The backup of volume {Name} no longer waits for that of the database in volume {Database}")]
+    public static partial void BackupBeforeDatabase(this ILogger log, string name, string database);
+
     [LoggerMessage(58, LogLevel.Information, "Writes to volume {Name} are not tracked, so copies read its changed files in full: {Reason}")]
     public static partial void WritesNotTracked(this ILogger log, string name, string reason);
 

@@ -6,8 +6,8 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>
-/// Sends each standby an instant at the shortest interval of the group, or confirms the last one if nothing was written. A slow standby
-/// does not hold up the others.
+/// Sends each standby an instant at the shortest interval of the group and its stack, or confirms the last one if nothing was written.
+/// After a failure, and while its copies are slow, the stack's copies do not wait for the volume.
 /// </summary>
 internal sealed class StandbySender(ActiveVolume volume)
 {
@@ -24,11 +24,20 @@ internal sealed class StandbySender(ActiveVolume volume)
     internal static bool OwesCopy(VolumeRole role, VolumeStatus status, DateTimeOffset? since) => !Receivers(role).TrueForAll(node =>
         status.Standbys.Any(copy => copy.Node == node && (copy.SnapshotTime >= since || copy.Error is not null)));
 
-    internal Task RunAsync(CancellationToken stop)
+    internal async Task RunAsync(CancellationToken stop)
     {
         var role = volume.Role;
         volume.Report(status => status with { Standbys = [.. status.Standbys.Where(s => role.Record.Standbys.Contains(s.Node))] });
-        return Task.WhenAll(Receivers(role).Select(node => SendAsync(node, stop)));
+        var nodes = Receivers(role);
+        nodes.ForEach(node => services.Groups.AddSender(volume.Context.Name, node));
+        try
+        {
+            await Task.WhenAll(nodes.Select(node => SendAsync(node, stop)));
+        }
+        finally
+        {
+            nodes.ForEach(node => services.Groups.RemoveSender(volume.Context.Name, node));
+        }
     }
 
     /// <summary>A move sends the instants to its target itself, and its final copy must not wait for others.</summary>
@@ -46,12 +55,13 @@ internal sealed class StandbySender(ActiveVolume volume)
             {
                 // Volumes that have just become one group have different instants.
                 var mayBeCurrent = last?.Volumes.SequenceEqual(group, StringComparer.Ordinal) == true
-                    && !services.Groups.IsAwaited(name, node, CopyKind.Snapshot);
+                    && services.Groups.FindCopy(name, node, CopyKind.Snapshot) is not { Stack.Copies.Count: 1 };
                 (pause, last) = await UpdateAsync(node, mayBeCurrent ? last : null, hadStop || failures > 0, stop);
                 (failures, error) = (0, null);
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
             {
+                services.Groups.Separate(name, node);
                 if (error != e.Message)
                     services.Log.VolumeJobFailed(name, $"the copy to node {node}", error = e.Message);
                 volume.ReportStandby(node, standby => standby with { Error = e.Message, Needs = (e as ReplicationException)?.Needs });
@@ -79,18 +89,35 @@ internal sealed class StandbySender(ActiveVolume volume)
     {
         var (began, record) = (services.Time.GetTimestamp(), volume.Role.Record);
         var period = CopyIntervals.Choose(record, TimeSpan.MaxValue);
-        if (last is not null && await last.Idle.TryConfirmAsync(isAwaited || period == record.Policy.Every ? null : period, stop))
+        var isDue = isAwaited || (period == record.Policy.Every && !IsCalled());
+        var unchanged = last is not null && await last.Idle.TryConfirmAsync(isDue ? null : period, stop) ? last : null;
+        if (unchanged is not null)
+            services.Groups.Rejoin(record.Name, node);
+        if (unchanged is null || IsCalled())
         {
-            // All idle volumes are checked at the same times, so that their reports share a log entry.
-            var interval = CopyIntervals.Choose(record, last.Idle.CheckTime * CheckFactor);
-            return (interval - TimeSpan.FromTicks(services.Time.GetUtcNow().UtcTicks % record.Policy.Every.Ticks), last);
+            var (result, copy) = await volume.CopyAsync(node, CopyKind.Snapshot, bytesPerSecond: 0, progress: null, unchanged, stop);
+            if (copy != unchanged)
+                return (EndCopy(node, copy, result, services.Time.GetElapsedTime(began)), copy);
         }
 
-        var (result, copy) = await volume.CopyAsync(node, CopyKind.Snapshot, bytesPerSecond: 0, progress: null, stop);
-        var duration = services.Time.GetElapsedTime(began);
-        var pause = CopyIntervals.Choose(record, duration * CopyFactor) - duration;
+        // All idle volumes are checked at the same times, so that their reports share a log entry.
+        var interval = CopyIntervals.Choose(record, unchanged!.Idle.CheckTime * CheckFactor);
+        return (interval - TimeSpan.FromTicks(services.Time.GetUtcNow().UtcTicks % record.Policy.Every.Ticks), unchanged);
+
+        bool IsCalled() => services.Groups.FindCopy(record.Name, node, CopyKind.Snapshot) is not null;
+    }
+
+    /// <summary>Returns the pause until the next update.</summary>
+    private TimeSpan EndCopy(NodeId node, GroupCopy copy, CopyResult result, TimeSpan duration)
+    {
+        var (record, groups) = (volume.Role.Record, services.Groups);
+        if (!StackCopyPlan.IsSeparate(record, groups.StackOf(record.Name), groups.IsSeparate(record.Name, node), duration, result.Frozen))
+            groups.Rejoin(record.Name, node);
+        else if (groups.Separate(record.Name, node) && copy.Stack.Copies.Count > 1)
+            services.Log.CopySeparated(record.Name, node, "its freeze is too long for their shorter interval");
 
         // However short the interval, the containers run for at least as long as they are frozen.
-        return (pause > result.Frozen ? pause : result.Frozen, copy);
+        TimeSpan[] pauses = [CopyIntervals.Choose(record, duration * CopyFactor) - duration, result.Frozen, copy.Stack.Frozen];
+        return pauses.Max();
     }
 }

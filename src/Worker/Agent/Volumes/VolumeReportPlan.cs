@@ -70,7 +70,7 @@ internal static class VolumeReportPlan
             ],
             Backup = observed.Backup ?? known.Backup, Verification = observed.Verification ?? known.Verification,
             Repair = observed.Repair,
-            IsWritten = observed.IsWritten,
+            IsWritten = observed.IsWritten, HasDatabase = observed.HasDatabase,
             Files = observed.Files,
         };
     }

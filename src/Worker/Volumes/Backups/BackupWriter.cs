@@ -42,6 +42,9 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
     /// <summary>The folder has hard links of blobs, which are named by their content. Each new link changes their ctime.</summary>
     public bool IgnoresCtime { get; init; }
 
+    /// <summary>The <see cref="BackupSetId"/> for the snapshot's tag. No retention selects or groups by that.</summary>
+    public string? Set { get; init; }
+
     /// <summary>Reads the repository, and creates it if that is its first use.</summary>
     public async Task PrepareAsync(RepositoryLock creation, RepositoryExpectation expected, CancellationToken stop)
     {
@@ -126,9 +129,9 @@ public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
             ? DateTimeOffset.FromUnixTimeSeconds(earlier.Max(one => one.Order.ToUnixTimeSeconds()) + 1)
             : null;
 
-    private static string[] Arguments(BackupSnapshot snapshot) =>
+    private string[] Arguments(BackupSnapshot snapshot) =>
     [
-        "backup", "--json", $"--host={snapshot.Volume}", $"--tag={ResticOutput.Tags(snapshot)}",
+        "backup", "--json", $"--host={snapshot.Volume}", $"--tag={ResticOutput.Tags(snapshot)}{(Set is null ? "" : $",set={Set}")}",
         $"--time={snapshot.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fffffff", CultureInfo.InvariantCulture)}",
     ];
 

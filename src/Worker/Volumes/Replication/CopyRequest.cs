@@ -32,6 +32,12 @@ public sealed record CopyRequest(string VolumeId, ulong Epoch, ulong Sequence, C
     /// <summary>Null: the sender's own freeze.</summary>
     public SharedFreeze? Freeze { get; init; }
 
+    /// <summary>Awaited after the passes before a freeze. The rounds then read the writes of that wait, so the freeze need not.</summary>
+    public Func<CancellationToken, Task>? AfterPasses { get; init; }
+
+    /// <summary>Awaited before the end of the last pass, with which the replica commits.</summary>
+    public Func<CancellationToken, Task>? BeforeCommit { get; init; }
+
     /// <summary>For a snapshot from a disk that takes no writes: the caller keeps the writers frozen, and nothing is stored here.</summary>
     public bool IsLast { get; init; }
 

@@ -15,6 +15,12 @@ internal sealed class FailingDisk
     /// <summary>The time that a copy takes to read a frozen file system.</summary>
     internal TimeSpan ReadTime { get; set; }
 
+    /// <summary>The time that the passes before a freeze take, for the volumes that are slow.</summary>
+    internal Dictionary<string, TimeSpan> CopyTimes { get; } = [];
+
+    /// <summary>The copies of these volumes fail in their freeze.</summary>
+    internal HashSet<string> Unreadable { get; } = [];
+
     internal void Hang() => hangs = true;
 
     /// <summary>Writes hang, and reads work.</summary>

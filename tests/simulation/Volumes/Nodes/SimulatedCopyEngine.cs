@@ -15,13 +15,18 @@ internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) :
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop)
     {
         await (request.IsLast ? Task.Delay(disk.ReadTime, time, stop) : disk.WriteAsync(stop));
+        if (disk.CopyTimes.TryGetValue(volume.Context.Name, out var passes))
+            await Task.Delay(passes, time, stop);
+        await (request is { Kind: CopyKind.Snapshot, AfterPasses: { } caughtUp } ? caughtUp(stop) : Task.CompletedTask);
         var frozen = request is { Kind: CopyKind.Snapshot, IsLast: false } ? await request.Freeze!(stop) : null;
         var instant = frozen?.SnapshotTime ?? request.StoppedAt ?? time.GetUtcNow();
         var copy = new Copy(
             new(request.VolumeId, request.Epoch, request.Sequence, request.Kind, instant),
             Rows.Read(volume.Context.Services.Store.MountpointOf(volume.Context.Name)));
-        if (frozen is not null && await frozen.EndAsync(null) is { Failure: { } failure })
+        var fault = disk.Unreadable.Contains(volume.Context.Name) ? "a file cannot be read" : null;
+        if (frozen is not null && await frozen.EndAsync(fault) is { Failure: { } failure })
             throw new ReplicationException(failure);
+        await (request.BeforeCommit?.Invoke(stop) ?? Task.CompletedTask);
         await stream.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(copy), stop);
         return await stream.ReadAsync(new byte[1], stop) == 1
             ? new(copy.Mark, SentBytes: 0, copy.Rows.Length, TimeSpan.Zero)

@@ -13,7 +13,7 @@ using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 
-/// <summary>A worker with the real agent, volume runners, leases and store on a folder. Its containers mount all volumes.</summary>
+/// <summary>A worker with the real agent, volume runners, leases and store on a folder.</summary>
 internal sealed class SimulatedNode : IContainerAccess
 {
     internal static readonly string[] Volumes = ["data", "log"];
@@ -23,6 +23,7 @@ internal sealed class SimulatedNode : IContainerAccess
     private readonly ILogger log;
     private readonly LivingDisks living;
     private readonly FakeHost host;
+    private readonly Dictionary<string, string[]> mounts = [];
     private CancellationTokenSource ends = new();
     private SimulatedShim shim;
     private Daemon daemon = null!;
@@ -69,6 +70,15 @@ internal sealed class SimulatedNode : IContainerAccess
 
     internal string DataOf(string volume) => daemon.Store.MountpointOf(volume);
 
+    /// <summary>Null: the node has no standby copy of the volume.</summary>
+    internal string? ReplicaOf(string volume) =>
+        daemon.Agent.Runners.FirstOrDefault(runner => runner.Context.Name == volume)?.Context.Folder.OpenedReplica
+            is { Mark: not null } copy ? copy.Folder.Data : null;
+
+    internal bool Writes(string volume) => host.Running.Any(task => mounts[task.Value].Contains(volume) && !shim.IsFrozen(task.Value));
+
+    internal int CountFreezes(string volume) => shim.Freezes.Count(container => mounts[container].Contains(volume));
+
     internal Task RemoveVolumeAsync(string name) => daemon.Store.RemoveUnusedAsync(new RemovalOrder(name), CancellationToken.None);
 
     internal async Task ServeAsync(NodeId caller, Stream stream)
@@ -86,7 +96,7 @@ internal sealed class SimulatedNode : IContainerAccess
             Root = $"{Disk}/volumes", Time = lab.Time, Log = NullLogger<VolumeStore>.Instance,
             Scheduler = TaskScheduler.FromCurrentSynchronizationContext(),
         });
-        store.Recover([.. host.Running.Select(task => new RecoveredVolumeUser(task.Value, Running: true, Volumes))]);
+        store.Recover([.. host.Running.Select(task => new RecoveredVolumeUser(task.Value, Running: true, mounts[task.Value]))]);
         var suspension = new LeaseSuspension(SuspensionFile, lease => new FreezerShimClient(shim).TrySetLeaseAsync(lease, default));
         var conditions = new NodeConditions(lab.Time);
         var agent = new VolumeAgent(new(
@@ -169,13 +179,13 @@ internal sealed class SimulatedNode : IContainerAccess
             host.Exit(new(id), 137);
     }
 
-    private Task ReleaseAsync(string container) => daemon.Store.ReleaseAsync(Volumes, container);
+    private Task ReleaseAsync(string container) => daemon.Store.ReleaseAsync(mounts.GetValueOrDefault(container, []), container);
 
     private async Task MountAsync(TaskAssignment task)
     {
         try
         {
-            foreach (var name in Volumes)
+            foreach (var name in mounts[task.Task.Id.Value] = [.. VolumeWriters.MountedBy(task).Select(mount => mount.Name)])
             {
                 await daemon.Store.HoldAsync(new() { Name = name }, task.Task.Id.Value, default);
                 await daemon.Store.MountAsync(name, task.Task.Id.Value, new($"/{name}", ReadOnly: false), fill: null);

@@ -10,6 +10,9 @@ internal sealed class SimulatedShim(TimeProvider time) : IShimCaller
     private readonly long bootedAt = time.GetTimestamp();
     private readonly Dictionary<string, ContainerLease> leases = new(StringComparer.Ordinal);
 
+    /// <summary>The containers of all freezes for copies, each as often as it was frozen.</summary>
+    internal List<string> Freezes { get; } = [];
+
     internal TimeSpan BootTime() => time.GetElapsedTime(bootedAt);
 
     internal bool IsFrozen(string container) =>
@@ -29,6 +32,7 @@ internal sealed class SimulatedShim(TimeProvider time) : IShimCaller
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> StreamAsync(
         string service, string operation, ReadOnlyMemory<byte> request, [EnumeratorCancellation] CancellationToken stop)
     {
+        Freezes.AddRange(FreezerJson.FreezeRequest.Read(request.Span)!.Containers);
         await Task.Yield();
         yield return FreezerJson.FreezeReply.Write(new(Missing: null));
     }

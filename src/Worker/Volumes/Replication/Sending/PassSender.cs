@@ -48,6 +48,7 @@ internal sealed class PassSender(
             instant = SendSnapshot(isRecent);
         else
             SendLive(ScanMode.Live);
+        Request.BeforeCommit?.Invoke(cancel).GetAwaiter().GetResult();
         EndPass(instant);
         return instant;
     }
@@ -75,6 +76,7 @@ internal sealed class PassSender(
             var isUnprepared = isUsual && !volume.CanClone && !volume.History.NeedsPass;
             if (!isUnprepared)
                 CatchUp(isRecent && volume.CanClone ? ScanMode.BeforeClone : isShort ? ScanMode.BeforeFreeze : ScanMode.Live);
+            Request.AfterPasses?.Invoke(cancel).GetAwaiter().GetResult();
             var position = output.Position;
             try
             {

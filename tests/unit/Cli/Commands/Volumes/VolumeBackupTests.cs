@@ -27,6 +27,19 @@ public sealed class VolumeBackupTests
     }
 
     [Fact]
+    public async Task One_request_covers_the_volumes_of_its_set_and_a_volume_that_was_left_out_gets_its_own()
+    {
+        static VolumeOverview InSet(string name, string set) => Saved(name) with { Volume = Saved(name).Volume with { BackupSet = set } };
+
+        await using var engine = await StartAsync(InSet("db", "new"), InSet("uploads", "new"), InSet("index", "former"));
+        engine.On("POST /orch/volumes/index/backup", """{"message":"volume index is being restored"}""", 409);
+        var ran = await engine.RunAsync("volume", "backup", "shop");
+        Assert.Equal("Saved snapshot s1 of volume db in /backups.\nSaved snapshot s1 of volume uploads in /backups.\n", ran.Out);
+        Assert.Contains("volume index is being restored", ran.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(engine.Calls, call => call.Call == "POST /orch/volumes/uploads/backup");
+    }
+
+    [Fact]
     public async Task A_volume_that_is_refused_fails_the_command_after_the_others_are_saved()
     {
         await using var engine = await StartAsync(Saved("db"), Saved("uploads"));

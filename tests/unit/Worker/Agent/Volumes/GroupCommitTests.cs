@@ -69,10 +69,10 @@ public sealed class GroupCommitTests
     public async Task A_sender_that_fails_in_the_freeze_voids_the_instant_for_all_and_the_next_freeze_counts()
     {
         var (freezes, taken) = (new List<MemoryStream>(), new List<DateTimeOffset>());
-        var freeze = new GroupFreeze(2, _ =>
+        var freeze = new GroupFreeze([2], _ =>
         {
             freezes.Add(new());
-            return Task.FromResult<IAsyncDisposable>(freezes[^1]);
+            return Task.FromResult<IReadOnlyList<IAsyncDisposable>>([freezes[^1]]);
         }, instant =>
         {
             taken.Add(instant);
@@ -81,7 +81,7 @@ public sealed class GroupCommitTests
 
         foreach (var failure in new[] { "too slow", null })
         {
-            var parts = await Task.WhenAll(freeze.For("data")(CancellationToken.None), freeze.For("log")(CancellationToken.None));
+            var parts = await Task.WhenAll(freeze.For("data", 0)(CancellationToken.None), freeze.For("log", 0)(CancellationToken.None));
             var first = parts[0].EndAsync(null);
             Assert.True(freezes[^1].CanRead, "the writers stay frozen for the slower sender");
             await parts[1].EndAsync(failure);
@@ -91,7 +91,22 @@ public sealed class GroupCommitTests
         }
 
         Assert.Equal(2, freezes.Count);
-        await Assert.ThrowsAsync<ReplicationException>(() => freeze.For("data")(CancellationToken.None));
+        await Assert.ThrowsAsync<ReplicationException>(() => freeze.For("data", 0)(CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task A_group_runs_again_when_its_own_volumes_are_read_and_has_the_instant_of_the_others()
+    {
+        MemoryStream[] frozen = [new(), new()];
+        var freeze = new GroupFreeze(
+            [1, 1], _ => Task.FromResult<IReadOnlyList<IAsyncDisposable>>(frozen), _ => Task.CompletedTask, TimeProvider.System);
+        var parts = await Task.WhenAll(freeze.For("db", 0)(CancellationToken.None), freeze.For("uploads", 1)(CancellationToken.None));
+        var database = parts[0].EndAsync(null);
+        Assert.Equal((false, true, false), (frozen[0].CanRead, frozen[1].CanRead, database.IsCompleted));
+
+        await parts[1].EndAsync("too slow");
+        Assert.NotNull((await database).Failure);
+        Assert.Equal((parts[0].SnapshotTime, "uploads", false), (parts[1].SnapshotTime, freeze.FailedVolume, freeze.IsTaken));
     }
 
     private sealed class Group : IDisposable
@@ -109,9 +124,12 @@ public sealed class GroupCommitTests
         {
             using var failed = new CancellationTokenSource();
             var freeze = new GroupFreeze(
-                2, _ => Task.FromResult<IAsyncDisposable>(Stream.Null), _ => Task.CompletedTask, TimeProvider.System);
+                [2], _ => Task.FromResult<IReadOnlyList<IAsyncDisposable>>([Stream.Null]), _ => Task.CompletedTask, TimeProvider.System);
             var call = new VolumePeerRequest("data", "v", 1) { Commit = new($"{++sequence}", 2) };
-            var request = new CopyRequest("v", 1, sequence, kind) { Freeze = freeze.For("v"), StoppedAt = TimeProvider.System.GetUtcNow() };
+            var request = new CopyRequest("v", 1, sequence, kind)
+            {
+                Freeze = freeze.For("v", 0), StoppedAt = TimeProvider.System.GetUtcNow(),
+            };
             await Task.WhenAll(Copies.Select(async copy =>
             {
                 copy.Write("file", content);
