@@ -16,17 +16,18 @@ public sealed class StackInstantTests
         + "while read name </proc/sys/kernel/random/uuid && echo >/uploads/$$name; "
         + "do echo \"insert into uploads values ('$$name');\"; sleep 0.03; done; } | psql -qX -v ON_ERROR_STOP=1 -U app postgres; done";
 
-    /// <param name="hosts">With three workers, the two volumes have different standbys.</param>
+    /// <param name="hosts">With three workers, the two volumes can fail over to different standbys.</param>
     [Theory]
-    [InlineData(3)]
-    [InlineData(4)]
-    public async Task After_each_power_cut_every_row_has_its_file(int hosts)
+    [InlineData(3, 1)]
+    [InlineData(4, 1)]
+    [InlineData(4, 2)]
+    public async Task After_each_power_cut_every_row_has_its_file(int hosts, int copies)
     {
         using var folder = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(hosts, "--managers", "1");
         var orch = lab.Orch();
         await orch.EventuallyAsync("swarm update --dispatcher-heartbeat 2s");
-        await DeployAsync(lab, folder, "{copies: 1, every: 2s}", "{copies: 1, every: 3s}");
+        await DeployAsync(lab, folder, $"{{copies: {copies}, every: 2s}}", $"{{copies: {copies}, every: 3s}}");
         for (var round = 1; round <= LabPostgres.Rounds(2); round++)
         {
             var former = await MoveUploadsAsync(lab, host => host);

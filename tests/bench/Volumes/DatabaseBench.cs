@@ -1,4 +1,6 @@
 using System.Globalization;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Volumes;
@@ -68,6 +70,34 @@ internal static class DatabaseBench
             await volume.SyncAsync();
             rates.Add(await database.MeasureRateAsync(RateSeconds));
             await volume.UntilAsync(now => now.Status.Standbys is [{ Error: { } error }] ? throw new IOException(error) : true);
+        }
+    }
+
+    /// <summary>Another service of the stack, on the same node, has 20,000 files and adds ten a second.</summary>
+    internal static async Task MeasureStackAsync(int megabytes)
+    {
+        await using var lab = await BenchLab.UpAsync(2, managers: 1);
+        var database = await LabDatabase.StartAsync(lab, megabytes);
+        var volume = database.Volume;
+        var (primary, standby) = await volume.UntilAsync(_ => true);
+        string[] labels = [$"{StackSpec.NamespaceLabel}=shop", $"{VolumeLabels.Every}=5s"];
+        await volume.OrchAsync("node", "update", "--availability", "pause", standby);
+        await volume.OrchAsync(
+            "service", "create", "--quiet", "--name", "web", "--init", "--mount",
+            string.Join(",volume-label=", ["type=volume,source=uploads,target=/uploads", $"{VolumeLabels.Copies}=1", .. labels]),
+            "busybox:latest", "sh", "-c", "i=0; while :; do echo >/uploads/$((i += 1)); [ $i -lt 20000 ] || sleep 0.1; done");
+        await volume.OrchAsync("node", "update", "--availability", "active", standby);
+        await volume.AddStandbyAsync(labels);
+        await database.MeasureRateAsync(RateSeconds);
+        string[] names = [LabVolume.Name, "uploads"];
+        var before = await Task.WhenAll(names.Select(name => FreezeBench.ReadFreezesAsync(lab, primary, name)));
+        await database.MeasureRateAsync(2 * RateSeconds);
+        Console.WriteLine($"pgbench with {megabytes} MB beside the uploads of its stack, with a standby copy every 5 s");
+        foreach (var (name, first) in names.Zip(before))
+        {
+            var last = await FreezeBench.ReadFreezesAsync(lab, primary, name);
+            Console.WriteLine(
+                $"  {name}: {last.Count - first.Count} freezes, with a mean of {FreezeBench.MeanMilliseconds(first, last):F0} ms");
         }
     }
 

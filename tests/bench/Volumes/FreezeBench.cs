@@ -43,13 +43,14 @@ internal static class FreezeBench
     internal static double MeanMilliseconds((double Seconds, double Count) before, (double Seconds, double Count) after) =>
         1000 * (after.Seconds - before.Seconds) / (after.Count - before.Count);
 
-    internal static async Task<(double Seconds, double Count)> ReadFreezesAsync(BenchLab lab, string host)
+    internal static async Task<(double Seconds, double Count)> ReadFreezesAsync(BenchLab lab, string host, string volume = LabVolume.Name)
     {
         var lines = (await lab.Driver(host).GetTextAsync("metrics", CancellationToken.None)).Split('\n');
         return (Read("sum"), Read("count"));
 
         double Read(string part) => double.Parse(
-            lines.Single(line => line.StartsWith($"orch_volume_freeze_seconds_{part}", StringComparison.Ordinal)).Split(' ')[^1],
+            lines.Single(line => line.StartsWith($"orch_volume_freeze_seconds_{part}", StringComparison.Ordinal)
+                && line.Contains($"\"{volume}\"", StringComparison.Ordinal)).Split(' ')[^1],
             CultureInfo.InvariantCulture);
     }
 }

@@ -41,14 +41,13 @@ internal sealed class DatabaseOrderPlan(ClusterState state)
         : [];
 
     /// <summary>Null: it is not a database with backups.</summary>
-    internal static DatabaseBackup? Describe(OwnedVolume? volume) =>
-        volume is { Policy.Backup: { } policy, Status: var status } && (status.HasDatabase || IsDump(volume))
-            ? new(volume.Name)
-            {
-                Schedule = policy.Schedule, TakenSet = status.Backup?.TakenSet,
-                RequestedSet = volume.BackupRequest > (status.Backup?.Request ?? 0) ? volume.BackupSet : null,
-            }
-            : null;
+    internal static DatabaseBackup? Describe(OwnedVolume? volume)
+    {
+        if (volume is not { Policy.Backup: { } policy, Status: var status } || !(status.HasDatabase || IsDump(volume)))
+            return null;
+        var requested = volume.BackupRequest > (status.Backup?.Request ?? 0) ? volume.BackupSet : null;
+        return new(volume.Name) { Schedule = policy.Schedule, RequestedSet = requested, TakenSet = status.Backup?.TakenSet };
+    }
 
     private static bool HasBackups(OwnedVolume volume) => volume is { Stack: not null, Policy.Backup: not null, Users.Count: > 0 };
 

@@ -39,7 +39,7 @@ internal sealed class StackCopy
     }
 
     /// <summary>Returns when the other groups' senders have come as far.</summary>
-    internal Task ReachAsync(GroupCopy copy, VolumeCopy part, CopyStage stage, CancellationToken stop)
+    internal Task ArriveAsync(GroupCopy copy, VolumeCopy part, CopyStage stage, CancellationToken stop)
     {
         part.Stage = stage;
         return WaitAsync(copy, other => !other.IsIdle && other.Stage < stage, stop);
@@ -47,7 +47,7 @@ internal sealed class StackCopy
 
     internal SharedFreeze FreezeFor(GroupCopy copy, VolumeCopy part) => async stop =>
     {
-        await ReachAsync(copy, part, CopyStage.AtFreeze, stop);
+        await ArriveAsync(copy, part, CopyStage.AtFreeze, stop);
         var active = await freeze!.For(part.Name, frozenGroups.IndexOf(copy.Target.Group))(stop);
         part.Stage = CopyStage.CaughtUp; // a freeze that fails is repeated
         return active;

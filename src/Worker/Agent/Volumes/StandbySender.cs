@@ -89,8 +89,8 @@ internal sealed class StandbySender(ActiveVolume volume)
     {
         var (began, record) = (services.Time.GetTimestamp(), volume.Role.Record);
         var period = CopyIntervals.Choose(record, TimeSpan.MaxValue);
-        var isDue = isAwaited || (period == record.Policy.Every && !IsCalled());
-        var unchanged = last is not null && await last.Idle.TryConfirmAsync(isDue ? null : period, stop) ? last : null;
+        var confirmEvery = isAwaited || (period == record.Policy.Every && !IsCalled()) ? (TimeSpan?)null : period;
+        var unchanged = last is not null && await last.Idle.TryConfirmAsync(confirmEvery, stop) ? last : null;
         if (unchanged is not null)
             services.Groups.Rejoin(record.Name, node);
         if (unchanged is null || IsCalled())

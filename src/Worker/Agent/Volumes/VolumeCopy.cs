@@ -49,7 +49,7 @@ internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind
         var request = new CopyRequest(record.Id, record.Epoch, sequence, kind, bytesPerSecond)
         {
             IsBeforeMove = kind != CopyKind.Final && record.Move?.Target == node, Freeze = group.Stack.FreezeFor(group, this),
-            AfterPasses = ends => group.Stack.ReachAsync(group, this, CopyStage.CaughtUp, ends),
+            AfterPasses = ends => group.Stack.ArriveAsync(group, this, CopyStage.CaughtUp, ends),
             BeforeCommit = ends => group.Stack.BeforeCommitAsync(group, this, ends),
             StoppedAt = kind == CopyKind.Final ? group.BeganAt : null,
         };

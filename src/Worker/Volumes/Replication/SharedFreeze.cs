@@ -2,7 +2,7 @@ namespace Orchestrator.Worker.Volumes.Replication;
 
 /// <summary>
 /// Takes the place of a sender's own freeze when several volumes need one instant. It returns when the senders of all of them have called
-/// it and all writers are frozen, so the caller must hold no lock that another copy needs. Freezes of one volume do not overlap.
+/// it and all writers are frozen, so the caller must hold no lock that another copy needs. Several senders of a volume may share it.
 /// </summary>
 public delegate Task<ActiveFreeze> SharedFreeze(CancellationToken cancel);
 

@@ -14,9 +14,10 @@ public sealed class StackBackupTests : VolumeScene
     {
         var scene = await VolumeBackupScene.CreateAsync();
         await scene.AdminAsync("POST", "/orch/volumes/shop_data/backup?set=shop_data,prod_data,unknown");
-        var set = Assert.Single(scene.State.Volumes.Values.Select(volume => volume.BackupSet).Distinct());
+        var set = scene.Volume("shop_data").BackupSet;
         Assert.Matches("^[0-9a-f]{12}$", set);
-        Assert.All(scene.State.Volumes.Values, volume => Assert.Equal(1UL, volume.BackupRequest));
+        Assert.All(["shop_log", "prod_data", "prod_log"], name =>
+            Assert.Equal((1UL, set), (scene.Volume(name).BackupRequest, scene.Volume(name).BackupSet)));
 
         await scene.SucceedAsync("ci", "POST", "/orch/volumes/shop_data/backup?set=shop_data,prod_data");
         Assert.Equal(["prod_data", "prod_log"], scene.State.Volumes.Values.Where(volume => volume.BackupSet == set).Select(v => v.Name));
