@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Agent.Volumes;

@@ -66,7 +66,7 @@ internal sealed class StackCopy
     internal async Task<bool> IsStillIdleAsync(VolumeCopy part, CancellationToken stop)
     {
         await changed.UntilAsync(() => freeze?.IsTaken != false, stop);
-        return await part.Unchanged!.Idle.IsUnchangedAsync(occasion: changed, stop);
+        return await part.Unchanged!.Idle.IsUnchangedAsync(occasion: this, stop);
     }
 
     internal void End(VolumeCopy part)

@@ -97,7 +97,7 @@ internal sealed class StandbySender(ActiveVolume volume)
         {
             var (result, copy) = await volume.CopyAsync(node, CopyKind.Snapshot, bytesPerSecond: 0, progress: null, unchanged, stop);
             if (copy != unchanged)
-                return (EndCopy(node, copy, result, services.Time.GetElapsedTime(began)), copy);
+                return (EndCopy(last, copy, result, services.Time.GetElapsedTime(began)), copy);
         }
 
         // All idle volumes are checked at the same times, so that their reports share a log entry.
@@ -108,16 +108,23 @@ internal sealed class StandbySender(ActiveVolume volume)
     }
 
     /// <summary>Returns the pause until the next update.</summary>
-    private TimeSpan EndCopy(NodeId node, GroupCopy copy, CopyResult result, TimeSpan duration)
+    private TimeSpan EndCopy(GroupCopy? former, GroupCopy copy, CopyResult result, TimeSpan duration)
     {
-        var (record, groups) = (volume.Role.Record, services.Groups);
+        var (record, groups, node) = (volume.Role.Record, services.Groups, copy.Node);
+        var pause = CopyIntervals.Choose(record, duration * CopyFactor) - duration;
         if (!StackCopyPlan.IsSeparate(record, groups.StackOf(record.Name), groups.IsSeparate(record.Name, node), duration, result.Frozen))
-            groups.Rejoin(record.Name, node);
+        {
+            // The stack's copies differ in age until its next one. That comes early only once, because it may fail again.
+            if (groups.Rejoin(record.Name, node) && former is { Stack.Copies.Count: > 1 })
+                pause = TimeSpan.Zero;
+        }
         else if (groups.Separate(record.Name, node) && copy.Stack.Copies.Count > 1)
+        {
             services.Log.CopySeparated(record.Name, node, "its freeze is too long for their shorter interval");
+        }
 
         // However short the interval, the containers run for at least as long as they are frozen.
-        TimeSpan[] pauses = [CopyIntervals.Choose(record, duration * CopyFactor) - duration, result.Frozen, copy.Stack.Frozen];
+        TimeSpan[] pauses = [pause, result.Frozen, copy.Stack.Frozen];
         return pauses.Max();
     }
 }

@@ -53,7 +53,8 @@ internal sealed class VolumeGroups(TimeProvider time)
     /// <summary>The stack's copies go on without the volume's group. False: they already do.</summary>
     internal bool Separate(string volume, NodeId node) => Change(() => separate.Add((volume, node)));
 
-    internal void Rejoin(string volume, NodeId node) => Change(() => separate.Remove((volume, node)));
+    /// <summary>False: the volume was not separate.</summary>
+    internal bool Rejoin(string volume, NodeId node) => Change(() => separate.Remove((volume, node)));
 
     internal bool IsSeparate(string volume, NodeId node)
     {

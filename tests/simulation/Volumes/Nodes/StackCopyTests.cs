@@ -75,6 +75,18 @@ public sealed class StackCopyTests
     }
 
     [Fact]
+    public void After_a_failure_the_stack_has_one_instant_again_without_waiting_for_the_interval()
+    {
+        using var stack = new StackLab(1, workers: 2, copies: 1);
+        stack.First.Device.Unreadable.Add(Database);
+        stack.Lab.Until(_ => stack.Volume(Database).Status.Standbys[0].Error is not null, TimeSpan.FromSeconds(10), "a copy fails");
+        stack.First.Device.Unreadable.Clear();
+        stack.Lab.Until(_ => stack.Volume(Database).Status.Standbys[0].Error is null, TimeSpan.FromSeconds(10), "a copy succeeds");
+        stack.Lab.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Equal(stack.CopiesOf(Database)[0], stack.CopiesOf(Uploads)[0]);
+    }
+
+    [Fact]
     public void The_volumes_of_different_stacks_keep_their_own_intervals()
     {
         using var stack = new StackLab(1, workers: 2, copies: 1, stackOfUploads: "other");
