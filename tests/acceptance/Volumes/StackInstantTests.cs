@@ -49,7 +49,7 @@ public sealed class StackInstantTests
             var kept = await UntilAsync(
                 lab, "the former data is kept", both => both.All(one => one.Volume.FormerCopies.All(copy => copy.KeptAs is not null)));
             foreach (var copy in kept.SelectMany(one => one.Volume.FormerCopies).Where(copy => copy.Kind == FormerCopyKind.Diverged))
-                await orch.EventuallyAsync($"volume rm --force {copy.KeptAs}");
+                await orch.EventuallyAsync($"volume rm --force --node {copy.Node} {copy.KeptAs}");
         }
     }
 
