@@ -1,12 +1,13 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Volumes;
 
-/// <summary>The record of a volume, <c>volume.json</c>. Only its owner and the mark of a kept copy ever change.</summary>
+/// <summary>The record of a volume, <c>volume.json</c>. Only its owner, the mark of a kept copy and a device ever change.</summary>
 internal sealed record StoredVolume
 {
     public required string Name { get; init; }
@@ -54,7 +55,11 @@ internal sealed record VolumeView(StoredVolume Volume, string Mountpoint, IReadO
 public sealed record VolumeEvent(string Action, string Name, IReadOnlyDictionary<string, string> Attributes);
 
 /// <summary>The path and mode with which a container mounts a volume.</summary>
-internal sealed record VolumeUse(string Destination, bool ReadOnly);
+internal sealed record VolumeUse(string Destination, bool ReadOnly)
+{
+    /// <summary>The volume as the container's spec describes it.</summary>
+    internal VolumeCreateRequest? Request { get; init; }
+}
 
 /// <summary>A container that exists when the daemon starts, and the volumes that it uses.</summary>
 internal sealed record RecoveredVolumeUser(string Id, bool Running, IReadOnlyList<string> Volumes);

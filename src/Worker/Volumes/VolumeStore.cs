@@ -123,7 +123,8 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     /// </summary>
     internal Task<bool> HoldAsync(VolumeCreateRequest request, string user, CancellationToken stop) => DoAsync(request.Name, async entry =>
     {
-        var made = !IsWithheld(request.Name) && await EnsureAsync(entry, request);
+        var changesDevice = entry.Volume is { } there && VolumeRequestPlan.ChangesDevice(request, there); // when the container starts
+        var made = !changesDevice && !IsWithheld(request.Name) && await EnsureAsync(entry, request);
         lock (guard)
             entry.Users.Add(user);
         return made;
@@ -153,6 +154,13 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     internal Task<string> MountAsync(string name, string user, VolumeUse? use, Func<string, bool>? fill) => DoAsync(name, async entry =>
     {
         var volume = await AdmitAsync(entry, name, user, use, fill);
+        if (use?.Request is { } request && VolumeRequestPlan.ChangesDevice(request, volume))
+        {
+            // Running containers keep the former device through their own binds, so an update can replace them one by one.
+            VolumeException.Guard($"unmount volume {name}", () => VolumeDevice.Unmount(entry.Folder.Data));
+            Save(entry, volume = volume with { Options = request.DriverOpts });
+        }
+
         var path = await DriverOf(volume).MountAsync(entry, user, fill);
         if (use is not null)
             Publish("mount", volume, ("container", user), ("destination", use.Destination), ("read/write", use.ReadOnly ? "false" : "true"),

@@ -52,10 +52,8 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                 var source = mount.Source;
                 if (mount.Type == "volume")
                 {
-                    source = await store.MountAsync(
-                        mount.Name, container.Id, new VolumeUse(mount.Destination, mount.ReadOnly), mount.NoCopy
-                            ? null
-                            : Fill(mount, layers));
+                    var use = new VolumeUse(mount.Destination, mount.ReadOnly) { Request = Request(mount) };
+                    source = await store.MountAsync(mount.Name, container.Id, use, mount.NoCopy ? null : Fill(mount, layers));
                     if (Folders is { } folders)
                         source = await folders.PrepareAsync(container.Config.Labels, mount, () => UserOf(container, layers)) ?? source;
                     if (mount.Subpath is not null)

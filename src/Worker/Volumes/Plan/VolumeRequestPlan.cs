@@ -63,10 +63,24 @@ internal static partial class VolumeRequestPlan
             ? $"create {request.Name}: conflict: volume name must be unique: driver '{there.Driver}' already has volume '{request.Name}'"
             : there.IsLocal ? Conflict(request, there.Options) : null;
 
+    /// <summary>
+    /// Whether a stack gives its own volume another device, or other options for it. The volume's folder is only a mount point, so no data
+    /// is lost with the former options.
+    /// </summary>
+    internal static bool ChangesDevice(VolumeCreateRequest request, StoredVolume there)
+    {
+        var stack = request.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+        var isOwn = stack is not null && stack == there.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+        var hasDevice = there is { IsLocal: true, IsDirectory: false, Owner: null };
+        var wantsDevice = request.Driver is "" or Local && DeviceMountPlan.FromOptions(request.DriverOpts) is not null;
+        return isOwn && hasDevice && wantsDevice && !Same(there.Options, request.DriverOpts);
+    }
+
     private static string? Conflict(VolumeCreateRequest request, IReadOnlyDictionary<string, string> existing) =>
         request.DriverOpts.Count == 0 || Same(existing, request.DriverOpts)
         ? null
-        : $"create {request.Name}: conflict: volume name must be unique: the existing volume has other options ({Words(existing)}, not {Words(request.DriverOpts)})";
+        : $"create {request.Name}: conflict: volume name must be unique: the existing volume has other options "
+            + $"({Words(existing)}, not {Words(request.DriverOpts)}). To use the new options, give the volume another name";
 
     private static bool Same(IReadOnlyDictionary<string, string> a, IReadOnlyDictionary<string, string> b) =>
         a.Count == b.Count && a.All(o => b.TryGetValue(o.Key, out var other) && other == o.Value);

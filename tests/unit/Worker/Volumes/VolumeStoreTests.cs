@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Worker.Volumes;
@@ -23,6 +24,25 @@ public sealed class VolumeStoreTests : IDisposable
             Named("data") with { DriverOpts = new Dictionary<string, string> { ["type"] = "tmpfs", ["device"] = "tmpfs" } }, None));
         Assert.Equal(VolumeFault.Conflict, conflict.Fault);
         Assert.Equal(["create data"], events);
+    }
+
+    [Theory]
+    [InlineData("shop", ":/old", ":/new", true)]
+    [InlineData("blog", ":/old", ":/new", false)]
+    [InlineData("shop", null, ":/new", false)]
+    public async Task Only_its_own_stack_gives_a_volume_another_device_and_never_in_place_of_a_directory(
+        string stack, string? before, string after, bool isAccepted)
+    {
+        var store = Start();
+        await store.HoldAsync(Share("shop", before), "c1", None);
+        var refusal = await Record.ExceptionAsync(() => store.HoldAsync(Share(stack, after), "c2", None));
+        Assert.Matches(isAccepted ? "^$" : "give the volume another name", refusal?.Message ?? "");
+        await Assert.ThrowsAsync<VolumeException>(() => store.CreateAsync(Share(stack, after), None));
+
+        static VolumeCreateRequest Share(string stack, string? device) => Named("data", (StackSpec.NamespaceLabel, stack)) with
+        {
+            DriverOpts = device is null ? [] : new Dictionary<string, string> { ["type"] = "nfs", ["device"] = device },
+        };
     }
 
     [Fact]
