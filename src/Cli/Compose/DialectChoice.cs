@@ -11,6 +11,6 @@ internal sealed record DialectChoice(Dialect Value)
     /// <summary>The file has <c>version</c>, as those written for Swarm do.</summary>
     internal bool HasVersion { get; init; }
 
-    /// <summary>The reason for a choice that this deploy makes and stores; null if it stores no choice of its own.</summary>
-    internal string? Reason { get; init; }
+    /// <summary>This deploy has chosen it from the file's keys, and stores that choice.</summary>
+    internal bool IsNewlyDetected { get; init; }
 }

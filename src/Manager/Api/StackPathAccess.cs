@@ -77,7 +77,7 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
             ],
             Volumes = StoredMounts.ListVolumes(state, stack),
             Records = StoredMounts.Read(state, stack, specs),
-            ResolvesMounts = true,
+            ResolvesMounts = true, RecordsHeldChanges = ClusterCapabilities.HeldChanges.IsAvailable(state.NodeIndex.Outdated.Values),
         };
     }
 

@@ -2,7 +2,6 @@ using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -38,6 +37,10 @@ internal sealed class ProgressFeed(
     internal IReadOnlyList<ProgressLine> Lines { get; private set; } = [];
 
     internal IReadOnlyList<VolumeOverview> Volumes { get; private set; } = [];
+
+    /// <summary>Without the volumes whose problems the last change of the services has seen, or the next one will report.</summary>
+    internal IEnumerable<VolumeOverview> VolumesWithNewProblems => Volumes.Where(volume =>
+        volume.ProblemsSince is not { } since || (!isUnchanged && !baseline.WasChangedAfter(ids, since)));
 
     /// <summary>All services run, and have done so for long enough.</summary>
     internal bool IsDone => monitor.IsDone;
@@ -81,7 +84,7 @@ internal sealed class ProgressFeed(
             await EvaluateAsync(stop);
         }
 
-        if (NodeHealth.Warnings(NodeHealth.FromNodes(Watch.Nodes).Select(ForDisplay)).Where(warned.Add).ToList() is { Count: > 0 } warnings)
+        if (ListNodeWarnings().Where(warned.Add).ToList() is { Count: > 0 } warnings)
         {
             await call.WarnAsync(warnings);
             display.StartBelow();
@@ -128,7 +131,8 @@ internal sealed class ProgressFeed(
     }
 
     /// <summary>The verdict names the conflicts of the services' own ports, so a terminal does not get them twice.</summary>
-    private NodeHealth ForDisplay(NodeHealth node) => call.Shell.ErrorIsTerminal && !scope.IsScaling
-        ? node with { Conditions = [.. node.Conditions.Where(c => c.Type != ConditionTypes.PortConflict)] }
-        : node;
+    private IReadOnlyList<string> ListNodeWarnings() => new NodeWarningPlan(Watch.Services, Watch.Tasks, Volumes)
+    {
+        HasFailed = Lines.Any(line => line.State == VerdictState.Failed), NamesPorts = scope.IsScaling || !call.Shell.ErrorIsTerminal,
+    }.List(Watch.Nodes);
 }

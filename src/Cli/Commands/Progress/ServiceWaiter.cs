@@ -128,7 +128,7 @@ internal sealed class ServiceWaiter(Invocation call)
     internal async Task<bool> ConcludeAsync(
         ProgressFeed feed, bool offersRollback, CancellationToken stop, IReadOnlySet<string>? own = null)
     {
-        await call.WarnAsync(VolumeText.BriefWarnings(feed.Volumes));
+        await call.WarnAsync(VolumeText.BriefWarnings(feed.IsDone ? feed.VolumesWithNewProblems : feed.Volumes));
         if (feed.IsDone)
             return IsScaling || await Verdicts(offersRollback).WriteEndpointsAsync(feed.Watch, stop);
         var lines = feed.Lines.ToLookup(line => own?.Contains(line.Name) != false);
@@ -141,7 +141,7 @@ internal sealed class ServiceWaiter(Invocation call)
     /// <param name="own">The names of the services that the change concerns.</param>
     internal async Task WriteSuccessAsync(ProgressFeed feed, IReadOnlySet<string> own, CancellationToken stop)
     {
-        await call.WarnAsync(VolumeText.BriefWarnings(feed.Volumes));
+        await call.WarnAsync(VolumeText.BriefWarnings(feed.VolumesWithNewProblems));
         var verdicts = new VerdictWriter(call, baseline) { OffersRollback = !IsRollback, Stack = Stack, Quiet = Quiet, Changed = own };
         await verdicts.WriteEndpointsAsync(feed.Watch, stop);
         await call.WarnAsync(DescribeOthers(feed.Lines.Where(line => !own.Contains(line.Name))));

@@ -44,6 +44,10 @@ internal sealed class WaitBaseline
     internal List<string> ListIds(IEnumerable<string> names) =>
         [.. services.Values.IntersectBy(names, service => service.Spec.Name, StringComparer.Ordinal).Select(service => service.Id.Value)];
 
+    /// <param name="time">By a manager's clock.</param>
+    internal bool WasChangedAfter(IEnumerable<string> ids, DateTimeOffset time) =>
+        ids.Any(id => services.GetValueOrDefault(new(id))?.UpdatedAt > time);
+
     internal bool WasRunning(ServiceTask task) => running.Contains(task.Id);
 
     /// <summary>The service existed, and has another spec now.</summary>

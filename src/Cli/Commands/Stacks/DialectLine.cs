@@ -3,26 +3,17 @@ using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary>Says which dialect a deploy has chosen, and what that means for a program that exits with 0.</summary>
+/// <summary>Says which dialect a deploy has detected, and what that means for a program that exits with 0.</summary>
 internal static class DialectLine
 {
     internal static DeployNotices Describe(Project project)
     {
         var (file, stack, _) = project;
-        if (file.Dialect is not { Reason: { } reason, Value: var dialect })
+        if (file.Dialect is not { IsNewlyDetected: true, Value: var dialect })
             return new();
-        var other = dialect == Dialect.Swarm ? Dialect.Compose : Dialect.Swarm;
         var ending = file.Services.Where(service => ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot)).ToList();
-        var names = $"Not restarted after exit code 0: {string.Join(", ", ending.Select(service => service.Name))}";
-        var (exit, advice) = (dialect == Dialect.Swarm, ending.Count > 0) switch
-        {
-            (true, true) => ($". {names}", "to restart a service, set \"restart: always\""),
-            (true, false) => (". By default, a service is restarted after exit code 0", Change(other)),
-            (false, true) => ($". {names}", Change(other)),
-            (false, false) => ("", Change(other)),
-        };
-        return new() { Lines = [$"Stack {stack} uses the dialect {dialect.Name}, because {reason}{exit}; {advice}"] };
+        var (program, usual) = dialect == Dialect.Swarm ? ("Swarm", ": a service restarts after exit code 0") : ("Compose", "");
+        var exit = ending.Count > 0 ? $": without \"restart\", exit code 0 ends {FolderText.List(ending.Select(one => one.Name))}" : usual;
+        return new() { Lines = [$"Stack {stack} uses {program}'s defaults (x-orch.dialect){exit}"] };
     }
-
-    private static string Change(Dialect other) => $"to change the dialect, set \"x-orch: {{dialect: {other.Name}}}\"";
 }

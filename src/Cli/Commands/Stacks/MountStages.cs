@@ -39,8 +39,8 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
     internal async Task<MountedStack> UploadAsync(MountedStack described, CancellationToken stop)
     {
         var (spec, deployed, _) = described;
-        var (sent, notices) = await SendFilesAsync(spec, deployed, stop);
-        spec = spec with { Paths = spec.Paths! with { Sent = sent } };
+        var (paths, notices) = await SendFilesAsync(spec, deployed, stop);
+        spec = spec with { Paths = paths };
         if (deployed.ResolvesMounts)
             return new(spec, deployed, notices);
         var resolved = await ResolveForOlderManagerAsync(spec, deployed, stop);
@@ -82,17 +82,18 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
         let secret = VolumeLabels.NamesSecret(setting.Key) ? file.Secrets.FirstOrDefault(known => known.Key == setting.Value.Text) : null
         select (setting.Key, secret is null ? setting.Value.Text : StackConversion.Name(secret, stack))).ToDictionary();
 
-    private async Task<(List<SentFolder>, DeployNotices)> SendFilesAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
+    private async Task<(StackPaths, DeployNotices)> SendFilesAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
     {
         var mayTravel = file.Paths.Values.Any(path => path is { Place: not null } or { AsksForVolume: true });
         if (deployed.OutdatedNodes is not null || !mayTravel)
-            return ([], new());
+            return (spec.Paths!, new());
         var preview = deployed.ResolvesMounts
             ? await cluster.PreviewAsync(new() { Services = spec.Services, Paths = spec.Paths }, stop)
             : (await ResolveForOlderManagerAsync(spec, deployed, stop)).Preview;
         var sender = new FolderSender(cluster, project.Folder, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
         var (prepared, found) = await sender.PrepareAsync(preview.Folders, spec.DataFrom, stop);
         new DeployNotices { Problems = preview.Problems }.Add(found).RequireNoProblems();
+        var (held, ofHeld) = ReportHeld(prepared, deployed);
         var sent = new List<SentFolder>();
         foreach (var one in prepared)
         {
@@ -102,7 +103,21 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
 
         var changed = prepared.Where(one => one.Changes.Count > 0);
         var lines = changed.SelectMany(one => new FolderText(one.Folder).Describe(one.Changes, options.IsDryRun));
-        return (sent, found with { Lines = [.. lines] });
+        return (spec.Paths with { Sent = sent, HeldBack = held }, found.Add(ofHeld) with { Lines = [.. lines] });
+    }
+
+    /// <summary>A deploy names the held changes that the last one has not recorded. A dry run names all of them.</summary>
+    private (List<HeldFolder>?, DeployNotices) ReportHeld(List<PreparedFolder> prepared, StackMounts deployed)
+    {
+        var reports = prepared.Select(one => (one.Folder, Report: new HeldBackReport(project.Folder, one)))
+            .Where(one => one.Report.Paths.Count > 0).ToList();
+        var warnings =
+            from one in reports
+            let recorded = options.IsDryRun ? null : deployed.Records.FirstOrDefault(record => record.Key == one.Folder.Record.Key)
+            from warning in one.Report.Warn(recorded?.HeldBack ?? [], stack)
+            select warning;
+        var held = reports.ConvertAll(one => new HeldFolder(one.Folder.Place) { Paths = one.Report.Paths });
+        return (deployed.RecordsHeldChanges ? held : null, DeployNotices.From(warnings, []));
     }
 
     private async Task<MountResolution> ResolveForOlderManagerAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)

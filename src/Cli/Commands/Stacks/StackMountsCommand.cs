@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Paths;
@@ -21,8 +22,10 @@ internal static class StackMountsCommand
             var sources = await ReadAsync(call.Client, call.Get(name), stop);
             var chosen = call.FormatOf(null, format, quiet, brief: "{{.Source}}");
             await call.WriteAsync(Listing(call.Now), sources, chosen);
-            if (chosen is null or "table")
-                await call.WarnAsync(VolumeText.Warnings(sources.DistinctBy(s => s.Volume).Select(s => s.Owned).OfType<VolumeOverview>()));
+            if (chosen is not (null or "table"))
+                return 0;
+            await call.WarnAsync(sources.SelectMany(source => new HeldBackText(source.Source).List(source.HeldBack ?? [])));
+            await call.WarnAsync(VolumeText.Warnings(sources.DistinctBy(s => s.Volume).Select(s => s.Owned).OfType<VolumeOverview>()));
             return 0;
         });
     }

@@ -22,38 +22,31 @@ internal static class DialectRule
             ?? FindStored(services.Select(service => service.Body.Map("deploy")?.Labels("labels") ?? []));
         if (stored is not null)
             return new(stored);
-        var sign = services.Select(service => FindSwarmSign(service.Body, version)).FirstOrDefault(found => found is not null);
-        var choice = new DialectChoice(sign is null ? Dialect.Compose : Dialect.Swarm);
+        var detected = services.Any(service => IsForSwarm(service.Body, version)) ? Dialect.Swarm : Dialect.Compose;
 
         // Only a new service stores the choice: a further label would repeat the jobs and migrations of an unchanged file.
-        var hasNewService = services.Any(service => stack.Find(service.Key) is null);
-        return hasNewService ? choice with { Reason = sign ?? "no service has Swarm-specific settings" } : choice;
+        return new(detected) { IsNewlyDetected = services.Any(service => stack.Find(service.Key) is null) };
     }
 
     private static Dialect? FindStored(IEnumerable<IReadOnlyDictionary<string, string>> labels) =>
         labels.Select(Dialect.FromLabels).OfType<Dialect>().Distinct().ToList() is [var only] ? only : null;
 
-    private static string? FindSwarmSign(MapReader body, string? version)
+    private static bool IsForSwarm(MapReader body, string? version)
     {
         if (body.Map("deploy") is not { } deploy)
-            return null;
+            return false;
         var mode = (deploy.Take("mode") as ScalarNode)?.Text;
-        if (mode is "global" or "global-job")
-            return $"{body.Subject} is global";
-        if (deploy.Take("placement") is not null)
-            return $"{body.Subject} has deploy.placement";
+        if (mode is "global" or "global-job" || HasKey("placement"))
+            return true;
         if (deploy.Labels("labels").Keys.Any(label => !StackReleases.IsRuleLabel(label) && label != NodePaths.LocalLabel))
-            return $"{body.Subject} has deploy.labels";
+            return true;
 
         // Compose files have the other keys too. But their servers need "restart", which Swarm ignores.
         if (mode == "replicated-job" || body.Take("restart") is not null)
-            return null;
-        if (FindKey("update_config", "rollback_config", "endpoint_mode") is { } ignoredByCompose)
-            return $"{body.Subject} has deploy.{ignoredByCompose} without restart";
-        if (version is ['3', ..] && FindKey("replicas", "restart_policy", "mode") is { } readByBoth)
-            return $"{body.Subject} has deploy.{readByBoth} without restart in a version 3 file";
-        return null;
+            return false;
+        var hasKeyOfBoth = version is ['3', ..] && HasKey("replicas", "restart_policy", "mode");
+        return hasKeyOfBoth || HasKey("update_config", "rollback_config", "endpoint_mode");
 
-        string? FindKey(params string[] keys) => Array.Find(keys, key => deploy.Take(key) is not null);
+        bool HasKey(params string[] keys) => Array.Exists(keys, key => deploy.Take(key) is not null);
     }
 }

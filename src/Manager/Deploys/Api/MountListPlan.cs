@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
-/// <summary>Lists a stack's records for people. The locations on a client's machine and the images of files stay out.</summary>
+/// <summary>Lists a stack's records for people. The locations on a client's machine, digests and images stay out.</summary>
 /// <param name="show">Returns null for a volume that the caller may not see.</param>
 internal sealed class MountListPlan(ClusterState state, string stack, Func<OwnedVolume, VolumeOverview?> show)
 {
@@ -26,6 +26,7 @@ internal sealed class MountListPlan(ClusterState state, string stack, Func<Owned
         var item = new MountOverview(record.Kind.ToWireName(), record.Source)
         {
             Volume = record.Volume, IsWritten = record.IsWritten, Users = [.. users.Select(user => user with { Files = null })],
+            HeldBack = record.HeldBack?.Select(path => path with { Digest = null }).ToList(),
         };
         if (record is { Kind: MountKind.NodePath, NodePath: { } path } && FindTie(path, item.Users) is { } tie)
             return [item with { Volume = tie.Name, Owned = show(tie), IsWritten = tie.NodePath == path ? tie.Status.IsWritten : null }];

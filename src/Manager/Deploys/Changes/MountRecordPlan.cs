@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
@@ -25,10 +26,11 @@ internal static class MountRecordPlan
             .Select(record => record with { Users = former.Find(old => old.Key == record.Key)?.Users ?? [] });
         var deployed = resolved?.Spec.Services.Select(spec => spec.Name) ?? [];
         var unread = stored.UnreadImages.Except(deployed).Union(resolved?.UnreadImages ?? []).Intersect(services.Select(one => one.Name));
+        var mayHold = ClusterCapabilities.HeldChanges.IsAvailable(before.NodeIndex.Outdated.Values);
         var next = new StoredMounts(stack)
         {
             Records = MountRecords.Merge([.. stated, .. former], services, StoredMounts.ListVolumes(after, stack))
-                .ConvertAll(record => record with { IsWritten = null }),
+                .ConvertAll(record => record with { IsWritten = null, HeldBack = mayHold ? record.HeldBack : null }),
             UnreadImages = [.. unread.Order(StringComparer.Ordinal)],
         };
         var isSame = next.UnreadImages.SequenceEqual(stored.UnreadImages)

@@ -82,6 +82,9 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         {
             Problems = [.. problems[volume.Name].Select(problem => problem.Line)], IsStalled = access.Manager.Problems.IsStalled(volume),
             HasOnlyFailover = problems.Contains(volume.Name) && AreOfFailovers([.. problems[volume.Name]]),
+            ProblemsSince = problems[volume.Name].Any(problem => problem is { Severity: ProblemSeverity.Critical, IsPast: false })
+                ? null
+                : problems[volume.Name].Max(problem => problem.Since),
         };
 
     /// <summary>Each one is a loss of writes, or the copy that has them.</summary>

@@ -140,6 +140,12 @@ public static partial class ClusterCapabilities
         ],
     });
 
+    /// <summary>Without it, every deploy warns of all the changes that it holds back.</summary>
+    public static ClusterCapability HeldChanges { get; } = Add(new("a record of the changes that a deploy holds back", Release15, Managers)
+    {
+        StoredProperties = ["Records[].HeldBack", "Paths.HeldBack"],
+    });
+
     /// <summary>Without it, a deploy may drop a file in silence, and a rollback restores the values of its version.</summary>
     public static ClusterCapability RecordedInputs { get; } = Add(new("a record of a stack's files and variables", Release14, Managers)
     {

@@ -18,6 +18,9 @@ public sealed record MountOverview(string Kind, string Source)
     /// <inheritdoc cref="MountRecord.IsWritten"/>
     public bool? IsWritten { get; init; }
 
+    /// <inheritdoc cref="MountRecord.HeldBack"/>
+    public IReadOnlyList<HeldPath>? HeldBack { get; init; }
+
     /// <summary>The present services that mount it. Those of a group have an empty target.</summary>
     public IReadOnlyList<MountUser> Users { get; init => field = value ?? []; } = [];
 }

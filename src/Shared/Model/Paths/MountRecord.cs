@@ -42,6 +42,9 @@ public sealed record MountRecord(MountKind Kind, string Source)
     /// <inheritdoc cref="StatedSource.Locations"/>
     public IReadOnlyList<string> Locations { get; init => field = value ?? []; } = [];
 
+    /// <summary>The changes that the last deploy has held back; null if there are none.</summary>
+    public IReadOnlyList<HeldPath>? HeldBack { get; init; }
+
     /// <summary>Its mounts, also those of services that were removed.</summary>
     public IReadOnlyList<MountUser> Users { get; init => field = value ?? []; } = [];
 

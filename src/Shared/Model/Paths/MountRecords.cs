@@ -24,7 +24,8 @@ public static class MountRecords
             .Select(record => WithFormerWriter(record, stored))
             .GroupBy(record => record.Key, StringComparer.Ordinal).OrderBy(same => same.Key, StringComparer.Ordinal)
             .Select(same => Join([.. same], former.Find(record => record.Key == same.Key))).ToList();
-        var kept = former.Where(MayHaveData).Where(record => !mounted.Exists(other => IsOfSameData(other, record)));
+        var kept = former.Where(MayHaveData).Where(record => !mounted.Exists(other => IsOfSameData(other, record)))
+            .Select(record => record with { HeldBack = null });
         List<MountRecord> records = [.. mounted, .. kept.DistinctBy(record => record.Key, StringComparer.Ordinal)];
         var unlisted = volumes.ExceptBy(records.SelectMany(record => ListVolumes(record, names.Contains)), volume => volume.Source!);
         return [.. records, .. unlisted.Select(volume => From("", volume)).OfType<MountRecord>().Select(one => one with { Users = [] })];
@@ -101,7 +102,7 @@ public static class MountRecords
         return record with
         {
             Files = (mounts.Find(one => one.Files == stored?.Files) ?? mounts.MinBy(one => one.Users[0].Subpath.Length)!).Files,
-            Locations = stored?.Locations ?? [],
+            Locations = stored?.Locations ?? [], HeldBack = stored?.HeldBack,
             Users = [.. users.OrderBy(user => user.Service, StringComparer.Ordinal)],
         };
     }

@@ -14,6 +14,9 @@ public sealed record StackMounts
     /// <summary>The manager takes <see cref="StackSpec.Paths"/>. For one of release 0.13.0, the client resolves the mounts.</summary>
     public bool ResolvesMounts { get; init; }
 
+    /// <summary>The managers take <see cref="StackPaths.HeldBack"/>. Otherwise every deploy names all that it holds back.</summary>
+    public bool RecordsHeldChanges { get; init; }
+
     public IReadOnlyList<MountRecord> Records { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<ServiceMounts> Services { get; init => field = value ?? []; } = [];

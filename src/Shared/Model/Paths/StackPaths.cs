@@ -34,6 +34,9 @@ public sealed record StackPaths
     public IReadOnlyList<string> ImpliedDependencies { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<SentFolder> Sent { get; init => field = value ?? []; } = [];
+
+    /// <summary>Null unless <see cref="StackMounts.RecordsHeldChanges"/>, because an older manager refuses the member.</summary>
+    public IReadOnlyList<HeldFolder>? HeldBack { get; init; }
 }
 
 /// <summary>The kind of file that the client's machine has at a place.</summary>

@@ -14,6 +14,9 @@ public sealed record VolumeOverview
     /// <summary>All of its <see cref="Problems"/> are parts of a failover that nobody has acknowledged.</summary>
     public bool HasOnlyFailover { get; init; }
 
+    /// <summary>The start of the newest of its <see cref="Problems"/>. Null without any, and while one is critical.</summary>
+    public DateTimeOffset? ProblemsSince { get; init; }
+
     /// <summary>The other volumes that a chain of tasks connects it with; null if it has none.</summary>
     public IReadOnlyList<string>? Group { get; init; }
 

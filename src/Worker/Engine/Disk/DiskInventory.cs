@@ -1,3 +1,4 @@
+using Orchestrator.Files;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Model.Volumes;
@@ -40,7 +41,7 @@ internal sealed class DiskInventory(ContainerHost containers, ImageStore images,
         [
             .. items.Select(item => item with
             {
-                Usage = meter.Measure(item.Paths, item.Kind == DiskItemKind.Container ? DatabaseFiles.Matches : null, stop),
+                Usage = meter.Measure(item.Paths, item.Kind == DiskItemKind.Container ? DatabaseNames.Matches : null, stop),
             }),
         ];
     }

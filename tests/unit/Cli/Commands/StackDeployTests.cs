@@ -1,12 +1,12 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Tests.Unit.Cli.Commands.Volumes;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class StackDeployTests
 {
-    private const string DialectLine = "Stack hello uses the dialect compose, because no service has Swarm-specific settings. "
-        + "Not restarted after exit code 0: web; to change the dialect, set \"x-orch: {dialect: swarm}\"";
+    private const string DialectLine = "Stack hello uses Compose's defaults (x-orch.dialect): without \"restart\", exit code 0 ends web";
 
     private const string Nodes = """[{"ID":"node1","Spec":{},"Status":{"State":"ready","Addr":"10.0.0.1"}}]""";
 
@@ -30,6 +30,26 @@ public sealed class StackDeployTests
 
             """, ran.Out);
         Assert.Equal(0, ran.Code);
+    }
+
+    [Theory]
+    [InlineData(2019, false)]
+    [InlineData(2021, true)]
+    [InlineData(null, true)]
+    public async Task A_deploy_does_not_repeat_a_volume_s_problem_from_before_the_last_change(int? year, bool warns)
+    {
+        const string Id = "svc1svc1svc1svc1svc1svc1s";
+        const string Mounted = """ "web:1","Mounts":[{"Type":"volume","Source":"data","Target":"/d"}]""";
+        var service = ListedService.Json.Replace("\"web:1\"", Mounted, StringComparison.Ordinal)
+            .Replace("\"Version\"", "\"UpdatedAt\":\"2020-01-01T00:00:00Z\",\"Version\"", StringComparison.Ordinal);
+        var used = OwnedVolumeSamples.Data with { Users = [OwnedVolumeSamples.Data.Users[0] with { ServiceId = new(Id) }] };
+        var volume = used.Shown() with { Problems = ["lost"], ProblemsSince = year is { } y ? new(y, 1, 1, 0, 0, 0, TimeSpan.Zero) : null };
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /services", $"[{service}]").On("GET /tasks", "[]").On("GET /nodes", Nodes)
+            .On("GET /orch/volumes", $"[{OwnedVolumeSamples.Json(volume)}]")
+            .On("PUT /orch/stacks/hello", $$"""{"Changes":[{"Kind":"service","Name":"hello_web","Id":"{{Id}}","Action":"updated"}]}""")
+            .OnWatch($$"""{"Services":[{{service}}],"Tasks":[{{ListedService.Task("running")}}]}""");
+        Assert.Equal(warns, (await DeployAsync(engine)).Error.Contains("WARNING: lost", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -5,7 +5,17 @@ namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
 /// <summary>A path with the changes that it needs sent.</summary>
 /// <param name="Folder">Its files are the version that the changes refer to.</param>
-internal sealed record PreparedFolder(PlannedFolder Folder, FolderScanner Scan, List<FileChange> Changes);
+internal sealed record PreparedFolder(PlannedFolder Folder, FolderScanner Scan, List<FileChange> Changes)
+{
+    /// <summary>The changes of files that may be data, which are not sent.</summary>
+    internal IReadOnlyList<FileChange> Held { get; init; } = [];
+
+    /// <inheritdoc cref="FolderWrites.Conflicts"/>
+    internal IReadOnlyList<string> Conflicts { get; init; } = [];
+
+    /// <summary>The mount has <c>sync: []</c>.</summary>
+    internal bool IsSilenced { get; init; }
+}
 
 /// <summary>Finds what has changed in the paths that travel, and sends it. Preparing changes nothing.</summary>
 internal sealed class FolderSender(StackPathClient cluster, ProjectFolder project, ComposeFile file, string stack, HiddenPaths hidden)
@@ -42,12 +52,10 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             .Select(one => new VolumeQuery(one.Folder.Record.Volume!) { Changes = one.Changes, AsksForWrites = true });
         var writes = await AskAsync(queries, stop);
         prepared.FindAll(one => one.Scan.IsMirrored).ForEach(ReportIgnoredDeletions);
-        Warnings.AddRange(prepared.Where(one => one.Scan.Unconfirmed.Count > 0 && ListSynced(one.Folder) is not [])
-            .Select(one => new FolderText(one.Folder).Unconfirmed(one.Scan.Unconfirmed)));
         var selected = prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
         if (dataFrom is not null)
             ReportUnusedFiles(selected, dataFrom);
-        return (selected, DeployNotices.From(Warnings, Problems));
+        return (selected.ConvertAll(one => one with { IsSilenced = ListSynced(one.Folder) is [] }), DeployNotices.From(Warnings, Problems));
     }
 
     /// <param name="isDryRun">Sends nothing, and gives a changed path a digest that stands for its next one.</param>
@@ -113,7 +121,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         return new(deployed is null ? folder with { Record = folder.Record with { Files = null } } : folder, scan, scan.Scan(stop));
     }
 
-    /// <summary>Keeps the changes that may reach the volume, and reports the others.</summary>
+    /// <summary>Keeps the changes that may reach the volume, and reports the conflicts.</summary>
     private PreparedFolder Select(PreparedFolder prepared, List<FolderVolumeStatus> statuses)
     {
         var (folder, scan, changes) = prepared;
@@ -123,10 +131,6 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         var (actions, equal) = (rules.ForDeploy(changes), writes.Equal.ToHashSet(StringComparer.Ordinal));
         foreach (var same in actions[FileAction.Conflict].GroupBy(change => change.After is null, change => change.Name))
             Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : DescribeConflict(folder, [.. same]))}");
-        if (ListSynced(folder) is not [])
-            ReportHeld(prepared, [.. actions[FileAction.Hold].Where(one => !one.IsOfDirectory && !equal.Contains(one.Name))], writes);
-        if (scan.Chowned.Count > 0)
-            Warnings.Add(text.Chowned(scan.Chowned));
 
         var deleted = actions[FileAction.Apply].Where(change => change.After is null).Select(change => change.Name);
         if (deleted.Intersect(ListSynced(folder) ?? []).ToList() is [_, ..] lacking)
@@ -139,7 +143,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             applied.Clear();
         if (applied.Exists(change => !change.Has(FileTracking.Tracked)))
             ReportUnknownGit(prepared);
-        return prepared with { Changes = applied };
+        var held = actions[FileAction.Hold].Where(change => !change.IsOfDirectory && !equal.Contains(change.Name));
+        return prepared with { Changes = applied, Held = [.. held], Conflicts = writes.Conflicts };
 
         static FileChange Adopt(FileChange change) => change with { After = change.After! with { Origin = FileOrigin.Application } };
     }
@@ -150,17 +155,6 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             .Where(holder => holder.Volume.Name == folder.Record.Volume).ToList();
         var changed = holders.Find(holder => holder.Volume.Writes?.Conflicts.Contains(names[0]) == true);
         return new FolderText(folder).Conflict(names, project.Locate(folder.Place), holders.Count > 1 ? changed.Hostname : null);
-    }
-
-    /// <summary>The advice prefers a file that looks like code: <c>sync</c> of a local run's database would endanger the data.</summary>
-    private void ReportHeld(PreparedFolder prepared, List<FileChange> held, FolderWrites writes)
-    {
-        var code = held.ExceptBy(writes.Conflicts, change => change.Name, StringComparer.Ordinal).FirstOrDefault(prepared.Scan.IsCode);
-        var (text, isDeletion) = (new FolderText(prepared.Folder), held.ToLookup(change => change.After is null, change => change.Name));
-        if (prepared.Scan.Held.Concat(isDeletion[false]).Order(StringComparer.Ordinal).ToList() is [_, ..] edited)
-            Warnings.Add(text.Held(edited, code?.Name ?? edited[0]));
-        if (prepared.Scan.Kept.Concat(isDeletion[true]).Order(StringComparer.Ordinal).ToList() is [_, ..] missing)
-            Warnings.Add(text.Kept(missing));
     }
 
     /// <summary>A clean clone lacks what Git ignores, so its user may not expect this.</summary>

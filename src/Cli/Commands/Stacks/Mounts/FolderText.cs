@@ -32,25 +32,9 @@ internal sealed class FolderText(PlannedFolder folder)
         }
     }
 
-    /// <param name="example">The name that the advice lists in <c>sync</c>.</param>
-    internal string Held(IReadOnlyList<string> names, string example)
-    {
-        var synced = folder.Record.FileName is null && example.Length > 0 ? example : ".";
-        return $"changes to {List(names.Select(PlaceOf))} are not uploaded, because they may be data. If they are code, add "
-            + $"\"x-orch: {{sync: [{synced}]}}\" to the mount of {folder.Place}; \"sync: []\" silences this warning";
-    }
-
     internal string Unused(IEnumerable<string> names, string source) =>
         $"if {source} has a backup of {folder.Place}, the services get its files in place of {List(names.Select(PlaceOf))}, which Git does "
         + $"not track. If those are code, list them in \"x-orch: {{sync: […]}}\" on the mount; \"sync: []\" silences this warning";
-
-    internal string Kept(IEnumerable<string> names) =>
-        $"this checkout is missing {List(names.Select(PlaceOf))}, which the volume {Volume} keeps because it may be data. "
-        + $"\"x-orch: {{sync: []}}\" on the mount of {folder.Place} silences this warning; a path listed in sync would be deleted";
-
-    internal string Unconfirmed(IEnumerable<string> names) =>
-        $"the services keep {List(names.Select(PlaceOf))}, because this checkout has no file in {folder.Place}, and no commit that had "
-        + $"them. To delete them, commit an empty {folder.Place}/.gitkeep; \"x-orch: {{sync: []}}\" on the mount silences this warning";
 
     internal string Dropped(IEnumerable<string> names) =>
         $"the services no longer get {List(names.Select(PlaceOf))}, which this checkout does not have";
@@ -78,10 +62,7 @@ internal sealed class FolderText(PlannedFolder folder)
             + $"and deploy again.\n  To keep the file: add it to .gitignore\n  To delete it: orch exec {user.Service} rm {path}";
     }
 
-    internal string Chowned(IEnumerable<string> names) =>
-        $"the new owner of {List(names.Select(PlaceOf))} is not applied: run chown in the volume {Volume} with \"orch exec -u root\"";
-
-    private static string List(IEnumerable<string> names)
+    internal static string List(IEnumerable<string> names)
     {
         var all = names.ToList();
         var shown = string.Join(", ", all.Take(VolumeFilesStatus.MaxNames));

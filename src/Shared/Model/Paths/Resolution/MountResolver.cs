@@ -53,6 +53,9 @@ public sealed class MountResolver
         .. from source in (spec.Paths?.Sources ?? []).Index()
            where source.Item.Locations.Append(source.Item.Place ?? "").Sum(path => path.Length + 1) > MaxSourceLength
            select new Problem($"Paths.Sources[{source.Index}]", $"its place and locations have more than {MaxSourceLength} characters"),
+        .. from held in (spec.Paths?.HeldBack ?? []).Index()
+           where !held.Item.IsWithinLimits()
+           select new Problem($"Paths.HeldBack[{held.Index}]", "it has too many paths, a name that is too long, or an invalid digest"),
     ];
 
     public MountResolution Resolve(IReadOnlyList<PathReport> reports)
@@ -63,7 +66,11 @@ public sealed class MountResolver
             .OrderBy(folder => folder.Place, StringComparer.Ordinal).ToList();
         var ofNodes = sources.OfNodes.Select(path =>
             new MountRecord(MountKind.NodePath, path.Place) { NodePath = path.NodeSource, Locations = path.Stated.Locations });
-        var sent = folders.Select(folder => folder.Record with { Files = FindSent(folder)?.Image ?? folder.Record.Files, Users = [] });
+        var sent = folders.Select(folder => folder.Record with
+        {
+            Files = FindSent(folder)?.Image ?? folder.Record.Files, Users = [],
+            HeldBack = context.Paths.HeldBack?.FirstOrDefault(held => held.Place == folder.Place)?.Paths,
+        });
         return new(
             spec with { Services = services, Paths = null },
             new() { Folders = folders, Problems = [.. context.Problems.Distinct(StringComparer.Ordinal)] },

@@ -26,7 +26,7 @@ public sealed class DialectTests : MountScene
     [InlineData("restart: always, deploy: {labels: [traefik.enable=true]}", "swarm")]
     public async Task One_service_decides_for_the_stack_and_only_the_first_deploy_says_so(string keys, string dialect)
     {
-        Assert.Contains($"Stack app uses the dialect {dialect}, because", await DeployAsync(WithWeb(keys)), StringComparison.Ordinal);
+        Assert.Contains($"Stack app uses {dialect}'s defaults", await DeployAsync(WithWeb(keys)), StringComparison.OrdinalIgnoreCase);
         AssertDialect(dialect);
         Assert.Equal("", await DeployAsync(WithWeb(keys)));
     }
@@ -49,7 +49,7 @@ public sealed class DialectTests : MountScene
     public async Task A_detected_Swarm_dialect_names_the_services_that_end_and_the_key_that_restarts_them()
     {
         var line = await DeployAsync(WithWeb(ForSwarm));
-        Assert.Contains("exit code 0: worker; to restart a service, set \"restart: always\"", line, StringComparison.Ordinal);
+        Assert.Equal("Stack app uses Swarm's defaults (x-orch.dialect): without \"restart\", exit code 0 ends worker\n", line);
         Assert.Equal("keys,override", Spec.Services.Single(service => service.Name == "app_web").Labels[ComposeRules.Label]);
         await DeployAsync($"x-orch: {{dialect: swarm}}\n{WithWeb(ForSwarm)}");
         AssertWorker(ends: false, startsSlowly: false);

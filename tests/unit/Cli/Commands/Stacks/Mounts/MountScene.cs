@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Tests.Support;
 using Orchestrator.Tests.Unit.Worker.Images;
 using Orchestrator.Tests.Unit.Worker.Images.Paths;
@@ -15,6 +16,7 @@ public abstract class MountScene : IAsyncLifetime
     private readonly TemporaryDirectory folder = new();
     private FileImageScene images = null!;
     private FakeEngine engine = null!;
+    private IReadOnlyList<MountRecord> records = [];
 
     private protected StackSpec Spec { get; set; } = new();
 
@@ -22,6 +24,9 @@ public abstract class MountScene : IAsyncLifetime
     private protected List<PathReport> Nodes { get; } = [new() { NodeId = "a", Hostname = "host-a" }, new() { NodeId = "b", Hostname = "host-b" }];
 
     private protected string? OutdatedNodes { get; set; }
+
+    /// <summary>The daemon resolves the mounts and keeps their records. Otherwise it is of release 0.13.0.</summary>
+    private protected bool KeepsRecords { get; set; }
 
     private protected string DaemonVersion { get; set; } = "";
 
@@ -32,6 +37,7 @@ public abstract class MountScene : IAsyncLifetime
         images = await FileImageScene.OpenAsync();
         engine = await FakeEngine.StartAsync();
         engine.On("GET /orch/stacks/app/mounts", (http, _) => ReplyAsync(http, ListMounts()))
+            .On("POST /orch/stacks/app/mounts", (http, body) => ReplyAsync(http, Resolve(body).Preview))
             .On("POST /orch/stacks/app/paths", (http, _) => ReplyAsync<IReadOnlyList<PathReport>>(http, Nodes))
             .On("GET /orch/stacks/app/files", async (http, _) =>
                 await ReplyAsync(http, await images.Files.ReadManifestAsync(http.Request.Query["image"]!, "app", http.RequestAborted)))
@@ -42,7 +48,8 @@ public abstract class MountScene : IAsyncLifetime
             .On("GET /images/web:latest/json", """{"Id":"sha256:0"}""")
             .On("PUT /orch/stacks/app", (http, body) =>
             {
-                Spec = ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(body));
+                var resolved = KeepsRecords ? Resolve(body) : null;
+                (Spec, records) = (resolved?.Spec ?? ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(body)), resolved?.Records ?? []);
                 return http.Response.WriteAsync("{}");
             });
         engine.Otherwise = RespondAsync;
@@ -94,9 +101,13 @@ public abstract class MountScene : IAsyncLifetime
 
     private static async Task ReplyAsync<T>(HttpContext http, T value) => await http.Response.Body.WriteAsync(ModelJson.Write(value));
 
+    private MountResolution Resolve(string body) =>
+        new MountResolver("app", ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(body)), ListMounts()).Resolve(Nodes);
+
     private StackMounts ListMounts() => new()
     {
-        VolumesFollow = true, OutdatedNodes = OutdatedNodes,
+        VolumesFollow = true, OutdatedNodes = OutdatedNodes, ResolvesMounts = KeepsRecords, RecordsHeldChanges = KeepsRecords,
+        Records = KeepsRecords ? MountRecords.Merge(records, [.. Spec.Services.Select(ServiceMounts.From)], []) : [],
         Services =
         [
             .. from service in Spec.Services
