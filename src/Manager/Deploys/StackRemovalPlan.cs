@@ -21,6 +21,9 @@ internal sealed class StackRemovalPlan
     /// <summary>Longer than tasks usually take to stop.</summary>
     internal static readonly TimeSpan StuckAfter = TimeSpan.FromMinutes(2);
 
+    /// <summary>The name of these steps in the audit trail. They follow an expiry, and a user's removal too.</summary>
+    private const string Author = "cleanup";
+
     private readonly ClusterState state;
     private readonly StackLifetime lifetime;
     private readonly AdvanceRemoval step;
@@ -30,7 +33,7 @@ internal sealed class StackRemovalPlan
     internal StackRemovalPlan(ClusterState state, StackLifetime lifetime, DateTimeOffset now)
     {
         (this.state, this.lifetime) = (state, lifetime);
-        step = new(lifetime.Stack, lifetime.Revision) { At = now, By = ExpiryPlan.Author, Rules = ApplyRules.InForce(state) };
+        step = new(lifetime.Stack, lifetime.Revision) { At = now, By = Author, Rules = ApplyRules.InForce(state) };
         var trial = new Draft(state, state.Index + 1, step);
         reasons = ExpirySteps.RemoveUnused(trial, step, lifetime);
         hasUnusedObjects = !ReferenceEquals(trial.State, state);

@@ -73,9 +73,10 @@ internal static class NodeProblems
     /// <param name="manager">One of those that this manager reaches.</param>
     internal static ClusterProblem DescribeNoLeader(ClusterState state, ManagersView view, NodeId manager)
     {
+        var reachable = view.Connected().Count;
         var problem = NoLeader.On(
             new(ProblemSubject.Cluster, "", VolumeReasons.Hostname(state, manager)), ("part", manager.Value),
-            ("reachable", view.Connected().Count), ("managers", view.Voters));
+            ("reachable", reachable), ("managers", view.Voters), ("majority", reachable > 1 && reachable * 2 > view.Voters));
         return SilenceCauses.AddToNoLeader(problem, state, view);
     }
 

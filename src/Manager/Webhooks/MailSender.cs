@@ -83,7 +83,8 @@ internal static class MailSender
     {
         SslHandshakeException =>
             $"the TLS handshake has failed ({detail}): smtps:// is for port 465, and smtp:// for a port with STARTTLS, such as 587",
-        NotSupportedException => $"it lacks an extension ({detail}): use its port 587 with smtp://, or 465 with smtps://",
+        NotSupportedException => $"it lacks an extension ({detail}): use its port 587 with smtp://, or 465 with smtps://. "
+            + "Without TLS, mail goes only to a relay on each manager itself, with smtp://localhost and no user",
         AuthenticationException => $"it refuses the login ({detail}): check the user in --notify, "
             + $"or replace the password with \"orch secret update {url.Secret} -\"",
         ServiceNotAuthenticatedException => $"it demands a login ({detail}): add a user and secret= to --notify",

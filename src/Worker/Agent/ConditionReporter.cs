@@ -74,7 +74,11 @@ internal sealed class ConditionReporter(NodeConditions? conditions, TimeProvider
     {
         lostAt ??= time.GetTimestamp();
         if (time.GetElapsedTime(lostAt.Value) >= SessionTimeout)
-            conditions?.Set(ConditionTypes.ManagerUnreachable, "", $"this node reaches no manager, and its tasks keep running: {reason}");
+        {
+            conditions?.Set(
+                ConditionTypes.ManagerUnreachable, "",
+                $"this node reaches no manager. Its tasks keep running, but one whose volume has a standby copy may be frozen: {reason}");
+        }
     }
 
     /// <summary>Clears the conditions that only a running agent can keep true.</summary>

@@ -100,6 +100,9 @@ public sealed class AdviceTests
         await lab.Orch().EventuallyAsync("node ls", "host3 +Ready +Active +(Reachable|Leader)");
 
         await lab.PowerOffAsync("host2", "host3");
+        await Shell.EventuallyAsync(
+            "the loss of the majority", () => reader.AwaitAsync(new(NoLeader)),
+            problem => problem["Message"].Contains("1 of 3", StringComparison.Ordinal));
         await reader.FollowAsync(new(NoLeader, "init"));
         Assert.Equivalent(LabAdvice.OfManagers, reader.Followed, strict: true);
     }

@@ -52,7 +52,7 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
                where LossPlan.IsProtected(state, stack)
                select new Problem("", $"stack {stack} is protected, and this change removes service {spec.Name}"),
         ];
-        return problems.Count == 0 ? [] : [.. problems, new("", "nothing was changed: if that is meant, use orch with --force")];
+        return problems.Count == 0 ? [] : [.. problems, new("", "nothing was changed. To make this change anyway, run orch with --force")];
     }
 
     /// <summary>The losses about which the person has to be asked.</summary>

@@ -232,7 +232,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         {
             null => "to keep the data, mount it again",
             MountKind.NodePath => $"to keep the data, copy it to {change.Successor.NodePath}, and give that mount {key}",
-            _ when isPart => "it is only a part of its source, so stop the stack, and copy the data with \"orch volume cp\"",
+            _ when isPart => "to keep the data, restore the former mount, or stop the stack and copy the files with \"orch volume cp\"",
             MountKind.Anonymous => $"to keep the data, mount a named volume there with {key}",
             _ => $"to keep the data, give the new mount {key}",
         };

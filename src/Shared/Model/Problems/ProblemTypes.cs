@@ -33,10 +33,12 @@ public static partial class ProblemTypes
     private static TimeSpan ElectionTime => TimeSpan.FromSeconds(15);
 
     public static ProblemType NoLeader { get; } = Add(new(
-        Critical, "manager {name} finds no leader", "it reaches {reachable} of {managers} managers" + SlowCause)
+        Critical, "manager {name} finds no leader",
+        "it reaches {reachable} of {managers} managers[majority?, but hears from no leader]" + SlowCause)
     {
-        Advice = "without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other managers, or "
-            + "continue without them with \"orch swarm init --force-new-cluster\"",
+        Advice = "[majority!without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other "
+            + "managers, or continue without them with \"orch swarm init --force-new-cluster\"][majority?the other managers may have a "
+            + "leader. Check that they reach this one at its advertised address]",
         Remedies = "nodes", Aspect = "leader",
     });
 
@@ -156,8 +158,8 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.ImageRepaired, "has repaired a damaged image"),
         Condition(ConditionTypes.LastCopyPending, "sends a last copy of volume {part} before a failover", needs: Resources.Disk),
         Condition(
-            ConditionTypes.ManagerDegraded, "has a degraded manager", breaks: Resources.Manager,
-            needs: Resources.Disk | Resources.DiskSpace),
+            ConditionTypes.ManagerDegraded, "[part?reports a problem as a manager][part!has a degraded manager]",
+            breaks: Resources.Manager, needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager", needs: Resources.Certificate),
         Condition(ConditionTypes.MemoryPressure, "is low on memory", breaks: Resources.Memory, needs: Resources.Memory),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain", Resources.Network),

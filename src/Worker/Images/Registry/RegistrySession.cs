@@ -167,9 +167,9 @@ internal sealed partial class RegistrySession : IDisposable
         };
     }
 
-    /// <summary>The error for an endpoint that could not be reached or did not answer completely.</summary>
+    /// <summary>The error for an endpoint that could not be reached or did not answer completely. A peer's URL is encoded.</summary>
     internal ImageException Unreachable(string why, Exception? inner = null) =>
-        new(ImageFault.Unreachable, $"{Endpoint.Name} at {Endpoint.Address} {why}", inner);
+        new(ImageFault.Unreachable, $"{Endpoint.Name}{(Endpoint.Peer is null ? $" at {Endpoint.Address}" : "")} {why}", inner);
 
     private static bool IsBusy(HttpStatusCode status) =>
         status is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable

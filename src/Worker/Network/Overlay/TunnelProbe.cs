@@ -48,7 +48,8 @@ internal sealed class TunnelProbe(NodeConditions conditions) : IDisposable
             ? $"this node has {own}, and tunnels need addresses of one family: join one of the two again with another --data-path-addr"
             : own.Equals(other) && table.WireGuard is null
             ? "this node has the same address, so only WireGuard can connect the two: run orch swarm update --encrypt"
-            : $"allow UDP port {port} between {own} and it, in both directions and in every firewall on the way"
+            : $"if it is running and still has that address, allow UDP port {port} between {own} and it, in both directions and in "
+                + "every firewall on the way"
                 + (table.Path?.Bound is { } bound ? $", and forward that port from {own} to {bound}" : "");
         return $"the node with the tunnel address {other} does not answer through the tunnel: {remedy}";
     }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 
@@ -75,6 +76,18 @@ public sealed class SilenceCauseTests
         Assert.Contains("--force-new-cluster", Advice, StringComparison.Ordinal);
         Raise(2, type);
         Assert.Equal(["NoLeader", type], scene.Codes);
+        Assert.DoesNotMatch(GivingUp, Advice);
+    }
+
+    [Fact]
+    public void A_manager_that_reaches_a_majority_advises_no_new_cluster()
+    {
+        NodeId[] managers = [new("node-1"), new("node-2"), new("node-3")];
+        scene.Node.View = new(managers[1], null, [.. managers.Select(id => new ManagerMember(default, id, Votes: true, Reachable: true))])
+        {
+            Statuses = [.. managers.Select(id => new MemberStatus(id, MemberState.Reachable, default, ""))],
+        };
+        Assert.Contains("advertised address", Advice, StringComparison.Ordinal);
         Assert.DoesNotMatch(GivingUp, Advice);
     }
 

@@ -41,7 +41,7 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
             else if (required && stored.Count == 0)
             {
                 var advice = IsProjectFile(path) ? ". The cluster can store its values: orch stack env set --env-file FILE STACK" : "";
-                context.Problems.Add(at, $"{body.Subject}.env_file: there is no file {context.Absolute(path)}{advice}");
+                context.Problems.Add(at, $"{body.Subject}.env_file: there is no file {path}{advice}");
             }
 
             foreach (var (name, value) in stored)
