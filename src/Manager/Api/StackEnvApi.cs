@@ -21,9 +21,10 @@ internal sealed class StackEnvApi(ClusterAccess access)
         var stored = access.State.StackEnvs.GetValueOrDefault(stack) ?? new() { Stack = stack };
         var others = stored.Authors?.Where(author => author.Value != request.User?.Spec.Name).ToDictionary();
         var lifetime = access.State.Lifetimes.GetValueOrDefault(stack) is { } own && own.IsDeployed(access.State) ? own : null;
+        var inputs = InputRecordPlan.ReadPresent(access.State, stack);
         return request.ReplyAsync(stored with
         {
-            Authors = others?.Count > 0 ? others : null, Inputs = InputRecordPlan.ReadPresent(access.State, stack),
+            Authors = others?.Count > 0 ? others : null, Inputs = inputs is null ? null : KeptTextPlan.AddTo(inputs, access.State, stack),
             ExpireAfter = lifetime?.ExpireAfter, ExpiresAt = lifetime?.Deadline, IsUnused = null,
         });
     }

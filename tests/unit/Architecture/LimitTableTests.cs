@@ -30,6 +30,7 @@ public sealed partial class LimitTableTests
         ["FileImageWriter.MaxNameBytes", "FileImageWriter.MaxLinkBytes"],
         ["StackDeployApi.MaxStackBytes"],
         ["StackEnv.MaxVariables", "StackEnv.MaxCharacters"],
+        ["StackInputs.MaxTextCharacters"],
         ["PreviewRules.MaxExpireAfter"],
         ["ServiceEntry.TaskTimeout"],
         ["OneOffPermit.MaxCount", "OneOffRunner.Grace"],

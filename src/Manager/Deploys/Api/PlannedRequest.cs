@@ -103,6 +103,8 @@ internal sealed class PlannedRequest
         var effects = decision.ListEffects();
         if (DryRun is not null && InputRecordPlan.Plan(Before, DryRun.State, command) is { } inputs)
             effects = (effects ?? new()) with { Inputs = inputs };
+        if (DryRun is not null && command is DeployStack deploy && KeptTextPlan.Plan(Before, DryRun.State, deploy) is { } text)
+            effects = (effects ?? new()) with { Text = text };
         if (DryRun is null || !VolumeFilesPlan.IsAvailable(Before))
             return effects;
         var records = Stack.Length > 0 ? MountRecordPlan.Plan(Before, DryRun.State, Stack, Mounts) : [];

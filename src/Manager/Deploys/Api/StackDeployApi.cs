@@ -86,7 +86,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         {
             At = deploy.At, Effects = deploy.Effects, RenewsPreview = isPreview, ExpireAfter = deploy.Spec.ExpireAfter,
         };
-        if (isPreview || (deploy.Waited is not null && ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values)))
+        var isOrdered = deploy.Waited is not null && ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values);
+        if (isPreview || isOrdered || deploy.Effects?.Text is not null)
             await access.ProposeAsync(repeat, request);
         return reply;
     }

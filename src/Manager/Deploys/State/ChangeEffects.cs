@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Problems;
@@ -23,6 +24,9 @@ public sealed record ChangeEffects
 
     /// <summary>The record of the stack's inputs; null if it stays.</summary>
     public StackInputs? Inputs { get; init; }
+
+    /// <summary>The stack's pasted file; null if it stays.</summary>
+    public KeptText? Text { get; init; }
 
     /// <summary>The volumes in which the plan has found a write that their nodes have not reported yet.</summary>
     public IReadOnlyList<string> WrittenVolumes { get; init => field = value ?? []; } = [];

@@ -42,11 +42,12 @@ internal static class StackHistorySteps
     internal static void RecordInputs(Draft draft, Command command)
     {
         var stack = (command as DeployStack)?.Name ?? (command as RestoreStack)?.Name ?? (command as RepeatDeploy)?.Stack;
-        if (stack is null || command.Effects?.Inputs is not { } inputs)
+        if (stack is null || command.Effects is not { } effects || effects is { Inputs: null, Text: null })
             return;
         var history = StackHistory.Read(draft.State, stack);
+        history = history with { Inputs = effects.Inputs ?? history.Inputs, Text = effects.Text ?? history.Text };
         if (history.Revisions.Count > 0 || draft.State.StackHistories.ContainsKey(stack))
-            draft.Put(StoredKinds.StackHistories, history with { Inputs = inputs });
+            draft.Put(StoredKinds.StackHistories, history);
     }
 
     /// <summary>The requests that the command may continue.</summary>

@@ -59,6 +59,9 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
     /// <summary>The plan of a deploy or a rollback makes it, and Apply only stores it.</summary>
     public StackInputs? Inputs { get; init; }
 
+    /// <summary>The file that was pasted last, also if the stack has changed since.</summary>
+    public KeptText? Text { get; init; }
+
     internal int NewestNumber => Revisions.Count == 0 ? 0 : Revisions[^1].Stamp.Number;
 
     /// <summary>

@@ -9,6 +9,9 @@ public sealed record StackInputs
     /// <summary>Stands in <see cref="Files"/> for a pipe or a temporary file, whose name the next deploy will not have.</summary>
     public const string Unnamed = "-";
 
+    /// <summary>A longer <see cref="Text"/> is not kept.</summary>
+    public const int MaxTextCharacters = 128 << 10;
+
     /// <summary>The files' names without their folders, in order. Empty in a request that is not made from the project's files.</summary>
     public IReadOnlyList<string> Files { get; init => field = value ?? []; } = [];
 
@@ -23,6 +26,18 @@ public sealed record StackInputs
 
     /// <summary>Only in a response: the variables that were set, changed or removed since that deploy.</summary>
     public IReadOnlyList<string> Pending { get; init => field = value ?? []; } = [];
+
+    /// <summary>
+    /// Never in the record. In a request: the pasted file, only for a manager that has sent <see cref="KeepsText"/>. In a response: the
+    /// file that was pasted last.
+    /// </summary>
+    public string? Text { get; init; }
+
+    /// <summary>Only in a response. True: the stack is as the deploy of <see cref="Text"/> has left it.</summary>
+    public bool? IsTextCurrent { get; init; }
+
+    /// <summary>Only in a response. True: every manager keeps a <see cref="Text"/>.</summary>
+    public bool? KeepsText { get; init; }
 
     public static string DigestOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 12);
 }

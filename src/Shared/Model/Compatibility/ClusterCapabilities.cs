@@ -205,6 +205,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Orch.RunsAtEveryDeploy"],
     });
 
+    /// <summary>Without it, the dashboard's editor shows a file that is generated from the stack.</summary>
+    public static ClusterCapability KeptTexts { get; } = Add(new("a stack that keeps its pasted file", Release15, Managers)
+    {
+        StoredProperties = ["Effects.Text", "StackHistory.Text", "Inputs.Text", "Inputs.IsTextCurrent", "Inputs.KeepsText"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

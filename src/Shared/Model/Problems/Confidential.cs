@@ -56,7 +56,7 @@ public static class Confidential
             "Attributes" when isMap => (_, value) => HideLabels(value, name => ErrorAttributes.Contains(name) || IsLabel(name)),
             "Data" when property.Type == typeof(byte[]) => (_, _) => null,
             "JoinTokens" => (_, _) => null,
-            "Inputs" when owner == typeof(StackEnv) => (_, _) => null, // a short password can be guessed from its digest
+            "Inputs" when owner == typeof(StackEnv) => (_, _) => null, // it has a pasted file, and digests of short passwords
             "Users" when owner == typeof(BasicAuthConfig) => (_, value) => ((IReadOnlyList<string>)value).Select(_ => Hidden).ToList(),
             "Conditions" when owner == typeof(HttpRoute) => (_, value) => Redact((IReadOnlyList<RouteCondition>)value),
             "To" when owner == typeof(VolumeBackupPolicy) => (_, _) => Hidden,

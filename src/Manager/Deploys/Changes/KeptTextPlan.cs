@@ -1,0 +1,49 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>
+/// Keeps the file of a pasted deploy. Whether that file is current is read from the stack itself, so no other command has to know of it.
+/// </summary>
+internal static class KeptTextPlan
+{
+    /// <summary>Null if the kept text stays as it is.</summary>
+    /// <param name="after">The state after the deploy's dry run, which has all its steps.</param>
+    internal static KeptText? Plan(ClusterState before, ClusterState after, DeployStack deploy)
+    {
+        if (deploy.Spec.Inputs?.Text is not { Length: > 0 and <= StackInputs.MaxTextCharacters } content || !IsAvailable(before))
+            return null;
+        var text = new KeptText(content, Digest(after, deploy.Name, deploy.Spec.OnFailure, deploy.Spec.IsProtected));
+        return text == before.StackHistories.GetValueOrDefault(deploy.Name)?.Text ? null : text;
+    }
+
+    /// <summary>Completes the inputs of a response.</summary>
+    internal static StackInputs AddTo(StackInputs inputs, ClusterState state, string stack)
+    {
+        inputs = inputs with { KeepsText = IsAvailable(state) ? true : null };
+        if (state.StackHistories.GetValueOrDefault(stack)?.Text is not { } text)
+            return inputs;
+        var last = state.Deploys.GetValueOrDefault(stack);
+        var present = Digest(state, stack, last?.OnFailure, last?.IsProtected);
+        return inputs with { Text = text.Content, IsTextCurrent = text.StackDigest == present };
+    }
+
+    private static bool IsAvailable(ClusterState state) => ClusterCapabilities.KeptTexts.IsAvailable(state.NodeIndex.Outdated.Values);
+
+    private static string Digest(ClusterState state, string stack, DeployFailureAction? onFailure, bool? isProtected)
+    {
+        var items = StackHistory.ReadItems(state, stack).OrderBy(item => item.Key, StringComparer.Ordinal)
+            .Select(item => item.Service is { } service ? Digest(service.Spec) : item.Id);
+        return StackInputs.DigestOf($"{onFailure == DeployFailureAction.Rollback} {isProtected == true} {string.Join(' ', items)}");
+    }
+
+    /// <summary>A restart changes nothing that a file states.</summary>
+    private static string Digest(ServiceSpec spec) =>
+        ModelJson.Digest(spec with { TaskTemplate = spec.TaskTemplate with { ForceUpdate = 0 } });
+}
