@@ -84,4 +84,8 @@ internal sealed record ComposeInputs
 internal sealed record ComposeText(string Name, ReadOnlyMemory<byte> Bytes, string? Path);
 
 /// <summary>The stack that was read, or every problem in its files. Both come with warnings.</summary>
-internal sealed record ComposeResult(ComposeFile? File, IReadOnlyList<Problem> Problems, IReadOnlyList<string> Warnings);
+internal sealed record ComposeResult(ComposeFile? File, IReadOnlyList<Problem> Problems, IReadOnlyList<string> Warnings)
+{
+    /// <inheritdoc cref="ProblemList.Unset"/>
+    public IReadOnlyCollection<string> Unset { get; init; } = [];
+}

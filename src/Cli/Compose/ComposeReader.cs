@@ -124,7 +124,7 @@ internal static class ComposeReader
                 PreviewChecks.Check(read, inputs.Deployed!.Name, problems);
             return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)) };
         });
-        return new ComposeResult(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings);
+        return new(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings) { Unset = problems.Unset };
     }
 
     /// <summary>Merges the files and interprets the document. Returns null if the files give no result or exceed a limit.</summary>

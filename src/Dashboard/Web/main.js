@@ -38,6 +38,7 @@ const pages = {
     '/volumes/:id': () => import('./pages/volume.js'),
     '/secrets': () => import('./pages/payloads.js'),
     '/configs': () => import('./pages/payloads.js'),
+    '/users': () => import('./pages/users.js'),
     '/containers': () => import('./pages/containers.js'),
     '/containers/:id': () => import('./pages/container.js'),
 };

@@ -124,6 +124,7 @@ internal static class DashboardCommand
     {
         EngineException refused => new(refused.Status, refused.Message, refused.Problems, refused),
         EngineUnreachableException away => new(502, away.Message, inner: away),
+        CommandException wrong => new(StatusCodes.Status400BadRequest, wrong.Message, inner: wrong),
         _ => null,
     };
 

@@ -1,19 +1,25 @@
 using System.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Stacks;
+using Orchestrator.Cli.Output;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
-/// <summary>The dashboard's routes for stack files: the file of a stack that runs, the changes of another file, and its deploy.</summary>
+/// <summary>The dashboard's routes for stacks: a stack's file, the outline, changes and deploy of a pasted one, and a stop.</summary>
 internal sealed class DashboardStackRoutes(Invocation call)
 {
+    private const string ForeignLogins =
+        "the registry logins on the dashboard's host are not this user's: deploy with \"orch stack deploy\"";
+
     internal void Map(DashboardRoutes routes)
     {
         routes.Map("GET /own/stacks/{name}/file", SendFileAsync);
+        routes.Map("POST /own/outline", SendOutlineAsync);
         routes.Map("POST /own/stacks/{name}/preview", async request =>
         {
             var variables = ReadVariables(request);
@@ -23,6 +29,26 @@ internal sealed class DashboardStackRoutes(Invocation call)
         });
         routes.Map("PUT /own/stacks/{name}", async request =>
             await request.ReplyAsync(await DeployAsync(request, ReadVariables(request), new BrowserDeploy(request.Queries("accept")))));
+        routes.Map("POST /own/stacks/{name}/stop", async request =>
+        {
+            await StackStopCommands.StopAsync(call, request.Argument("name"), isDetached: false, TerminalWriter.Discard, request.Stop);
+            await request.ReplyAsync(StatusCodes.Status204NoContent);
+        });
+    }
+
+    private static async Task<byte[]> ReadTextAsync(ApiRequest request)
+    {
+        using var text = new MemoryStream();
+        await request.Http.Request.Body.CopyToAsync(text, request.Stop);
+        return text.ToArray();
+    }
+
+    private static void WriteList(Utf8JsonWriter json, string name, IEnumerable<string> items)
+    {
+        json.WriteStartArray(name);
+        foreach (var item in items)
+            json.WriteStringValue(item);
+        json.WriteEndArray();
     }
 
     private static string DescribePending(string name) =>
@@ -36,9 +62,25 @@ internal sealed class DashboardStackRoutes(Invocation call)
         var spec = await call.Client.GetAsync<StackSpec>($"/orch/stacks/{EngineClient.Name(name)}", request.Stop);
         var networks = await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", request.Stop);
         var names = networks.ToDictionary(n => n.Id.Value, n => n.Name, StringComparer.Ordinal);
-        var file = EditorFile.Write(spec, name, ReadVariables(request).Stored, names.GetValueOrDefault);
+        var stored = ReadVariables(request).Stored;
+        var file = stored.Inputs is { IsTextCurrent: true, Text: { } pasted }
+            ? pasted
+            : EditorFile.Write(spec, name, stored, names.GetValueOrDefault);
         request.Http.Response.ContentType = "application/yaml; charset=utf-8";
         await request.Http.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(file), request.Stop);
+    }
+
+    private async Task SendOutlineAsync(ApiRequest request)
+    {
+        var stack = request.Query("stack") is { Length: > 0 } name ? StackDeploy.Name(name) : null;
+        var variables = stack is null ? null : new StoredVariables(call.Client, stack, request.Stop);
+        var (services, unset) = PastedProject.Outline(stack ?? "stack", await ReadTextAsync(request), variables);
+        request.Http.Response.ContentType = "application/json";
+        await using var json = new Utf8JsonWriter(request.Http.Response.BodyWriter);
+        json.WriteStartObject();
+        WriteList(json, "Services", services);
+        WriteList(json, "Unset", unset);
+        json.WriteEndObject();
     }
 
     private async Task<T> DeployAsync<T>(ApiRequest request, StoredVariables variables, BrowserFrontEnd<T> browser)
@@ -48,20 +90,11 @@ internal sealed class DashboardStackRoutes(Invocation call)
             Tags = new("changed"), SendsCredentials = request.Query("auth") == "1", Prune = request.Query("prune") == "1",
             IsDryRun = browser is BrowserPreview, Detach = true,
         };
-        try
-        {
-            var stack = StackDeploy.Name(request.Argument("name"));
-            if (options.SendsCredentials && call.Client.ActingToken is not null)
-                throw new ApiException(403, "the registry logins on the dashboard's host are not this user's: deploy with \"orch stack deploy\"");
-            using var text = new MemoryStream();
-            await request.Http.Request.Body.CopyToAsync(text, request.Stop);
-            var (project, notices) = await PastedProject.ReadAsync(call, stack, text.ToArray(), variables, request.Stop);
-            await browser.ShowAsync(notices);
-            return await DeployPipeline.RunAsync(call, project, options, browser, request.Stop);
-        }
-        catch (CommandException wrong)
-        {
-            throw new ApiException(StatusCodes.Status400BadRequest, wrong.Message, inner: wrong);
-        }
+        var stack = StackDeploy.Name(request.Argument("name"));
+        if (options.SendsCredentials && call.Client.ActingToken is not null)
+            throw new ApiException(403, ForeignLogins);
+        var (project, notices) = await PastedProject.ReadAsync(call, stack, await ReadTextAsync(request), variables, request.Stop);
+        await browser.ShowAsync(notices);
+        return await DeployPipeline.RunAsync(call, project, options, browser, request.Stop);
     }
 }

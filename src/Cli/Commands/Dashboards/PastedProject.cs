@@ -2,8 +2,11 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
@@ -24,12 +27,10 @@ internal static class PastedProject
         Invocation call, string stack, byte[] text, StoredVariables variables, CancellationToken stop)
     {
         var deployed = await StackFiles.FetchAsync(call.Client, stack, stop);
-        var folder = $"{Root}/{stack}/project";
-        var inputs = variables.AddTo(new()
+        var inputs = variables.AddTo(CreateInputs(stack, text)) with
         {
-            Files = [new(FileName, text, null)], Folder = folder, Home = $"{Root}/{stack}/home", Deployed = deployed,
-            ExpireAfter = PreviewDeploy.KeepLifetime(variables, deployed),
-        });
+            Deployed = deployed, ExpireAfter = PreviewDeploy.KeepLifetime(variables, deployed),
+        };
         var result = ComposeReader.Read(inputs);
         List<Problem> problems = [.. result.Problems, .. ListBuilds(result.File)];
         if (problems.Count > 0)
@@ -38,9 +39,29 @@ internal static class PastedProject
             throw new ApiException(StatusCodes.Status400BadRequest, summary, problems);
         }
 
-        var file = variables.WithUses(result.File!, inputs, files: []);
-        return (new(file, stack, new(call.Shell, folder) { IsEmpty = true }), new() { Warnings = result.Warnings });
+        var (file, warnings) = (variables.WithUses(result.File!, inputs, files: []), result.Warnings);
+        var content = FileText.Read(FileName, text, new())!;
+        if (content.Length > StackInputs.MaxTextCharacters)
+            warnings = [.. warnings, $"The cluster does not keep a file above {StackInputs.MaxTextCharacters >> 10} KiB: keep your copy."];
+        else if (variables.Stored.Inputs is { KeepsText: true })
+            file = file with { Inputs = file.Inputs! with { Text = content } };
+        return (new(file, stack, new(call.Shell, inputs.Folder) { IsEmpty = true }), new() { Warnings = warnings });
     }
+
+    /// <summary>Reads what the form asks about. The text may be unfinished, so its problems are left to the preview.</summary>
+    /// <param name="variables">Null while the stack has no name.</param>
+    /// <returns>The keys of the services, those with ports first, and the variables that need a value.</returns>
+    internal static (List<string> Services, IReadOnlyCollection<string> Unset) Outline(
+        string stack, byte[] text, StoredVariables? variables)
+    {
+        var inputs = CreateInputs(stack, text) with { Name = stack, SkipsChecks = true };
+        var services = ComposeReader.Merge(inputs with { KeepsVariables = true }).Source?.Find("services")?.Value as MappingNode;
+        var ordered = (services?.Entries ?? []).OrderBy(service => (service.Value as MappingNode)?.Find("ports") is null);
+        return ([.. ordered.Select(service => service.Key)], ComposeReader.Read(variables?.AddTo(inputs) ?? inputs).Unset);
+    }
+
+    private static ComposeInputs CreateInputs(string stack, byte[] text) =>
+        new() { Files = [new(FileName, text, null)], Folder = $"{Root}/{stack}/project", Home = $"{Root}/{stack}/home" };
 
     private static IEnumerable<Problem> ListBuilds(ComposeFile? file) =>
         from service in file?.Services ?? []

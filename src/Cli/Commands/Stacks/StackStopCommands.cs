@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
@@ -18,20 +19,24 @@ internal static class StackStopCommands
         return new Command("stop", "Stop a stack's tasks and schedules, keeping its settings and data")
             .WithAction(shell, [detach, name], async (call, stop) =>
         {
-            var stack = StackDeploy.Name(call.Get(name));
-            var services = call.Get(detach) ? [] : await call.ServicesAsync(FiltersFor(stack), stop);
-
-            // The last request names no service, so it also stops those that a deploy has just added.
-            foreach (var names in StopOrderPlan.Plan([.. services.Select(service => service.Spec)]).SkipLast(1).Append([]))
-            {
-                var reply = await SendAsync(call, stack, "stop", names, stop);
-                await PrintAsync(call, "Stopping", reply, stop);
-                if (!call.Get(detach))
-                    await WaitUntilStoppedAsync(call, stack, stop);
-            }
-
+            await StopAsync(call, StackDeploy.Name(call.Get(name)), call.Get(detach), call.Shell.Out, stop);
             return 0;
         });
+    }
+
+    /// <summary>Stops the services in order, and waits for their tasks.</summary>
+    internal static async Task StopAsync(Invocation call, string stack, bool isDetached, TerminalWriter output, CancellationToken stop)
+    {
+        var services = isDetached ? [] : await call.ServicesAsync(FiltersFor(stack), stop);
+
+        // The last request names no service, so it also stops those that a deploy has just added.
+        foreach (var names in StopOrderPlan.Plan([.. services.Select(service => service.Spec)]).SkipLast(1).Append([]))
+        {
+            var reply = await SendAsync(call, stack, "stop", names, stop);
+            await PrintAsync(output, "Stopping", reply, stop);
+            if (!isDetached)
+                await WaitUntilStoppedAsync(call, stack, stop);
+        }
     }
 
     internal static Command Start(Shell shell)
@@ -44,7 +49,7 @@ internal static class StackStopCommands
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), Stack = stack, OffersRollback = false };
             await wait.RecordBaselineAsync(FiltersFor(stack), stop);
             var reply = await SendAsync(call, stack, "start", [], stop);
-            await PrintAsync(call, "Starting", call.Get(quiet) ? new() : reply, stop);
+            await PrintAsync(call.Shell.Out, "Starting", call.Get(quiet) ? new() : reply, stop);
             var servers = (await call.ServicesAsync(FiltersFor(stack), stop)).Where(service => !service.Spec.Mode.IsJob)
                 .Select(service => service.Id.Value).Intersect(reply.Changes.Select(change => change.Id), StringComparer.Ordinal);
             return call.Get(detach) ? 0 : await wait.WaitAsync([.. servers], DeployOutcomePlan.StatusCommand(stack), stop);
@@ -76,11 +81,11 @@ internal static class StackStopCommands
         select $"Stack {stack.Key} is stopped ({string.Join(", ", stack.Order(StringComparer.Ordinal))}). "
             + $"To start it: orch stack start {ShellQuoting.Quote(stack.Key)}";
 
-    private static async Task PrintAsync(Invocation call, string verb, StackReply reply, CancellationToken stop)
+    private static async Task PrintAsync(TerminalWriter output, string verb, StackReply reply, CancellationToken stop)
     {
         foreach (var change in reply.Changes.Where(change => change.Action == StackAction.Updated))
-            await call.Shell.Out.WriteLineAsync($"{verb} service {change.Name}");
-        await call.Shell.Out.FlushAsync(stop);
+            await output.WriteLineAsync($"{verb} service {change.Name}");
+        await output.FlushAsync(stop);
     }
 
     /// <summary>A task on a node that is down does not count as running.</summary>

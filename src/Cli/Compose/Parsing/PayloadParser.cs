@@ -107,6 +107,7 @@ internal sealed class PayloadParser(ParserContext context)
         {
             if (context.Variable(variable) is { } value)
                 return Encoding.UTF8.GetBytes(value);
+            problems.Unset.Add(variable);
             problems.Add(body.Take("environment")!.At, $"{body.Subject}.environment: the variable {variable} is not set");
             return null;
         }

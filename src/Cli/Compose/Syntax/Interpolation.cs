@@ -95,6 +95,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         // The warning does not quote the name, which is often a part of a password.
         if (filled.HasKeptName)
             problems.Warn($"{at}: a $NAME that is not set stays as it is written; write ${{NAME}} for a variable, or $$ for a dollar sign");
+        problems.Unset.UnionWith(filled.Unset);
         foreach (var name in filled.Unset)
             problems.Warn($"The \"{name}\" variable is not set. Defaulting to a blank string.");
         return filled.Text.ToString();
@@ -191,10 +192,16 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
 
         i++;
         if (op == '?' && !present)
-            problems.AddWithoutValue(at, $"{Missing} {name} is missing a value{(instead.Length > 0 && !IsEnvFile ? ": " + instead : "")}");
+            ReportMissing(name, instead, at);
         else
             Insert(op == '+' || !present ? (taken ? instead : "") : value!, into);
         return true;
+    }
+
+    private void ReportMissing(string name, string reason, SourceLocation at)
+    {
+        problems.Unset.Add(name);
+        problems.AddWithoutValue(at, $"{Missing} {name} is missing a value{(reason.Length > 0 && !IsEnvFile ? ": " + reason : "")}");
     }
 
     private void Bare(string name, Filled into, int level)

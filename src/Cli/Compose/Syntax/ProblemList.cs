@@ -85,6 +85,9 @@ internal sealed class ProblemList
 
     internal SortedSet<string> Ignored { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The variables that the files need, and that have neither a value nor a default.</summary>
+    internal SortedSet<string> Unset { get; } = new(StringComparer.Ordinal);
+
     internal IReadOnlyList<string> Warnings => warnings;
 
     /// <summary>Sorted by file in the given order, then by line and column.</summary>

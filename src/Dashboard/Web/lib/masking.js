@@ -24,11 +24,23 @@ export function mask(text) {
 
 const secretName = /pass|pwd$|secret|token|key|credential/i;
 
+export const isSecretName = name => secretName.test(name);
+
 /** A variable's value: hidden if its name suggests a secret. The path of a mounted secret is not one. */
 export const maskVariable = (name, value) =>
     value && secretName.test(name) && !value.startsWith('/run/secrets/') ? hidden : mask(value);
 
-/** A stack file, with the variables of each "environment" treated as by maskVariable(). */
+/** A value that only names a variable, such as "${DB_PASSWORD}". A default may be a password. */
+const reference = /^["']?\$(?:\w+|\{\w+(?::?\?[^}]*)?\})["']?\s*(?:#.*)?$/;
+
+/** NAME: VALUE or NAME=VALUE between braces or brackets. */
+const inlinePair = /([{[,]\s*["']?([\w.-]{1,256})["']?(?:: +|=))("[^"]*"|'[^']*'|(?:\$\{[^}]{0,256}\}|[^,}\]])+)/g;
+
+const isHidden = (name, value) => !reference.test(value) && maskVariable(name, value.replace(/^["']/, '')) === hidden;
+
+const maskInline = line => line.replace(inlinePair, (pair, start, name, value) => isHidden(name, value) ? start + hidden : pair);
+
+/** A stack file, with the variables of each "environment" and of each anchor treated as by maskVariable(). */
 export function maskStackFile(text) {
     let environment = -1; // the indentation of the key while its block lasts
     let secret = -1; // the same for a hidden variable, whose value may have several lines
@@ -39,11 +51,11 @@ export function maskStackFile(text) {
         secret = -1;
         if (indent >= 0 && indent <= environment && !/^\s*- /.test(line))
             environment = -1;
-        if (/^\s*environment:\s*$/.test(line))
+        if (environment < 0 && /^\s*(?:environment:\s*(?:[{[]\s*)?|[\w.-]+: +&\S+\s*)(?:#.*)?$/.test(line))
             environment = indent;
         const [, start, name, value] = /^(\s*(?:- )?["']?([\w.-]+)["']?(?:: +|=))(.+)$/.exec(line) ?? [];
-        if (environment < 0 || !name || maskVariable(name, value.replace(/^["']/, '')) !== hidden)
-            return mask(line);
+        if (environment < 0 || !name || !isHidden(name, value))
+            return mask(/environment"?:|: +&/.test(line) ? maskInline(line) : line);
         secret = indent;
         return start + hidden;
     }).join('\n');

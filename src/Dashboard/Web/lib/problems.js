@@ -28,8 +28,25 @@ const utcTime = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
 const localTime = (time, now) => time.toDateString() === now.toDateString() ? time.toLocaleTimeString()
     : time.toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });
 
+/** The URL at which a node serves an image has that image's name in base64. Only the node's address means something to a reader. */
+const peerImageUrl = /https?:\/\/([^\s/]+)\/peer-images\/[^\s"')]*[^\s"'),.:;]/g;
+
 /** A text of a problem with local times. It gets a capital, unless it begins with the subject's name. */
 export function worded(text, { Subject: name }, now = new Date()) {
-    const local = text.replace(utcTime, time => localTime(new Date(time), now));
+    const local = text.replace(utcTime, time => localTime(new Date(time), now)).replace(peerImageUrl, '$1');
     return text.startsWith(`${name} `) ? local : capitalized(local);
+}
+
+/** The manager puts a command into quotes, or into parentheses at the end of an effect. */
+const quotedCommand = /"(orch [^"]+)"[.,;]?|\((orch [^)]+)\)[.,;]?/;
+
+/** Splits a text into its lead, which ends before the first clause with a command, and the steps from there on: { text } or { command }. */
+export function splitAdvice(text) {
+    const first = text.search(quotedCommand);
+    if (first < 0)
+        return { lead: text, steps: [] };
+    const end = Math.max(...['. ', ': ', '; '].map(mark => text.lastIndexOf(mark, first)));
+    const parts = text.slice(end + 1).split(quotedCommand).map(part => part?.trim());
+    const steps = parts.map((part, i) => part && (i % 3 === 0 ? { text: i === 0 ? capitalized(part) : part } : { command: part }));
+    return { lead: end < 0 ? '' : `${text.slice(0, end)}.`, steps: steps.filter(Boolean) };
 }

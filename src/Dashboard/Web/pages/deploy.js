@@ -1,17 +1,18 @@
-// The file of a new stack.
-import { mayDeployAny } from '../lib/session.js';
+// A new stack, from a pasted file or from Git.
+import { mayAdminister, mayDeployAny } from '../lib/session.js';
 import { h } from '../lib/view.js';
-import { head } from '../parts/layout.js';
+import { head, tabs } from '../parts/layout.js';
 import { stackFile } from '../parts/stackfile.js';
+import { gitForm } from '../parts/stackgit.js';
 import { waiting } from '../parts/waiting.js';
 
 export const title = 'New stack';
 
 export function open(view) {
-    const file = stackFile(view, null);
+    const [file, git] = [stackFile(view, null), gitForm(view)];
+    const source = () => mayAdminister() ? tabs(view, [['file', 'Paste a file', file], ['git', 'From Git', git]]) : file();
     view.show(() => waiting() ?? [
-        head({ parents: [['Stacks', '/stacks']], title,
-            about: 'Write or paste a Compose file. You can preview the changes before you deploy.' }),
-        mayDeployAny() ? file() : h('p.empty', 'You cannot deploy from this dashboard.'),
+        head({ parents: [['Stacks', '/stacks']], title, about: 'A stack is a set of services defined by one Compose file.' }),
+        mayDeployAny() ? source() : h('p.empty', 'You cannot deploy from this dashboard.'),
     ]);
 }

@@ -1,10 +1,8 @@
-// A stack: its services, mounts, history, logs, deploys, variables and file.
+// A stack: its services, mounts, history, logs, deploys, variables, file and watched branch.
 import { rollBackStack } from '../actions/rollback.js';
-import { remove } from '../lib/api.js';
-import { go } from '../lib/navigation.js';
+import { removeStack, startStack, stopStack } from '../actions/stack.js';
 import { stackPath } from '../lib/paths.js';
 import { mayDeploy } from '../lib/session.js';
-import { quote } from '../lib/shell.js';
 import { stackLog } from '../lib/stacklog.js';
 import { stackOf, stacks } from '../lib/stacks.js';
 import { replicasOf, stackState } from '../lib/states.js';
@@ -14,7 +12,6 @@ import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { addresses } from '../parts/addresses.js';
 import { followDeploys } from '../parts/deploys.js';
-import { ask } from '../parts/dialog.js';
 import { expiry, followPreviews } from '../parts/expiry.js';
 import { followHistory } from '../parts/history.js';
 import { button, dotted, head, tabs } from '../parts/layout.js';
@@ -24,10 +21,12 @@ import { followOutdated } from '../parts/outdated.js';
 import { problemList } from '../parts/problems.js';
 import { serviceTable } from '../parts/services.js';
 import { stackFile } from '../parts/stackfile.js';
+import { gitStatus } from '../parts/stackgit.js';
 import { usageNote } from '../parts/usage.js';
 import { followVariables } from '../parts/variables.js';
 import { followVersions } from '../parts/versions.js';
 import { waiting } from '../parts/waiting.js';
+import { deploysStack, followWatches } from '../parts/watches.js';
 
 export const title = view => view.params.id;
 
@@ -42,13 +41,17 @@ export function open(view) {
     const outdated = followOutdated(view);
     const hasVolumes = () => status.volumes.value?.some(row => stackOf(row.Volume.Options?.Labels) === name);
     const mounts = followMounts(view, name, () => stacks().has(name) ? view.query.get('show') === 'mounts' : hasVolumes());
+    const [watches, git] = [followWatches(view, () => view.query.get('show') === 'git' ? 2_000 : 30_000), gitStatus(view)];
     view.show(() => {
         const [services, lifetime] = [stacks().get(name), expiry(previewOf(name))];
-        if (!services)
+        const watch = watches.value?.find(one => one.name === name && deploysStack(one));
+        if (!services) {
+            const about = watch ? 'This stack has no services yet.' : 'This stack has no services. It may have been removed.';
             return waiting() ?? [
-                head({ parents, title: name, about: dotted('This stack has no services. It may have been removed.', lifetime) }),
-                hasVolumes() && mounts(),
+                head({ parents, title: name, about: dotted(about, lifetime) }),
+                watch && tabs(view, [['git', 'Git', () => git(watch)], ['variables', 'Variables', variables]]), hasVolumes() && mounts(),
             ];
+        }
         const stateOf = serviceStates();
         const [running, wanted] = replicasOf(services);
         return [
@@ -58,7 +61,9 @@ export function open(view) {
                     count(services.length, 'service'), `${running} of ${count(wanted, 'task')} running`, addresses(services), lifetime),
                 actions: !mayDeploy(name) ? [] : [
                     h('a.button', { href: stackPath(name, 'file') }, 'Edit and deploy'), button('Roll back', () => rollBackStack(name)),
-                    button('Remove', () => removeStack(name, services), 'risky'),
+                    services.some(service => service.IsStopped) ? button('Start', () => startStack(name), 'main')
+                        : button('Stop', () => stopStack(name)),
+                    button('Remove', () => removeStack(name, services, Boolean(watch)), 'risky'),
                 ],
             }),
             tabs(view, [
@@ -73,16 +78,8 @@ export function open(view) {
                 ['versions', 'Deploys', () => versions(mayDeploy(name))],
                 ['variables', 'Variables', variables],
                 ['file', 'File', file],
+                watch && ['git', 'Git', () => git(watch)],
             ]),
         ];
     });
 }
-
-const removeStack = (name, services) => ask({
-    title: `Remove ${name}?`, name, action: 'Remove', same: `orch stack rm ${quote(name)}`, done: `${name} was removed`,
-    text: `This stops and removes ${count(services.length, 'service')}, and the stack’s networks, secrets and configs. Volumes are kept.`,
-    run: async () => {
-        await remove(`/orch/stacks/${encodeURIComponent(name)}`);
-        go('/stacks');
-    },
-});

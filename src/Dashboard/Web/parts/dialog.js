@@ -9,6 +9,11 @@ import { done, refused } from './message.js';
 export const field = (label, name, value, more = {}) =>
     h('label', label, h('input', { name, defaultValue: value, autocomplete: 'off', spellcheck: 'false', ...more }));
 
+export const stackNameField = (value, oninput) => field('Stack name', 'stack', value, {
+    required: true, pattern: '[A-Za-z0-9][A-Za-z0-9_.\\-]*', oninput,
+    title: 'Letters, digits, “.”, “_” and “-”, beginning with a letter or digit',
+});
+
 /**
  * Asks, and then acts. ask({ title, text, action, same, run }) shows the command `same` that does the same, and calls run(values) when
  * the user confirms. A refusal stays in the dialog, which keeps what was typed.
@@ -43,7 +48,7 @@ export function ask({ title, text, note, action, same, run, name, fields, done: 
         }
     };
     const isConfirmed = () => !name || dialog.querySelector('[name=name]')?.value === name;
-    const show = () => draw(dialog, h('form', { method: 'dialog', oninput: show, onsubmit: submit },
+    const show = () => draw(dialog, h('form', { method: 'dialog', oninput: update, onsubmit: submit },
         h('h2', { id: 'question' }, title),
         text && h('p', text),
         fields?.(),
@@ -54,8 +59,11 @@ export function ask({ title, text, note, action, same, run, name, fields, done: 
         h('div.buttons', { key: 'buttons' },
             h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'),
             h('button', { class: name ? 'danger' : 'main', disabled: isBusy || !isConfirmed() }, isBusy ? 'Working…' : action))));
-    show();
-    show(); // the command needs the values of the fields
+    const update = () => {
+        show();
+        show(); // the command needs the values of the fields that have just been drawn
+    };
+    update();
     dialog.addEventListener('close', () => {
         draw(dialog);
         dialog.remove();

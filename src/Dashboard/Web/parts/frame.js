@@ -1,7 +1,7 @@
 // The frame around every page: the menu, the title of the tab, and a sentence while the manager is away.
 import { live } from '../lib/live.js';
 import { needsPerson, pathOf } from '../lib/problems.js';
-import { logOut, session } from '../lib/session.js';
+import { logOut, mayAdminister, session } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
 import { draw, h } from '../lib/view.js';
 import { count } from '../lib/words.js';
@@ -13,10 +13,11 @@ import { searchButton } from './search.js';
 const menu = [
     ['', ['Overview', 'Changes']],
     ['Applications', ['Stacks', 'Services', 'Routes', 'Builds', 'Secrets', 'Configs']],
-    ['Infrastructure', ['Nodes', 'Volumes', 'Networks', 'Images', 'Containers']],
+    ['Infrastructure', ['Nodes', 'Volumes', 'Networks', 'Images', 'Containers', 'Users']],
 ];
 
-const isOffered = name => session.role !== 'deployer' || !['Changes', 'Builds', 'Images'].includes(name);
+const isOffered = name =>
+    name === 'Users' ? mayAdminister() : session.role !== 'deployer' || !['Changes', 'Builds', 'Images'].includes(name);
 
 /** The entry of the menu for a path whose first part is not in it. */
 const entries = { '': 'overview', tasks: 'services', deploy: 'stacks' };

@@ -17,6 +17,7 @@ const paths = {
     containers: 'M3 6h18v12H3zM8 10v4M12 10v4M16 10v4',
     secrets: 'M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4',
     configs: 'M6 3h8l5 5v13H6zM14 3v5h5M10 13h5M10 17h5',
+    users: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M4 21c0-8 16-8 16 0',
     quorum: 'm12 3 8 3v6c0 4-3 7-8 9-5-2-8-5-8-9V6zM9 12l2 2 4-4',
     backups: 'M3 4h18v5H3zM5 9v11h14V9M10 13h4',
     search: 'M11 4a7 7 0 1 0 0 14 7 7 0 0 0 0-14M16 16l5 5',

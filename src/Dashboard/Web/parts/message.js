@@ -11,6 +11,9 @@ let last = 0;
 /** Tells that something was done: done('web now has 3 replicas', 'orch service scale web=3'). */
 export const done = (text, same) => add({ text, same });
 
+/** Tells the warnings of something that was done. They stay until the user closes them. */
+export const warned = (text, more) => add({ text, more });
+
 /** Tells that something was refused. It stays until the user closes it. */
 export function refused(failure) {
     const [text, ...more] = sentencesOf(failure);
@@ -27,7 +30,7 @@ export const drawMessages = () =>
 function add(message) {
     message.id = ++last;
     messages = [...messages.slice(-3), message];
-    if (!message.isBad)
+    if (!message.more)
         setTimeout(() => close(message), longestShown);
     changed();
 }

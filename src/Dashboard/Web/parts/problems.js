@@ -1,5 +1,5 @@
 // The manager's problems, each with its cause, its advice and the buttons that fix it.
-import { needsPerson, pathOf, withoutEffects, worded } from '../lib/problems.js';
+import { needsPerson, pathOf, splitAdvice, withoutEffects, worded } from '../lib/problems.js';
 import { problems as allProblems } from '../lib/status.js';
 import { withTaskNames } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
@@ -23,6 +23,7 @@ function row(problem, index) {
     const { Severity: severity, SilencedUntil: silencedUntil, Arguments: { task, times, givenUp, nextAttempt } = {} } = problem;
     const [title, href, buttons] = [worded(problem.Summary, problem), pathOf(problem), fixButtons(problem)];
     const cause = allProblems().find(other => other.Key === problem.CausedBy);
+    const [message, advice] = [problem.Message, problem.Advice].map(text => splitAdvice(sentence(text, problem) ?? ''));
     const notes = dotted(
         cause && ['Caused by: ', h('a', { href: pathOf(cause) }, worded(cause.Summary, cause))],
         times > 1 && `Failed ${times} times`,
@@ -36,7 +37,8 @@ function row(problem, index) {
                 href === location.pathname ? h('b', title) : h('a', { href }, title),
                 silencedUntil && h('span.tag', 'silenced'), problem.IsOfPreview && h('span.tag', 'preview'),
                 problem.Since && h('span.soft', time(problem.Since))),
-            h('p', sentence(problem.Message, problem), ' ', h('span.soft', sentence(problem.Advice, problem))),
+            h('p', message.lead, ' ', h('span.soft', advice.lead)),
+            stepList([...message.steps, ...advice.steps]),
             problem.Effects && effectList(problem),
             task && index < maxLogs && needsPerson(problem) && problem.Remedies?.includes('log') && lastLines(problem.Key, task),
             buttons.length === 0 && problem.Command && command(problem.Command),
@@ -44,11 +46,16 @@ function row(problem, index) {
         h('div.actions', buttons));
 }
 
+/** Advice with commands is folded, and each command has a line of its own. */
+const stepList = steps => steps.length > 0 && h('details.folded', { key: 'steps' }, h('summary', 'What to do'),
+    steps.map((step, i) => h('div', { key: i }, step.command ? command(step.command) : h('p.soft', step.text))));
+
 /** A line with advice leads to its volume, whose page has the steps that give its data up. */
 function effectList(cause) {
     const volumes = allProblems().filter(one => one.CausedBy === cause.Key && one.Kind === 'volume');
     return h('ul.effects', { key: 'effects' }, cause.Effects.map(line => {
         const volume = volumes.find(one => line.startsWith(one.Summary) && line !== one.Summary);
-        return h('li', { key: line }, worded(line, cause), volume && [' ', h('a', { href: pathOf(volume) }, 'Show volume')]);
+        const { lead, steps } = splitAdvice(worded(line, cause));
+        return h('li', { key: line }, lead, volume && [' ', h('a', { href: pathOf(volume) }, 'Show volume')], stepList(steps));
     }));
 }

@@ -1,5 +1,6 @@
 // The variables that the cluster stores for a stack's file.
 import { get, post } from '../lib/api.js';
+import { envPath } from '../lib/paths.js';
 import { poll } from '../lib/poll.js';
 import { mayDeploy } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
@@ -11,7 +12,7 @@ import { variable } from './settings.js';
 
 /** Polls them while the tab "variables" is open. Returns a function that draws them. */
 export function followVariables(view, stack) {
-    const path = `/orch/stacks/${encodeURIComponent(stack)}/env`;
+    const path = envPath(stack);
     const stored = poll(() => get(path, { signal: view.signal }),
         { every: 5_000, signal: view.signal, isWanted: () => view.query.get('show') === 'variables' });
     const revealed = new Set();

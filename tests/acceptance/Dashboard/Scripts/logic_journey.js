@@ -13,7 +13,8 @@ step('the modules load without a document', async () => {
     try {
         fs.cpSync(path.join(__dirname, '../../../../src/Dashboard/Web/lib'), folder, { recursive: true });
         fs.writeFileSync(path.join(folder, 'package.json'), '{"type": "module"}');
-        for (const name of 'api consent logbuffer masking problems runs series shell slots states storage versions yaml'.split(' '))
+        const names = 'api consent logbuffer masking problems runs series shell slots stacktext states storage versions yaml';
+        for (const name of names.split(' '))
             Object.assign(lib, await import(path.join(folder, `${name}.js`)));
     } finally {
         fs.rmSync(folder, { recursive: true });
@@ -79,6 +80,38 @@ step('text that only resembles a password stays', () => {
 step('a stack file hides secret variables of any length, and keeps the names of secrets', () => assert.equal(
     lib.maskStackFile('web:\n  environment:\n    KEY: |\n      one\n      two\n    URL: "a://b:c@d"\n    MODE: fast\n  backup:\n    password: name'),
     'web:\n  environment:\n    KEY: §\n    URL: "a://b:§@d"\n    MODE: fast\n  backup:\n    password: name'.replaceAll('§', lib.hidden)));
+
+step('a pasted file hides its passwords in every style, but not the names of variables', () => {
+    for (const [text, masked = text] of [
+        ['environment: {USER: wp, PASSWORD: "a, b", KEY: c}', 'environment: {USER: wp, PASSWORD: §, KEY: §}'],
+        ['environment: [USER=wp, TOKEN_A=abc]', 'environment: [USER=wp, TOKEN_A=§]'],
+        ['x-env: &env # shared\n  API_KEY: abc', 'x-env: &env # shared\n  API_KEY: §'],
+        ['environment:\n  KEY: ${KEY:-abc}', 'environment:\n  KEY: §'],
+        ['environment:\n  KEY: ${KEY} # stored'], ['environment: {PASSWORD: "${DB_PASSWORD}"}'],
+    ])
+        assert.equal(lib.maskStackFile(text), masked.replaceAll('§', lib.hidden));
+});
+
+step('the commands of a problem stand apart from its sentences, and no encoded URL is shown', () => {
+    assert.deepEqual(lib.splitAdvice('It is full. To free it, run "orch volume rm a", or "orch node rm b". Then wait.'), {
+        lead: 'It is full.',
+        steps: [{ text: 'To free it, run' }, { command: 'orch volume rm a' }, { text: 'or' }, { command: 'orch node rm b' },
+            { text: 'Then wait.' }],
+    });
+    assert.deepEqual(lib.splitAdvice('Data is lost: restore it (orch volume ls)'),
+        { lead: 'Data is lost.', steps: [{ text: 'Restore it' }, { command: 'orch volume ls' }] });
+    assert.deepEqual(lib.splitAdvice('Set "restart: always".'), { lead: 'Set "restart: always".', steps: [] });
+    assert.equal(lib.worded('no response from https://10.0.0.2:2377/peer-images/d2ViOjE/v2/web/blobs/sha256:1d: timeout', { Subject: 'a' }),
+        'No response from 10.0.0.2:2377: timeout');
+});
+
+step('a route is added as text, and the log of a watch names its unset variables', () => {
+    assert.equal(lib.withRoute('a: 1 # one\n\n', 'null', '*.a]'),
+        'a: 1 # one\n---\nservices:\n  "null":\n    x-orch:\n      routes: ["*.a]"]\n');
+    assert.deepEqual(
+        lib.unsetInLog('The "A" variable is not set.\nc.yml:1:2: required variable B is missing a value\nthe variable A is not set'),
+        ['A', 'B']);
+});
 
 const line = (at, text) => ({ at: lib.sortableTime(`2025-01-01T00:00:${at}Z`), source: '#1', text });
 

@@ -1,0 +1,25 @@
+// Stops, starts and removes a stack.
+import { open, post, remove } from '../lib/api.js';
+import { go } from '../lib/navigation.js';
+import { quote } from '../lib/shell.js';
+import { count } from '../lib/words.js';
+import { act, ask } from '../parts/dialog.js';
+
+export const stopStack = name => ask({
+    title: `Stop ${name}?`, action: 'Stop', same: `orch stack stop ${quote(name)}`, done: `${name} was stopped`,
+    text: 'This stops the stack’s tasks and schedules, databases last. Its data is kept, and the next deploy starts it again.',
+    run: () => open('POST', `/own/stacks/${encodeURIComponent(name)}/stop`),
+});
+
+export const startStack = name =>
+    act(`${name} is starting`, `orch stack start ${quote(name)}`, () => post(`/orch/stacks/${encodeURIComponent(name)}/start`));
+
+export const removeStack = (name, services, isWatched) => ask({
+    title: `Remove ${name}?`, name, action: 'Remove', same: `orch stack rm ${quote(name)}`, done: `${name} was removed`,
+    text: `This stops and removes ${count(services.length, 'service')}, and the stack’s networks, secrets and configs. Volumes are kept.`,
+    note: isWatched && 'Its branch stays watched, so the next commit deploys it again. The tab “Git” removes the watch.',
+    run: async () => {
+        await remove(`/orch/stacks/${encodeURIComponent(name)}`);
+        go('/stacks');
+    },
+});

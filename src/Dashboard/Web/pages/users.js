@@ -1,0 +1,46 @@
+// The cluster's users, for an admin.
+import { changeUser, createUser, removeUser, replaceToken } from '../actions/user.js';
+import { get } from '../lib/api.js';
+import { poll } from '../lib/poll.js';
+import { mayAdminister } from '../lib/session.js';
+import { h } from '../lib/view.js';
+import { button, errorNote, head, tag } from '../parts/layout.js';
+import { table } from '../parts/table.js';
+import { time } from '../parts/time.js';
+import { waiting } from '../parts/waiting.js';
+
+export const title = 'Users';
+
+const actions = [['Change', changeUser], ['New token', replaceToken], ['Remove', removeUser]];
+
+function expiry({ Spec: { ExpiresAt: end } }) {
+    if (!end)
+        return h('span.soft', 'never');
+    return Date.parse(end) <= Date.now() ? tag({ word: 'Expired', tone: 'fails' }) : time(end);
+}
+
+const columns = [
+    { name: 'User', by: user => user.Spec.Name, show: user => h('b', user.Spec.Name) },
+    { name: 'Role', by: user => user.Spec.Role ?? 'viewer', show: user => user.Spec.Role ?? 'viewer' },
+    { name: 'Stacks', show: ({ Spec: spec }) => [spec.Stacks?.join(', '), spec.Grants?.length > 0 && h('small', spec.Grants.join(', '))] },
+    { name: 'Expires', show: expiry },
+    { name: 'Last use', show: ({ LastUse: use }) => use ? [time(use.At), h('small', `from ${use.Address}`)] : h('span.soft', 'never') },
+    {
+        name: 'Actions', isPlain: true, class: 'end',
+        show: user => h('div.links', actions.map(([label, run]) =>
+            h('button.quiet', { 'aria-label': `${label}: ${user.Spec.Name}`, onclick: () => run(user) }, label))),
+    },
+];
+
+export function open(view) {
+    const users = poll(() => get('/orch/users', { signal: view.signal }), { every: 5_000, signal: view.signal, isWanted: mayAdminister });
+    view.show(() => waiting() ?? [
+        head({
+            title, about: 'Each colleague and each CI job gets a token with a role.',
+            actions: [mayAdminister() && button('New user', createUser, 'main')],
+        }),
+        errorNote(users.error),
+        !mayAdminister() && h('p.empty', 'You cannot manage users from this dashboard.'),
+        users.value && table('users', users.value, columns, { key: user => user.ID, label: 'Users', empty: 'There are no users yet.' }),
+    ]);
+}

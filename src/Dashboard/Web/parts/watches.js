@@ -1,0 +1,69 @@
+// Watched branches. src/Shared/Model/BuildWatch.cs describes the configs that hold them. A watch without an image deploys a folder.
+import { encodeData } from '../actions/payload.js';
+import { get, post, remove } from '../lib/api.js';
+import { poll } from '../lib/poll.js';
+import { isRedacted, mayAdminister, mayReadCluster } from '../lib/session.js';
+import { joinWords } from '../lib/shell.js';
+import { h } from '../lib/view.js';
+import { capitalized } from '../lib/words.js';
+import { act, ask } from './dialog.js';
+import { facts } from './facts.js';
+import { button, card, stackLink, tag } from './layout.js';
+import { time } from './time.js';
+
+const [namePrefix, labelPrefix] = ['watch-', 'orch.watch.'];
+
+/** Polls the watches, in the order of their names. */
+export const followWatches = (view, every = 2_000) => poll(async () => {
+    const configs = await get('/configs', { query: { filters: { label: [`${labelPrefix}tag`] } }, signal: view.signal });
+    return configs.filter(config => config.Spec.Name.startsWith(namePrefix)).map(watchOf).sort((a, b) => a.name.localeCompare(b.name));
+}, { every, signal: view.signal, isWanted: mayReadCluster });
+
+export const createWatch = ({ name, source, image = '', file = '' }) => post('/configs/create', {
+    Name: namePrefix + name.trim(), Data: encodeData(source.trim()),
+    Labels: { [`${labelPrefix}tag`]: image.trim(), [`${labelPrefix}stack`]: file.trim() },
+});
+
+export const deploysStack = watch => !watch.tag || Boolean(watch.stack);
+
+const decode = data => new TextDecoder().decode(Uint8Array.from(atob(data ?? ''), letter => letter.charCodeAt(0)));
+
+function watchOf(config) {
+    const labels = Object.entries(config.Spec.Labels).map(([name, value]) => [name.replace(labelPrefix, ''), value]);
+    return {
+        ...Object.fromEntries(labels), config, name: config.Spec.Name.slice(namePrefix.length),
+        source: isRedacted() ? '' : decode(config.Spec.Data),
+    };
+}
+
+function stateOf({ state, problem, builder }) {
+    if (problem || state?.includes('fail'))
+        return { word: problem ? 'Cannot be read' : capitalized(state), tone: 'fails' };
+    return { word: capitalized(state || 'waiting'), tone: builder || !state || state === 'waiting' ? 'starts' : 'runs' };
+}
+
+export function watchCard(watch, title = watch.name) {
+    const actions = mayAdminister() && [
+        button(watch.tag ? 'Rebuild' : 'Deploy again', () => runWatch(watch), 'quiet'), button('Remove', () => end(watch), 'quiet'),
+    ];
+    return card(title, actions, facts([
+        [watch.tag ? 'Last build' : 'Last deploy', [tag(stateOf(watch)), ' ', watch.at && time(watch.at)]],
+        ['Commit', watch.commit && h('code', watch.commit.slice(0, 8))],
+        ['Branch', watch.source && h('code', watch.source)], ['Image', watch.tag && h('code', watch.tag)],
+        ['Deploys', deploysStack(watch) && [watch.stack ? h('code', watch.stack) : 'The folder', ' as ', stackLink(watch.name)]],
+    ]), (watch.problem || watch.log) && h('div.body', watch.problem && h('p.away', watch.problem),
+        watch.log && h('pre.output', { tabindex: 0 }, watch.log)));
+}
+
+const commandOf = (image, verb, name) => joinWords(['orch', image ? 'build' : 'stack', 'watch', verb, name]);
+
+export const runWatch = ({ name, config, tag: image }) => act(
+    `${image ? 'Rebuild' : 'Deploy'} of ${name} requested`, commandOf(image, 'run', name), () => post(
+        `/configs/${config.ID}/update`,
+        { ...config.Spec, Labels: { ...config.Spec.Labels, [`${labelPrefix}commit`]: '', [`${labelPrefix}state`]: 'waiting' } },
+        { query: { version: config.Version.Index } }));
+
+const end = ({ name, config, tag: image }) => ask({
+    title: `Stop watching ${name}?`, text: 'Its images and its stack are kept.', action: 'Remove',
+    same: commandOf(image, 'rm', name), done: `${name} is no longer watched`, run: () => remove(`/configs/${config.ID}`),
+});
