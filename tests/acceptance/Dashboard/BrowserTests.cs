@@ -45,6 +45,20 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    public async Task People_create_WordPress_from_a_pasted_file_and_from_Git()
+    {
+        Assert.SkipUnless(ClientPrograms.Has("git"), "git is not on this machine");
+        await using var lab = await LabCluster.UpAsync(1);
+        await lab.LoadProgramsAsync("wordpress:6", "mariadb:10.11");
+        await using var journey = await Journey.BeginAsync();
+        journey.IsOnMachine = true;
+        journey.Limit *= 2; // two databases are initialized
+        await TakeAsync(
+            journey, [OrchBinary.Path, "lab", "exec", "--root", lab.Root, "--name", lab.Name, "switch", "--", "node"], "create_journey.js",
+            ("LAB_ROOT", lab.Root), ("ORCH_HOST", $"unix://{lab.Socket("host1")}"));
+    }
+
+    [Fact]
     public async Task Every_page_is_legible_and_without_a_fault_of_accessibility()
     {
         await using var journey = await Journey.BeginAsync();
@@ -69,16 +83,19 @@ public sealed class BrowserTests
         await TakeAsync(journey, "stay_journey.js");
     }
 
-    private static async Task TakeAsync(Journey journey, string script, params IEnumerable<(string Name, string Value)> more)
+    /// <summary>Chromium ends its requests whenever a link or an address changes, so it gets a network namespace of its own.</summary>
+    private static Task TakeAsync(Journey journey, string script, params IEnumerable<(string Name, string Value)> more) =>
+        TakeAsync(journey, ["unshare", "--net", "sh", "-c", "ip link set lo up && exec node \"$0\""], script, more);
+
+    /// <param name="node">The command that runs a script.</param>
+    private static async Task TakeAsync(Journey journey, string[] node, string script, params IEnumerable<(string Name, string Value)> more)
     {
         Assert.SkipUnless(ClientPrograms.Has("node") && ClientPrograms.Has("chromium"), "node or chromium is not on this machine");
         var packages = await ClientPrograms.NpmAsync("tests/acceptance/Dashboard/Npm");
         Directory.CreateDirectory(Pictures);
         using var cpuOfBrowser = await LabBudget.Machine.AdmitAsync(LabBudget.HostsPerCpu);
-
-        // Chromium ends its requests whenever a link or an address changes, so it gets a network namespace in which none does.
         await journey.RunAsync(
-            "unshare", ["--net", "sh", "-c", "ip link set lo up && exec node \"$0\"", Checkout.At($"{Scripts}/{script}")],
+            node[0], [.. node[1..], Checkout.At($"{Scripts}/{script}")],
             [("NODE_PATH", packages), ("ORCH", OrchBinary.Path), ("SHOTS", Pictures), .. more]);
         journey.Finish();
     }

@@ -27,12 +27,13 @@ internal sealed class BackgroundCommand : IAsyncDisposable
         process.BeginErrorReadLine();
     }
 
-    /// <summary>Waits until the command has printed the text. It must still run then.</summary>
-    internal async Task PrintsAsync(string text)
+    /// <summary>Waits until the command has printed the text. It must still run then. Returns its output.</summary>
+    internal async Task<string> PrintsAsync(string text)
     {
         var output = await Shell.EventuallyAsync(
             $"'{text}'", () => Task.FromResult(string.Join('\n', lines)), all => process.HasExited || all.Contains(text), Wait.Timeout);
         Assert.False(process.HasExited, $"the command has ended: {output}");
+        return output;
     }
 
     internal Task EndsAsync() => process.WaitForExitAsync().WaitAsync(TestTimeout.Default);

@@ -18,9 +18,9 @@ exports.dashboard = async (host, ...flags) => {
     throw new Error(`orch dashboard ended: ${text}`);
 };
 
-exports.launch = () => chromium.launch({
+exports.launch = (...flags) => chromium.launch({
     executablePath: program,
-    args: ['--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
+    args: ['--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', ...flags],
 });
 
 /** Follows a link of the navigation. The former page stays until the new one has loaded, and may have elements of the same names. */
