@@ -55,7 +55,7 @@ public sealed class BrowserTests
         journey.Limit *= 2; // two databases are initialized
         await TakeAsync(
             journey, [OrchBinary.Path, "lab", "exec", "--root", lab.Root, "--name", lab.Name, "switch", "--", "node"], "create_journey.js",
-            ("LAB_ROOT", lab.Root), ("ORCH_HOST", $"unix://{lab.Socket("host1")}"));
+            ("LAB_ROOT", lab.Root), ("LAB_SOCKET", lab.Socket("host1")));
     }
 
     [Fact]

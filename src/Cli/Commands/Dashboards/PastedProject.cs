@@ -32,7 +32,7 @@ internal static class PastedProject
             Deployed = deployed, ExpireAfter = PreviewDeploy.KeepLifetime(variables, deployed),
         };
         var result = ComposeReader.Read(inputs);
-        List<Problem> problems = [.. result.Problems, .. ListBuilds(result.File)];
+        List<Problem> problems = [.. result.Problems.Select(problem => WithoutFolder(problem, inputs.Folder)), .. ListBuilds(result.File)];
         if (problems.Count > 0)
         {
             var summary = problems.Count == 1 ? "The file has a problem." : $"The file has {problems.Count} problems.";
@@ -62,6 +62,10 @@ internal static class PastedProject
 
     private static ComposeInputs CreateInputs(string stack, byte[] text) =>
         new() { Files = [new(FileName, text, null)], Folder = $"{Root}/{stack}/project", Home = $"{Root}/{stack}/home" };
+
+    /// <summary>The folder exists nowhere, so a message must not send the user there.</summary>
+    private static Problem WithoutFolder(Problem problem, string folder) =>
+        problem with { Message = problem.Message.Replace($"{folder}/", "./", StringComparison.Ordinal) };
 
     private static IEnumerable<Problem> ListBuilds(ComposeFile? file) =>
         from service in file?.Services ?? []

@@ -198,10 +198,13 @@ const warningsOf = ({ Warnings: warnings = [] }) => warnings.map(text => text.re
 const commandOf = ({ name, prune, auth }) =>
     `orch stack deploy -c stack.yml --resolve-image changed${prune ? ' --prune' : ''}${auth ? ' --with-registry-auth' : ''} ${quote(name)}`;
 
+/** The warnings must be in sight with the button that deploys. The element gets its position after this call. */
+const reveal = element => void queueMicrotask(() => element.scrollIntoView({ block: 'nearest' }));
+
 function previewOf(file) {
     const { Plan: plan, isUnknown } = file.preview;
     const all = changesOf(file.preview);
-    return h('section.preview', { 'aria-live': 'polite' },
+    return h('section.preview', { key: 'preview', 'aria-live': 'polite', met: reveal },
         h('h2', isUnknown ? 'This manager is too old to preview changes' : all.length === 0 ? 'No changes' : count(all.length, 'change')),
         warningsOf(file.preview).map(text => h('p.away', text)),
         lossList(plan),

@@ -49,7 +49,7 @@ export function gitForm(view) {
     return () => card('Deploy a folder at each commit', null, form('Watch and deploy',
         input('Repository', 'url', { required: true, placeholder: 'https://git.example/team/stacks.git' }),
         h('div.pair', input('Branch', 'branch', { placeholder: 'the default branch' }), input('Folder', 'folder', { placeholder: '.' })),
-        h('p.note', 'Every manager must be able to read the repository. Host names go into its stack file, under x-orch.routes.'),
+        h('p.note', 'Every manager must be able to read the repository. Host names go into its stack file, as routes.'),
         stackNameField(given.name, set('name')),
         stacks().has(given.name) && h('p.away', { key: 'exists' }, `The stack ${given.name} exists. The branch’s files will change it.`),
         variables.draw(given.name, 'Add those that the stack file needs, such as passwords. They are stored before the first deploy.'),
@@ -69,7 +69,7 @@ export function gitStatus(view) {
         shown = watch;
         variables.askFor(unset);
         return [
-            unset.length > 0 && mayAdminister() && card('The last deploy has missed variables', null,
+            unset.length > 0 && mayAdminister() && card('The stack file needs values', null,
                 form('Store and deploy again', variables.draw(watch.name))),
             watchCard(watch, 'Watched branch'),
         ];

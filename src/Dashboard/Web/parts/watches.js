@@ -43,9 +43,8 @@ function stateOf({ state, problem, builder }) {
 }
 
 export function watchCard(watch, title = watch.name) {
-    const actions = mayAdminister() && [
-        button(watch.tag ? 'Rebuild' : 'Deploy again', () => runWatch(watch), 'quiet'), button('Remove', () => end(watch), 'quiet'),
-    ];
+    const actions = mayAdminister() && h('div.links',
+        button(watch.tag ? 'Rebuild' : 'Deploy again', () => runWatch(watch), 'quiet'), button('Remove', () => end(watch), 'quiet'));
     return card(title, actions, facts([
         [watch.tag ? 'Last build' : 'Last deploy', [tag(stateOf(watch)), ' ', watch.at && time(watch.at)]],
         ['Commit', watch.commit && h('code', watch.commit.slice(0, 8))],

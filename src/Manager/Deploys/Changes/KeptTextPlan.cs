@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
@@ -45,5 +46,5 @@ internal static class KeptTextPlan
 
     /// <summary>A restart changes nothing that a file states.</summary>
     private static string Digest(ServiceSpec spec) =>
-        ModelJson.Digest(spec with { TaskTemplate = spec.TaskTemplate with { ForceUpdate = 0 } });
+        ModelJson.Digest(SpecEquivalence.Plain(spec with { TaskTemplate = spec.TaskTemplate with { ForceUpdate = 0 } }));
 }

@@ -1,5 +1,5 @@
 // From an empty cluster to the README's WordPress without a terminal: pasted, and from Git. Then a stop, the kept file, and users.
-// It runs on the switch of a lab, so that the browser reaches the routes. ORCH_HOST is the lab's manager.
+// It runs on the switch of a lab, so that the browser reaches the routes. LAB_SOCKET is that of the lab's manager.
 const assert = require('node:assert/strict');
 const { execFile, spawn } = require('node:child_process');
 const fs = require('node:fs');
@@ -7,7 +7,7 @@ const { promisify } = require('node:util');
 const { eventually, step, run } = require('../../../integration/Clients/Scripts/steps.js');
 const { dashboard, launch, navigate, open, picture } = require('./browser.js');
 
-const { LAB_ROOT: root, ORCH: program, ORCH_HOST: address, SHOTS: shots } = process.env;
+const { LAB_ROOT: root, ORCH: program, LAB_SOCKET: socket, SHOTS: shots } = process.env;
 const [switchAddress, nodeAddress] = ['192.168.200.1', '192.168.200.11'];
 const folder = fs.mkdtempSync(`${root}/files-`);
 const axe = fs.readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
@@ -18,6 +18,7 @@ const timeout = 180_000;
 let browser, server, gitServer, page, dialog, text;
 
 const execute = async (file, ...words) => (await promisify(execFile)(file, words, { cwd: folder })).stdout.trim();
+const orch = (...words) => execute(program, '-H', `unix://${socket}`, ...words);
 const visit = path => page.goto(new URL(path, server.address).href);
 const button = (name, within = page) => within.getByRole('button', { name, exact: true });
 const see = what => page.getByText(what).first().waitFor();
@@ -48,7 +49,7 @@ async function openSite(host, name) {
 
 step('a pasted file asks for its unset variable, and the preview warns while it has no value', async () => {
     browser = await launch(`--host-resolver-rules=MAP *.test ${nodeAddress}`, '--no-proxy-server');
-    server = await dashboard(address.replace('unix://', ''));
+    server = await dashboard(socket);
     page = await open(browser, server.address);
     page.setDefaultTimeout(timeout);
     [dialog, text] = [page.getByRole('dialog'), page.getByRole('textbox', { name: 'Stack file', exact: true })];
@@ -67,9 +68,9 @@ step('the password is generated, and the host name becomes a route in the file',
     assert.equal(await page.getByLabel('For the service').inputValue(), 'wordpress');
     await shoot('form');
     await button('Store variables and preview').click();
-    await see('is the volume blog_db');
+    await see('Folder ./db is stored in the volume blog_db');
     assert.equal(await page.getByText('variable is not set').count(), 0);
-    assert.match(await execute(program, 'stack', 'env', 'ls', '--format', '{{.Value}}', 'blog'), /^[0-9a-f]{64}$/);
+    assert.match(await orch('stack', 'env', 'ls', '--format', '{{.Value}}', 'blog'), /^[0-9a-f]{64}$/);
     await shoot('preview');
 });
 step('the deploy serves WordPress', async () => {
@@ -95,7 +96,7 @@ step('the editor has the pasted text with its route, and keeps a new comment', a
     await shoot('kept');
 });
 step('after a change by another client the editor shows a generated file, and offers the pasted one', async () => {
-    await execute(program, 'service', 'update', '--detach', '--label-add', 'team=web', 'blog_wordpress');
+    await orch('service', 'update', '--detach', '--label-add', 'team=web', 'blog_wordpress');
     await see('This file is generated from the running stack');
     await shoot('generated');
     await button('Open that file').click();
@@ -131,7 +132,7 @@ step('a folder in Git is watched, and its missing variable is entered', async ()
     await button('Generate DB_PASSWORD').click();
     await shoot('git-missing');
     await button('Store and deploy again').click();
-    await page.getByText('Deployed', { exact: true }).waitFor();
+    await see(/^Deployed [0-9a-f]+$/);
     await shoot('git-deployed');
     await openSite('news.test', 'git-wordpress');
 });
