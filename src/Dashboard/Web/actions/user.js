@@ -67,7 +67,7 @@ export function changeUser({ Spec: spec, Version: version }) {
 }
 
 export const replaceToken = ({ Spec: { Name: name } }) => ask({
-    title: `Replace the token of ${name}?`, text: 'The old token stops working at once.', note: ownNote(name), action: 'Replace',
+    title: `Replace the token of ${name}?`, text: 'The old token stops working at once.', action: 'Replace',
     same: `orch user rotate ${quote(name)}`, done: `${name} has a new token`,
     run: async () => showToken(name, await post(`${pathOf(name)}/rotate`, {})),
 });

@@ -2,7 +2,7 @@
 import { changeUser, createUser, removeUser, replaceToken } from '../actions/user.js';
 import { get } from '../lib/api.js';
 import { poll } from '../lib/poll.js';
-import { mayAdminister } from '../lib/session.js';
+import { mayAdminister, session } from '../lib/session.js';
 import { h } from '../lib/view.js';
 import { button, errorNote, head, tag } from '../parts/layout.js';
 import { table } from '../parts/table.js';
@@ -11,7 +11,10 @@ import { waiting } from '../parts/waiting.js';
 
 export const title = 'Users';
 
-const actions = [['Change', changeUser], ['New token', replaceToken], ['Remove', removeUser]];
+/** A new token for the session's own user would end the session before the user has copied that token. */
+const actionsOf = ({ Spec: { Name: name } }) =>
+    [['Change', changeUser], !(session.hasLogin && name === session.user) && ['New token', replaceToken], ['Remove', removeUser]]
+        .filter(Boolean);
 
 function expiry({ Spec: { ExpiresAt: end } }) {
     if (!end)
@@ -27,7 +30,7 @@ const columns = [
     { name: 'Last use', show: ({ LastUse: use }) => use ? [time(use.At), h('small', `from ${use.Address}`)] : h('span.soft', 'never') },
     {
         name: 'Actions', isPlain: true, class: 'end',
-        show: user => h('div.links', actions.map(([label, run]) =>
+        show: user => h('div.links', actionsOf(user).map(([label, run]) =>
             h('button.quiet', { 'aria-label': `${label}: ${user.Spec.Name}`, onclick: () => run(user) }, label))),
     },
 ];

@@ -146,10 +146,10 @@ step('an admin creates a user, changes it, replaces its token and removes it', a
     };
     await navigate(page, 'Users');
     await button('New user').click();
-    await dialog.getByLabel('Name').fill('ci');
-    await dialog.getByLabel('Role').selectOption('deployer');
+    await dialog.getByLabel('Name', { exact: true }).fill('ci');
+    await dialog.getByRole('combobox', { name: 'Role' }).selectOption('deployer');
     await dialog.getByLabel('Stacks', { exact: true }).fill('blog');
-    await dialog.getByLabel('Expires', { exact: false }).first().selectOption('90d');
+    await dialog.getByRole('combobox', { name: 'Expires' }).selectOption('90d');
     await dialog.getByText('orch user create --role deployer --stack blog --expires 90d ci').waitFor();
     await shoot('new-user');
     await confirm('Create');
