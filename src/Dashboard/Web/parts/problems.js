@@ -46,9 +46,9 @@ function row(problem, index) {
         h('div.actions', buttons));
 }
 
-/** Advice with commands is folded, and each command has a line of its own. */
+/** Advice with commands is folded, and each command has a line of its own. Its words are not quoted, so it has no Copy button. */
 const stepList = steps => steps.length > 0 && h('details.folded', { key: 'steps' }, h('summary', 'What to do'),
-    steps.map((step, i) => h('div', { key: i }, step.command ? command(step.command) : h('p.soft', step.text))));
+    steps.map((step, i) => h('div', { key: i }, step.command ? h('div.command', h('code', step.command)) : h('p.soft', step.text))));
 
 /** A line with advice leads to its volume, whose page has the steps that give its data up. */
 function effectList(cause) {

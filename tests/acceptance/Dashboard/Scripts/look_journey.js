@@ -16,6 +16,8 @@ const pages = {
     variables: '/stacks/shop?show=variables',
     stackHistory: '/stacks/shop?show=history',
     builds: '/builds',
+    newStack: '/deploy',
+    fromGit: '/deploy?show=git',
     stackLogs: '/stacks/shop?show=logs',
     services: '/services',
     service: '/services/shop_api',
@@ -214,6 +216,14 @@ step('a step that gives data up is no button of its problem', () => show({}, {},
     const lost = problemOn(page, 'node-5 is down');
     await lost.getByRole('button', { name: 'Remove node' }).waitFor();
     assert.deepEqual(await lost.locator('.actions > *').allTextContents(), ['Show node']);
+}));
+
+step('the commands of an advice are folded, and stand on lines of their own', () => show({}, {}, async (page) => {
+    const backup = problemOn(page, 'is not backed up');
+    await backup.getByText('Free some space.').waitFor();
+    assert.doesNotMatch(await backup.innerText(), /orch volume/);
+    await backup.getByText('What to do').click();
+    assert.deepEqual(await backup.locator('details code').allTextContents(), ['orch volume backup data', 'orch volume verify data']);
 }));
 
 step('the builds of deploys are listed', () => show({}, {}, async (page) => {
