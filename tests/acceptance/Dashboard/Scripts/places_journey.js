@@ -85,7 +85,7 @@ step('the file of a stack that runs changes nothing, and a change of it is told'
 });
 step('removing a service by the file asks for its name', async () => {
     const now = await text.inputValue();
-    await text.fill(now.slice(0, now.indexOf('  db:')) + now.slice(now.indexOf('  web:')));
+    await text.fill(now.slice(0, now.indexOf('  db:')) + now.slice(now.indexOf('networks: {')));
     await page.getByLabel('Remove services that are not in the file').check();
     await foresee();
     await page.getByRole('button', { name: 'Deploy', exact: true }).click();
