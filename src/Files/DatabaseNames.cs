@@ -4,7 +4,8 @@ namespace Orchestrator.Files;
 public static class DatabaseNames
 {
     /// <summary>Of PostgreSQL, MySQL and MariaDB, MongoDB, and LevelDB and RocksDB.</summary>
-    private static readonly string[] Markers = ["PG_VERSION", "pg_control", "ibdata1", "aria_log_control", "WiredTiger", "CURRENT"];
+    public static IReadOnlyList<string> Markers { get; } =
+        ["PG_VERSION", "pg_control", "ibdata1", "aria_log_control", "WiredTiger", "CURRENT"];
 
     /// <summary>Of SQLite, Bolt and H2, InnoDB, Redis, LMDB, SQL Server, and DuckDB.</summary>
     private static readonly string[] Endings =

@@ -27,7 +27,8 @@ internal sealed class DeployRequest(Invocation call, Project project, StackSpec 
     internal string Path => EngineClient.Query(StackFiles.PathOf(project.Stack), [.. Query, ("steps", "1"), ("plan", "1")]);
 
     /// <summary>The credentials that the cluster stores, or else those for the pulls of one deploy; null if there are none.</summary>
-    internal static async Task<RegistryHeader?> FindCredentialsAsync(Invocation call, StackSpec spec, bool areStored, CancellationToken stop)
+    internal static async Task<RegistryHeader?> FindCredentialsAsync(
+        Invocation call, StackSpec spec, bool areStored, CancellationToken stop)
     {
         var images = spec.Services.Select(service => service.TaskTemplate.ContainerSpec!.Image);
         if (!areStored)

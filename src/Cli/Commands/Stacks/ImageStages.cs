@@ -80,7 +80,8 @@ internal sealed class ImageStages(Invocation call, Project project, ServiceSelec
     {
         if (source is null || image.Name.Split('@') is not [_, var digest])
             return service;
-        var labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal) { [StackSpec.BuildLabel] = $"{source}@{digest}" };
+        var labels = service.Labels.ToDictionary(StringComparer.Ordinal);
+        labels[StackSpec.BuildLabel] = $"{source}@{digest}";
         return service with { Labels = labels };
     }
 
@@ -118,9 +119,10 @@ internal sealed class ImageStages(Invocation call, Project project, ServiceSelec
         var deployed = selection.Skipped.Count == 0 ? [] : await call.ServicesAsync(project.Filter, stop);
         return selection.Skipped.ToDictionary(project.NameOf, Find, StringComparer.Ordinal);
 
-        ServiceImage Find(ComposeService service) => deployed.FirstOrDefault(known => known.Spec.Name == project.NameOf(service)) is { } found
-            ? ImageOf(found.Spec)
-            : new(project.ImageOf(service));
+        ServiceImage Find(ComposeService service) =>
+            deployed.FirstOrDefault(known => known.Spec.Name == project.NameOf(service)) is { } found
+                ? ImageOf(found.Spec)
+                : new(project.ImageOf(service));
     }
 
     private async Task<ServiceSpec> WithImageAsync(ServiceSpec service, ServiceImage image, BuiltImage? build, CancellationToken stop)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
@@ -20,9 +21,9 @@ internal static class StackStopCommands
         {
             var stack = StackDeploy.Name(call.Get(name));
             if (call.Get(detach))
-                await PrintAsync(call, "Stopping", await SendAsync(call, stack, "stop", [], stop), stop);
+                await PrintAsync(call.Shell.Out, "Stopping", await SendAsync(call, stack, "stop", [], stop), stop);
             else
-                await StopAsync(call, stack, stop);
+                await StopAsync(call, stack, call.Shell.Out, stop);
             return 0;
         });
     }
@@ -37,7 +38,7 @@ internal static class StackStopCommands
             if (!call.Get(detach))
                 return await StartAsync(call, stack, [], stop, quiet: call.Get(quiet));
             var reply = await SendAsync(call, stack, "start", [], stop);
-            await PrintAsync(call, "Starting", call.Get(quiet) ? new() : reply, stop);
+            await PrintAsync(call.Shell.Out, "Starting", call.Get(quiet) ? new() : reply, stop);
             return 0;
         });
     }
@@ -46,14 +47,14 @@ internal static class StackStopCommands
         await call.ServicesAsync(FiltersFor(stack), stop);
 
     /// <summary>Stops the dependent services first, and waits until no task runs.</summary>
-    internal static async Task StopAsync(Invocation call, string stack, CancellationToken stop)
+    internal static async Task StopAsync(Invocation call, string stack, TerminalWriter output, CancellationToken stop)
     {
         var services = await ListServicesAsync(call, stack, stop);
 
         // The last request names no service, so it also stops those that a deploy has just added.
         foreach (var names in StopOrderPlan.Plan([.. services.Select(service => service.Spec)]).SkipLast(1).Append([]))
         {
-            await PrintAsync(call, "Stopping", await SendAsync(call, stack, "stop", names, stop), stop);
+            await PrintAsync(output, "Stopping", await SendAsync(call, stack, "stop", names, stop), stop);
             await WaitUntilStoppedAsync(call, stack, stop);
         }
     }
@@ -66,7 +67,7 @@ internal static class StackStopCommands
         var wait = new ServiceWaiter(call) { Quiet = quiet, Stack = stack, OffersRollback = false };
         await wait.RecordBaselineAsync(FiltersFor(stack), stop);
         var reply = await SendAsync(call, stack, "start", names, stop);
-        await PrintAsync(call, "Starting", quiet ? new() : reply, stop);
+        await PrintAsync(call.Shell.Out, "Starting", quiet ? new() : reply, stop);
         var servers = (await ListServicesAsync(call, stack, stop)).Where(service => !service.Spec.Mode.IsJob)
             .Select(service => service.Id.Value).Intersect(reply.Changes.Select(change => change.Id), StringComparer.Ordinal);
         return await wait.WaitAsync([.. servers], DeployOutcomePlan.StatusCommand(stack), stop);
@@ -97,11 +98,11 @@ internal static class StackStopCommands
         select $"Stack {stack.Key} is stopped ({string.Join(", ", stack.Order(StringComparer.Ordinal))}). "
             + $"To start it: orch stack start {ShellQuoting.Quote(stack.Key)}";
 
-    private static async Task PrintAsync(Invocation call, string verb, StackReply reply, CancellationToken stop)
+    private static async Task PrintAsync(TerminalWriter output, string verb, StackReply reply, CancellationToken stop)
     {
         foreach (var change in reply.Changes.Where(change => change.Action == StackAction.Updated))
-            await call.Shell.Out.WriteLineAsync($"{verb} service {change.Name}");
-        await call.Shell.Out.FlushAsync(stop);
+            await output.WriteLineAsync($"{verb} service {change.Name}");
+        await output.FlushAsync(stop);
     }
 
     /// <summary>A task on a node that is down does not count as running.</summary>

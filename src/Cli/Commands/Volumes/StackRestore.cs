@@ -82,7 +82,7 @@ internal sealed class StackRestore(Invocation call, RepositoryFlags repository, 
     /// <summary>All groups download at the same time. Each is followed to its end, so that the state after a failure is known.</summary>
     private async Task ReplaceAsync(List<GroupRestore> restores, CancellationToken stop)
     {
-        await StackStopCommands.StopAsync(call, stack, stop);
+        await StackStopCommands.StopAsync(call, stack, call.Shell.Out, stop);
         var begun = new List<VolumeOverview>();
         await TryAsync(async () =>
         {
