@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths;
 
