@@ -111,13 +111,24 @@ internal static class VolumeBackupSteps
     private static bool HasOneOnEachNode(Draft draft, (ServiceId Service, bool IsClaim) use) =>
         !SlotVolumes.IsSingle(draft.Services[use.Service]) && !(use.IsClaim && draft.Has(ClusterCapabilities.SharedVolumes));
 
+    /// <summary>The client names the node that has read a repository in a folder, so its user may not have chosen it.</summary>
+    private static string? CheckTarget(Draft draft, OwnedVolume? volume, NodeId node)
+    {
+        var group = volume is null ? null : new VolumeGroup(draft.State, volume);
+        if (CheckNode(draft, group, node) is not { } problem)
+            return null;
+        var fitting = draft.Nodes.Keys.Where(other => CheckNode(draft, group, other) is null)
+            .Select(other => VolumeReasons.Hostname(draft.State, other)).Min(StringComparer.Ordinal);
+        return fitting is null ? problem : $"{problem}. To restore on another node that can read the repository, add --node {fitting}";
+    }
+
     private static string? CheckRestore(Draft draft, RestorePart part, VolumeBackupPolicy? given, NodeId? node)
     {
         var volume = draft.State.Volumes.GetValueOrDefault(part.Name);
         return BackupSources.Find(draft.State, part.Name, part.SourceVolume, given) is not { } from
             ? $"{part.SourceVolume ?? "it"} has no backup setting, so the request must name the repository and its password's secret"
             : VolumeReasons.FindMissingSecret(draft.State, from)
-            ?? (node is { } named ? CheckNode(draft, volume is null ? null : new(draft.State, volume), named) : null)
+            ?? (node is { } named ? CheckTarget(draft, volume, named) : null)
             ?? (volume is not null ? CheckMounts(draft, volume)
                 : draft.ServiceIndex.References.Mounting(part.Name).Any(use => HasOneOnEachNode(draft, use))
                     ? "several replicas mount it, each on its own node: scale the service to one replica"
