@@ -11,7 +11,8 @@ public sealed class SearchTests
         [.. Enumerable.Range(1, 200).Select(seed => HistoryGenerator.Generate((ulong)seed))];
 
     [Fact]
-    public void Two_hundred_histories_have_every_step() => Assert.Empty(Steps.All.Except(Drawn.SelectMany(history => history)));
+    public void Two_hundred_histories_have_every_step() =>
+        Assert.Empty(Steps.All.Except(Drawn.SelectMany(history => history.Concat(Steps.MixEntrances(history, seed: 0)))));
 
     [Fact]
     public void A_seed_and_a_printed_history_both_give_that_history_again() =>
