@@ -66,7 +66,7 @@ public sealed class AdviceTests
         await app.ExecAsync("web", "echo own >/site/page");
         await app.Orch.RunAsync("stack rollback --force --detach app");
         app.Write("site/page", "first");
-        await reader.FollowAsync(new(VolumeFilesDiffer) { Shows = "keeps page" });
+        await reader.FollowAsync(new(VolumeFilesDiffer) { Shows = "differs in page" });
         await reader.FollowAsync(new(VolumeFilesDiffer, "cp") { Fills = [$"FILE={app.At("site/page")}", "PATH=/page"] });
 
         foreach (var (stack, word) in new[] { ("taken", "promote"), ("dropped", "rm") })

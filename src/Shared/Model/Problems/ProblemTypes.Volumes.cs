@@ -70,9 +70,10 @@ public static partial class ProblemTypes
 
     public static ProblemType VolumeFilesDiffer { get; } = Add(new(
         Warning, "volume {name} differs from the deployed files",
-        "{name} keeps {files} as the application or a restore has left them")
+        "{name} differs in {files}, because of the application's writes or a restore")
     {
-        Advice = "copy the project's files over them with \"orch volume cp FILE {name}:PATH\", or copy them into the project and deploy",
+        Advice = "if they are code, copy the project's files with \"orch volume cp FILE {name}:PATH\". "
+            + "Otherwise give the project what the volume has, and deploy",
         Command = "orch volume inspect {name}",
     });
 

@@ -52,8 +52,14 @@ internal sealed class FilesJob(ActiveVolume volume)
     private async Task<VolumeFilesStatus> ApplyAsync(FolderVolume folder, VolumeFiles order, CancellationToken stop)
     {
         var status = await folder.ApplyAsync(order with { IsForFilledVolume = Record.Origin.FilledFrom is not null }, stop);
-        if ((volume.Observed.Files ?? Record.Status.Files) is { } earlier && earlier.Image == status.Image)
-            status = status with { Conflicts = [.. earlier.Conflicts.Union(status.Conflicts, StringComparer.Ordinal)] };
+        if ((volume.Observed.Files ?? Record.Status.Files) is { } earlier)
+        {
+            var left = earlier.Image == status.Image
+                ? earlier.Conflicts
+                : await folder.ListOutdatedAsync(order.Stack, earlier.Conflicts, stop);
+            status = status with { Conflicts = [.. left.Union(status.Conflicts, StringComparer.Ordinal)] };
+        }
+
         volume.Report(observed => observed with { Files = status });
         return status;
     }

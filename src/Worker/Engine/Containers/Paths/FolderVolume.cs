@@ -82,6 +82,17 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
             : scanner?.Has(file) == true);
     }
 
+    /// <summary>
+    /// Those of the files that are untracked and differ from the volume's version. A restore leaves such files, and a later deploy sends
+    /// only the ones that have changed again.
+    /// </summary>
+    internal async Task<List<string>> ListOutdatedAsync(string stack, IReadOnlyList<string> names, CancellationToken stop)
+    {
+        using var held = await busy.AcquireAsync(stop);
+        var scanner = names.Count == 0 ? null : await FindScannerAsync(stack, stop);
+        return scanner?.ListOutdated(names) ?? [];
+    }
+
     internal async Task<FolderVolumeStatus> InspectAsync(VolumeQuery query, string stack, CancellationToken stop)
     {
         using var held = await busy.AcquireAsync(stop);

@@ -25,6 +25,10 @@ internal sealed class WriteScanner(FolderTree volume, FileManifest sent, TimePro
     /// <summary>Whether the version has this name.</summary>
     internal bool Has(string name) => entries.ContainsKey(name);
 
+    /// <summary>Those of the version's untracked files that the volume lacks, or has with other content.</summary>
+    internal List<string> ListOutdated(IEnumerable<string> names) =>
+        [.. names.Where(name => entries.GetValueOrDefault(name) is { Tracking: FileTracking.Untracked } entry && !volume.Has(entry))];
+
     /// <summary>Names and sizes come first, so the files of a database are seldom read.</summary>
     internal bool IsWritten(string subpath)
     {

@@ -203,6 +203,14 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
+    public void The_untracked_files_that_a_restore_has_left_are_outdated_until_the_volume_has_them()
+    {
+        Prepare("copied=2 missing=2 old=2", "", "copied=2 old=1 own=1");
+        var scanner = new WriteScanner(new(work["volume"]), Manifest("before", FileTracking.Untracked), TimeProvider.System);
+        Assert.Equal(["missing", "old"], scanner.ListOutdated(["copied", "missing", "old", "own"]));
+    }
+
+    [Fact]
     public void A_sent_file_that_a_restore_has_brought_back_is_no_conflict_for_the_next_edit()
     {
         Prepare("a=2", "a=3", "a=1");
