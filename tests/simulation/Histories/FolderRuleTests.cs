@@ -36,6 +36,17 @@ public sealed class FolderRuleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pasted_text_keeps_the_record_of_a_held_back_change()
+    {
+        project = project with { HasGit = true };
+        await DeployAsync("first", Index, "src/vendor/library");
+        project = project.WithFiles("second", "src/vendor/library");
+        Assert.Contains("vendor", (await stack.DeployAsync(project, "")).Error, StringComparison.Ordinal);
+        (await stack.DeployAsync(project with { Entrance = Entrance.Pasted, Release = 1 }, "")).Succeeded();
+        Assert.DoesNotContain("vendor", (await stack.DeployAsync(project, "")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_write_to_a_settled_file_is_a_new_conflict()
     {
         await SettleAsync();

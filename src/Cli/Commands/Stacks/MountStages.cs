@@ -117,6 +117,10 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
             from warning in one.Report.Warn(recorded?.HeldBack ?? [], stack)
             select warning;
         var held = reports.ConvertAll(one => new HeldFolder(one.Folder.Place) { Paths = one.Report.Paths });
+
+        // A project without files says nothing about them.
+        var kept = deployed.Records.Where(record => project.Folder.IsEmpty && record.HeldBack is not null);
+        held.AddRange(kept.Select(record => new HeldFolder(record.Source) { Paths = record.HeldBack! }));
         return (deployed.RecordsHeldChanges ? held : null, DeployNotices.From(warnings, []));
     }
 
