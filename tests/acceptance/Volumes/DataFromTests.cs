@@ -13,7 +13,7 @@ public sealed class DataFromTests
             image: busybox:latest
             init: true
             command: [sleep, infinity]
-            volumes: [data:/data, cache:/cache, ./site:/site]
+            volumes: [data:/data, cache:/cache, {type: bind, source: ./site, target: /site, x-orch: {sync: [index, added]}}]
             depends_on: {migrate: {condition: service_completed_successfully}}
             deploy: {update_config: {monitor: 1ms}}
         volumes: {data: {}, cache: {}}
