@@ -26,7 +26,7 @@ internal sealed class DeployRequest(Invocation call, Project project, StackSpec 
     /// <summary>The path of the deploy, to which a front end adds its parameters.</summary>
     internal string Path => EngineClient.Query(StackFiles.PathOf(project.Stack), [.. Query, ("steps", "1"), ("plan", "1")]);
 
-    /// <summary>The credentials that the cluster stores, or else those for the pulls of one deploy; null if there are none.</summary>
+    /// <summary>Returns the user's registry credentials for the stack's images. Returns null if the user has none.</summary>
     internal static async Task<RegistryHeader?> FindCredentialsAsync(
         Invocation call, StackSpec spec, bool areStored, CancellationToken stop)
     {

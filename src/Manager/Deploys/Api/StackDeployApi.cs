@@ -34,7 +34,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         await request.ReplyAsync(await CompleteAsync(request, pulled, reply));
     }
 
-    /// <summary>The nodes pull with credentials that the cluster does not store. The state may change meanwhile.</summary>
+    /// <summary>Lets the nodes pull with the request's credentials. A pull takes time, so the deploy is then planned again.</summary>
     private async Task<AdmittedDeploy> PullAsync(ApiRequest request, AdmittedDeploy admitted)
     {
         var (deploy, planned, warnings) = (admitted.Command, admitted.Planned, admitted.Warnings.ToList());

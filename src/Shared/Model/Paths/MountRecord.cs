@@ -42,7 +42,7 @@ public sealed record MountRecord(MountKind Kind, string Source)
     /// <inheritdoc cref="StatedSource.Locations"/>
     public IReadOnlyList<string> Locations { get; init => field = value ?? []; } = [];
 
-    /// <summary>The changes that the last deploy has held back; null if there are none.</summary>
+    /// <summary>Lists the paths whose changes the last deploy did not apply. It is null if that deploy applied all changes.</summary>
     public IReadOnlyList<HeldPath>? HeldBack { get; init; }
 
     /// <summary>Its mounts, also those of services that were removed.</summary>

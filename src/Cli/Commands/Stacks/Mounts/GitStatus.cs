@@ -138,7 +138,7 @@ internal sealed class GitStatus
 
     private static string Relative(string folder, string path) => Path.GetRelativePath(folder, path).Replace('\\', '/');
 
-    /// <summary>The name of the part of the mounted path that lies in the other path; null if there is none.</summary>
+    /// <summary>Returns the manifest's name for the overlap of the two paths. Returns null if they do not overlap.</summary>
     private static string? FindOverlap(string mounted, string top, string path)
     {
         var (own, other) = (mounted.Replace('\\', '/'), path.Replace('\\', '/'));
