@@ -22,14 +22,18 @@ internal sealed class DatabaseOrderPlan(ClusterState state)
     {
         if (!HasBackups(volume) || Describe(volume) is not null)
             return null;
-        var stack = Stacks[volume.Stack!].Where(other => other.IsActive && other.PrimaryIfUp(state) is { } node
-            && ClusterCapabilities.BackupSets.IsSupportedBy(node)).ToList();
+        var stack = Stacks[volume.Stack!].Where(CanJoinBackupSet).ToList();
         var earlier = stack.Where(other => IsDump(other) || Precedes(other.Primary)).Select(Describe).OfType<DatabaseBackup>().ToList();
         return earlier.Count > 0 && ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values) ? earlier : null;
 
         // A node's databases share the freeze of its files, so two nodes that have both would wait for each other.
-        bool Precedes(NodeId node) => node != volume.Primary
-            && (!HasBoth(node) || !HasBoth(volume.Primary) || string.CompareOrdinal(node.Value, volume.Primary.Value) < 0);
+        bool Precedes(NodeId node)
+        {
+            if (node == volume.Primary)
+                return false;
+            var wouldDeadlock = HasBoth(node) && HasBoth(volume.Primary);
+            return !wouldDeadlock || string.CompareOrdinal(node.Value, volume.Primary.Value) < 0;
+        }
 
         bool HasBoth(NodeId node) =>
             stack.Where(other => other.Primary == node && !IsDump(other)).DistinctBy(other => other.Status.HasDatabase).Count() > 1;
@@ -52,4 +56,7 @@ internal sealed class DatabaseOrderPlan(ClusterState state)
     private static bool HasBackups(OwnedVolume volume) => volume is { Stack: not null, Policy.Backup: not null, Users.Count: > 0 };
 
     private static bool IsDump(OwnedVolume volume) => volume.Policy.Backup?.Dump is not null;
+
+    private bool CanJoinBackupSet(OwnedVolume volume) =>
+        volume.IsActive && volume.PrimaryIfUp(state) is { } node && ClusterCapabilities.BackupSets.IsSupportedBy(node);
 }
