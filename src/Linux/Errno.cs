@@ -41,7 +41,9 @@ public static class Errno
     public const int ENETDOWN = 100;
     public const int ENETUNREACH = 101;
     public const int ENOBUFS = 105;
+    public const int ETIMEDOUT = 110;
     public const int EHOSTUNREACH = 113;
+    public const int ESTALE = 116;
     public const int EUCLEAN = 117;
     public const int EDQUOT = 122;
 }

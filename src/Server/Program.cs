@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Commands;
+using Orchestrator.Daemon;
 using Orchestrator.Linux;
 using Orchestrator.Proxy;
 using Orchestrator.Server.Local;
@@ -20,6 +21,8 @@ internal static class Program
             return ShimHost.RunAsync(shim, Release.Version).GetAwaiter().GetResult();
         if (args is ["proxy", .. var proxy])
             return ProxyHost.RunAsync(proxy).GetAwaiter().GetResult();
+        if (args is [ShareRelay.Command, .. var relay])
+            return ShareRelay.RunAsync(relay).GetAwaiter().GetResult();
         var code = args is ["runtime", .. var runtime]
             ? RuntimeHost.Run(runtime, Release.Version)
             : CommandLine.RunAsync(args, HostCommands.CreateShell(), CancellationToken.None).GetAwaiter().GetResult();

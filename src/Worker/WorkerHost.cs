@@ -33,6 +33,7 @@ using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Csi;
+using Orchestrator.Worker.Volumes.Sharing;
 
 namespace Orchestrator.Worker;
 
@@ -98,7 +99,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Networks = networks,
             Cluster = attached,
             Images = images,
-            FileImages = images.Files, Folders = Folders,
+            FileImages = images.Files, Folders = Folders, SharedFolders = new(new(options.ExecRoot), options.Time),
             Events = events,
             Facts = HostReader.Read(InstanceGroup) with
             {
@@ -121,7 +122,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var freezer = new FreezerShimClient(shim) { Suspension = suspension };
         OwnedVolumes = new VolumeAgent(new(
             Volumes, new ContainerAccess(Containers), freezer, conditions, Path.Combine(agentRoot, "volumes"),
-            new(options.DataRoot, options.Time), BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()) { Folders = Folders });
+            new(options.DataRoot, options.Time), BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()) { Folders = Folders },
+            CreateSharingHost(services));
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = Plugins.ListHttpPlugins;
@@ -241,6 +243,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         UsedRanges = await UsedRangesAsync(),
         TunnelKey = await networks.TunnelKeyAsync(),
         WireGuard = networks.WireGuard.Status, IsBehindNat = networks.WireGuard.IsBehindNat,
+        HasGlusterFs = GlusterFs.IsInstalled ? true : null,
         CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
     };
 
@@ -264,7 +267,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 WireGuard = networks.WireGuard,
                 Labels = () => settings.LabelValues,
                 GenericResources = () => settings.Offered(Cdi),
-                VolumeDrivers = VolumeDriversAsync,
+                VolumeDrivers = VolumeDriversAsync, HasGlusterFs = () => GlusterFs.IsInstalled,
                 Volumes = (OwnedVolumes, peers), VolumeInventory = new(Volumes, Containers, options.Time),
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),

@@ -132,6 +132,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
         parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
+        parts.Worker.UseNodeCredentials(Credentials, listen);
         loops.Start("agent", RunAgentAsync, LoopFailurePolicy.Restart);
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);

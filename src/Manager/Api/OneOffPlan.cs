@@ -45,6 +45,8 @@ internal static class OneOffPlan
         var node = owned.Count > 0 ? FindPrimary(state, service, owned) : FindLocalData(state, service, task, beside);
         if (node is not null && FindProblem(state, task, node) is { } problem)
             throw Refuse(service, $"its volumes are on node {Name(node)}, which {problem}");
+        if (node is null && SharedFolderRules.MountedBy(state, task).FirstOrDefault() is { } folder)
+            node = beside is null ? FindPrimary(state, service, [folder]) : state.Nodes.GetValueOrDefault(beside.NodeId);
         node ??= Choose(state, service, task, [beside?.NodeId ?? self, self]);
         return new()
         {

@@ -7,6 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -93,12 +94,13 @@ internal sealed class Slot
     internal NewTask CreateTask(TaskState desired, ServiceTask? after = null)
     {
         var kept = after is not null && Context.KeepsVersionOf(after) ? after : null;
-        desired = OwnedVolumes(kept?.Spec ?? Service.Spec.TaskTemplate).Any() ? TaskState.Ready : desired;
+        var template = kept?.Spec ?? Service.Spec.TaskTemplate;
+        desired = OwnedVolumes(template).Any() || SharedFolders.AreMountedBy(template) ? TaskState.Ready : desired;
         return new(Context.NextTaskId(), Service.Id, Service.SpecVersion.Index, Id.Number, Id.Node, desired)
         {
             TemplateOf = kept?.Id,
-            Penalties = PenaltyPlan.Plan(this, kept?.Spec ?? Service.Spec.TaskTemplate),
-            EarlierFailures = FailureStreakPlan.Plan(this, kept?.Spec ?? Service.Spec.TaskTemplate),
+            Penalties = PenaltyPlan.Plan(this, template),
+            EarlierFailures = FailureStreakPlan.Plan(this, template),
         };
     }
 

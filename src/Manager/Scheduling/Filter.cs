@@ -46,6 +46,7 @@ internal sealed record Filter(
             { Cause = ProblemTypes.TaskConstraintsUnmet },
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}")
             { Cause = ProblemTypes.TaskPluginMissing },
+        new(MountsSharedFolders, (_, n) => $"no GlusterFS for shared folders on {Nodes(n)}: {SharedFolders.InstallAdvice}"),
         new((task, set) => set.ClusterVolumes.Tests(task), (_, n) => $"cluster volume not available on {Nodes(n)}")
         {
             Details = (task, n, set) => $": {set.ClusterVolumes.Explain(task, n)}",
@@ -151,6 +152,9 @@ internal sealed record Filter(
     private static IEnumerable<NodeTest> HasPlugins(ServiceTask task, CandidateSet set) =>
         from plugin in VolumeDrivers.PluginsOf(task.Spec)
         select Cached(set, "plugin", plugin, node => VolumeDrivers.Has(node.Node.Description, plugin));
+
+    private static IEnumerable<NodeTest> MountsSharedFolders(ServiceTask task, CandidateSet set) =>
+        SharedFolders.AreMountedBy(task.Spec) ? [(node, _) => SharedFolderRules.HasProgram(node.Node)] : [];
 
     private static IEnumerable<NodeTest> HasPlatform(ServiceTask task, CandidateSet set)
     {

@@ -27,7 +27,7 @@ internal static class FailoverPlan
         var noted = VolumeDecision.Edit(group.Volumes.Where(volume => FindLoss(state, volume, now) != volume.Loss)
             .Select(volume => volume with { Loss = FindLoss(state, volume, now) }));
         var first = group.Volumes.FirstOrDefault(v => v.Follows(state) && v.Reset is null && !v.IsReplaceable && IsLost(state, v));
-        if (noted.Edits.Count > 0 || first is null || group.Live.Count == 0)
+        if (noted.Edits.Count > 0 || first is null || !group.IsAwaited)
             return noted;
 
         // A volume without copies whose node is up follows by a move.
@@ -53,7 +53,8 @@ internal static class FailoverPlan
             { Loss: { } loss } when AwaitsLastCopy(state, volume) => state.CountedFrom(loss.NoticedAt) + LastCopyTimeout,
             { Loss: { } loss } => state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume),
             { LeaseRevokedAt: not null } => null,
-            _ => volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null : DateTimeOffset.MinValue,
+            _ when volume.PrimaryIfUp(state) is null => DateTimeOffset.MinValue,
+            _ => volume.MayBeWritten(state) || SharedFolderRules.MayServeWrites(volume) ? null : DateTimeOffset.MinValue,
         };
 
     /// <summary>A node that is down keeps its last conditions.</summary>

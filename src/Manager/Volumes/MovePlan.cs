@@ -38,7 +38,7 @@ internal static class MovePlan
     {
         var state = group.State;
         var following = group.Volumes.Where(volume => volume.Follows(state)).ToList();
-        if (following.Count == 0 || group.Templates.Count == 0
+        if (following.Count == 0 || !group.IsUsed
             || following.Exists(v => v.Reset is not null || v.PrimaryIfUp(state) is null))
             return VolumeDecision.Nothing;
         var choice = new NodeChoice(group);

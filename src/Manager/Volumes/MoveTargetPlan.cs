@@ -31,7 +31,7 @@ internal static class MoveTargetPlan
         var target = state.Nodes.GetValueOrDefault(move.Target);
         var isNeeded = move.LeavesFullDisk ? FullDiskPlan.IsStillNeeded(group, move) : !canStay;
         if (target is null || (move.IsRequested && !group.IsAllowedOn(target))
-            || (!move.IsRequested && !move.IsStopping && (!isNeeded || group.Templates.Count == 0)))
+            || (!move.IsRequested && !move.IsStopping && (!isNeeded || !group.IsUsed)))
             return VolumeDecision.Edit(moving.Select(VolumeEdits.Cancel));
 
         if (Hurry(group, moving, move, choice) is [_, ..] hurried)

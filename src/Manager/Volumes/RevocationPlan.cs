@@ -50,7 +50,7 @@ internal static class RevocationPlan
         var state = group.State;
         if (volume.Reset is { } reset)
             return reset.Node != volume.Primary && volume.Standbys.Any(node => volume.CopyOn(node) is not null);
-        if (!volume.Follows(state) || group.Live.Count == 0)
+        if (!volume.Follows(state) || !group.IsAwaited)
             return false;
         var unit = FailoverRules.Unit(group, volume);
         return FailoverRules.Candidates(state, volume).Any(node => FailoverRules.FindBlocker(state, unit, node, now) is null);

@@ -41,7 +41,7 @@ internal static class StandbyPlan
         }
 
         var wakeAt = nodes.Select(node => ReplacedAt(group, node)).Where(time => time > now).Min();
-        if (volume.Policy.Copies == 0 || volume.Users.Count == 0 || volume.Move is not null)
+        if (volume.Policy.Copies == 0 || !volume.IsUsed || volume.Move is not null)
             return VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
         if (fitting.Except(volume.Standbys).ToList() is [_, ..] lacking)
         {

@@ -14,7 +14,7 @@ internal static class UnwrittenVolumePlan
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now)
     {
         var (state, lost) = (group.State, ListLost(group).ToList());
-        if (lost.Count == 0 || group.Live.Count == 0)
+        if (lost.Count == 0 || !group.IsAwaited)
             return VolumeDecision.Nothing;
         var alone = lost.FindAll(volume => !HasFailedOver(group, volume));
         var due = alone.Max(volume => state.Nodes.GetValueOrDefault(volume.Primary) is { } node ? NodeLoss.ReplacedAt(state, node) : null);

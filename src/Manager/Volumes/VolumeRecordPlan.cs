@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Sharing;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;
@@ -26,23 +27,33 @@ internal static class VolumeRecordPlan
     /// </summary>
     internal static OwnedVolume WithSettings(ClusterState state, OwnedVolume volume)
     {
-        var offered = (from user in volume.Users
-                       let service = state.Services.GetValueOrDefault(user.ServiceId)
-                       where service is { PendingDelete: false }
-                       from mounted in SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot)
-                       where mounted.Name == volume.Name
-                       let own = SlotVolumes.Options(service, user.Slot, mounted.Mount) ?? new()
-                       where own.Labels.Keys.Any(VolumeLabels.IsPolicy) || !VolumeSettings.HasOtherOwner(state, volume.Name, service)
+        var offered = (from use in ListUses(state, volume)
+                       let own = SlotVolumes.Options(use.Service, use.Slot, use.Mount) ?? new()
+                       where own.Labels.Keys.Any(VolumeLabels.IsPolicy) || !VolumeSettings.HasOtherOwner(state, volume.Name, use.Service)
                        select own).ToList();
         if (offered.Count == 0)
             return volume.Policy.Backup is { } kept
                 ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null, Verify = null } } } : volume;
-        var options = offered.Find(o => o.Labels.Keys.Any(VolumeLabels.IsPolicy)) ?? offered[0];
+        var options = offered.Find(o => o.Labels.Any(VolumeLabels.IsOwnSetting))
+            ?? offered.Find(o => SharedFolders.AreNamedBy(o.Labels)) ?? offered[0];
         var policy = VolumeLabels.Parse(options.Labels);
         if (volume.CopiesKeptUntil is not null && policy.Copies < volume.Policy.Copies)
             policy = VolumeLabels.Parse((options = WithFormerCopies(options, volume)).Labels);
         var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false, Restore: null };
         return volume with { Options = options, Policy = isRestoring ? policy with { Backup = volume.Policy.Backup } : policy };
+    }
+
+    private static IEnumerable<(Service Service, int Slot, Mount Mount)> ListUses(ClusterState state, OwnedVolume volume)
+    {
+        var sharing = from service in SharedFolderRules.ListServices(state, volume.Name)
+                      select (service, 1, SharedFolders.FindMount(service.Spec.TaskTemplate, volume.Name)!);
+        var users = from user in volume.Users
+                    let service = state.Services.GetValueOrDefault(user.ServiceId)
+                    where service is { PendingDelete: false }
+                    from mounted in SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot)
+                    where mounted.Name == volume.Name
+                    select (service, user.Slot, mounted.Mount);
+        return sharing.Concat(users);
     }
 
     private static VolumeOptions WithFormerCopies(VolumeOptions options, OwnedVolume volume)
@@ -63,6 +74,7 @@ internal static class VolumeRecordPlan
         {
             CopiesKeptUntil = volume.CopiesKeptUntil > now ? volume.CopiesKeptUntil : null,
             Users = [.. volume.Users.Where(user => IsUser(state, volume, user))],
+            Share = SharePlan.Next(state, volume),
             FormerCopies = [.. volume.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node)).Select(c => KeepIfUncovered(state, c))],
         });
         edited = keptAt <= now ? VolumeEdits.KeepSources(edited) : edited;

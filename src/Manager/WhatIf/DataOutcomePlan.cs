@@ -25,7 +25,7 @@ internal static class DataOutcomePlan
     private static DataOutcome? Judge(WhatIfRun run, OwnedVolume volume, Func<ServiceId, int> serving)
     {
         var after = run.After.Volumes.GetValueOrDefault(volume.Name) ?? volume;
-        var user = volume.Users.Select(u => run.Before.Services.GetValueOrDefault(u.ServiceId)).FirstOrDefault(found => found is not null);
+        var user = volume.Services.Select(run.Before.Services.GetValueOrDefault).FirstOrDefault(found => found is not null);
         var (from, to) = (run.Hostname(volume.Primary), run.Hostname(after.Primary));
 
         if (volume.IsReplaceable && run.Scenario.Lost.Contains(volume.Primary))

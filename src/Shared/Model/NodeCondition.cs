@@ -153,6 +153,9 @@ public static class ConditionTypes
     /// <summary>The node cannot retire its former copy of an owned volume.</summary>
     public const string VolumeStuck = "VolumeStuck";
 
+    /// <summary>The node cannot serve or mount the shared folder in the subject.</summary>
+    public const string SharedFolderFailing = "SharedFolderFailing";
+
     /// <summary>A check has found a change of a volume that the kernel had not reported, and that earlier copies therefore lack.</summary>
     public const string VolumeWriteMissed = "VolumeWriteMissed";
 

@@ -3,6 +3,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
@@ -98,24 +99,42 @@ public static class MutualTls
     public static void Server(ListenOptions endpoint, CredentialHolder box, TimeProvider time, ILogger log) =>
         endpoint.UseTls(() => Handshake(box.Current, time, log, endpoint.IPEndPoint?.ToString() ?? ""), time, log);
 
+    /// <summary>The server's side of a connection without HTTP. Only a node of this cluster gets through.</summary>
+    /// <exception cref="AuthenticationException">The client is no such node.</exception>
+    public static async Task<(Stream Stream, NodeId Node)> AcceptNodeAsync(
+        Stream connection, NodeCredentials own, TimeProvider time, CancellationToken stop)
+    {
+        var (tls, peer) = (new SslStream(connection), new Peer(NullLogger.Instance, endpoint: ""));
+        try
+        {
+            await tls.AuthenticateAsServerAsync(ServerOptions(own, time, peer), stop);
+            return (tls, peer.Identity?.NodeId ?? throw new AuthenticationException(peer.Refusal ?? "the client has no certificate"));
+        }
+        catch
+        {
+            await tls.DisposeAsync();
+            throw;
+        }
+    }
+
     private static TlsHandshake Handshake(NodeCredentials own, TimeProvider time, ILogger log, string endpoint)
     {
         var peer = new Peer(log, endpoint);
-        return new(
-            new()
-            {
-                EnabledSslProtocols = SslProtocols.Tls13,
-                AllowTlsResume = false,
-                AllowRenegotiation = false,
-                ApplicationProtocols = [Http2, Http11],
-                ServerCertificateContext = own.Tls,
-                ClientCertificateRequired = true, // asks for a certificate, but also accepts a client without one
-                CertificateChainPolicy = CertificateTrust.Policy(own.Roots, time.GetUtcNow()),
-                RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-                    peer.Verify(certificate, chain, own.ClusterId, time.GetUtcNow()),
-            },
-            () => peer);
+        return new(ServerOptions(own, time, peer), () => peer);
     }
+
+    private static SslServerAuthenticationOptions ServerOptions(NodeCredentials own, TimeProvider time, Peer peer) => new()
+    {
+        EnabledSslProtocols = SslProtocols.Tls13,
+        AllowTlsResume = false,
+        AllowRenegotiation = false,
+        ApplicationProtocols = [Http2, Http11],
+        ServerCertificateContext = own.Tls,
+        ClientCertificateRequired = true, // asks for a certificate, but also accepts a client without one
+        CertificateChainPolicy = CertificateTrust.Policy(own.Roots, time.GetUtcNow()),
+        RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+            peer.Verify(certificate, chain, own.ClusterId, time.GetUtcNow()),
+    };
 
     private static bool Accept(
         X509Certificate? certificate, X509Chain? chain, string? clusterId, PeerExpectation expected, DateTimeOffset now)

@@ -72,7 +72,7 @@ public sealed class NodeCredentials
 
     /// <summary>Reads the content of the files: the certificate, the intermediate certificates and the key, and the roots.</summary>
     /// <exception cref="CryptographicException">The files are damaged or do not belong together.</exception>
-    internal static NodeCredentials Parse(string chainAndKeyPem, string rootsPem)
+    public static NodeCredentials Parse(string chainAndKeyPem, string rootsPem)
     {
         var chain = Read(chainAndKeyPem);
         using var key = ECDsa.Create();
@@ -88,8 +88,8 @@ public sealed class NodeCredentials
         }
     }
 
-    /// <summary>The certificate, the intermediate certificates and the key, for the node's own file.</summary>
-    internal string SecretPem()
+    /// <summary>The certificate, the intermediate certificates and the key, for the node's own file and processes.</summary>
+    public string SecretPem()
     {
         using var key = Certificate.GetECDsaPrivateKey()!;
         return ChainPem + key.ExportPkcs8PrivateKeyPem() + "\n";

@@ -53,6 +53,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                     known = NodeFacts.WithGenericResources(known, units);
                 if (options.VolumeDrivers is { } drivers)
                     SetVolumeDrivers(await drivers());
+                if (options.HasGlusterFs?.Invoke() is { } isInstalled && isInstalled != (known.HasGlusterFs == true))
+                    known = known with { HasGlusterFs = isInstalled ? true : null };
                 if (options.CsiPlugins is { } plugins)
                     SetCsiPlugins(await plugins());
             }

@@ -1,4 +1,5 @@
 using Orchestrator.Files;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Worker.Volumes;
 
@@ -9,14 +10,33 @@ internal static class DatabaseFiles
     private const int MaxDepth = 2, MaxEntries = 200;
 
     /// <summary>Whether a database's directory is at or near the top of the folder. No ending counts, because uploads have any.</summary>
-    internal static bool AreIn(string folder)
+    internal static bool AreIn(string folder) => Search(folder, isFile: _ => false) is not null;
+
+    /// <summary>The path in the folder of such a directory's marker, or of a SQLite database; null if there is none near the top.</summary>
+    internal static string? Find(string folder) => Search(folder, IsSqlite) is { } found ? Path.GetRelativePath(folder, found) : null;
+
+    /// <summary>A name that is not UTF-8, or a file that has just gone, is passed over.</summary>
+    private static bool IsSqlite(FileInfo file)
+    {
+        if (!DatabaseNames.Matches(file.Name))
+            return false;
+        using var parent = FileOps.OpenDirectory(file.DirectoryName!);
+        using var pinned = Inodes.Pin(parent, file.Name);
+        if (pinned is null || FileOps.Status(pinned).Kind != FileKind.Regular)
+            return false;
+        using var opened = Inodes.OpenPinned(pinned, FileAccess.Read);
+        Span<byte> head = stackalloc byte[16];
+        return head[..RandomAccess.Read(opened, head, 0)].SequenceEqual("SQLite format 3\0"u8);
+    }
+
+    private static string? Search(string folder, Func<FileInfo, bool> isFile)
     {
         var options = new EnumerationOptions { AttributesToSkip = FileAttributes.None };
         var (pending, left) = (new Queue<(DirectoryInfo Folder, int Depth)>([(new(folder), 0)]), MaxEntries);
         while (pending.TryDequeue(out var next))
         {
-            if (DatabaseNames.Markers.Any(name => File.Exists(Path.Combine(next.Folder.FullName, name))))
-                return true;
+            if (DatabaseNames.Markers.Select(name => Path.Combine(next.Folder.FullName, name)).FirstOrDefault(File.Exists) is { } marker)
+                return marker;
             if (next.Depth == MaxDepth || left == 0)
                 continue;
             try
@@ -26,6 +46,8 @@ internal static class DatabaseFiles
                     left--;
                     if (entry is DirectoryInfo { LinkTarget: null } inner)
                         pending.Enqueue((inner, next.Depth + 1));
+                    else if (entry is FileInfo file && isFile(file))
+                        return file.FullName;
                 }
             }
             catch (DirectoryNotFoundException)
@@ -34,6 +56,6 @@ internal static class DatabaseFiles
             }
         }
 
-        return false;
+        return null;
     }
 }

@@ -9,6 +9,11 @@ namespace Orchestrator.Worker.Volumes;
 /// <summary>Mounts the devices of volumes, and copies image content into them.</summary>
 internal static class VolumeDevice
 {
+    private const string CopyPrefix = ".orch-copy-";
+
+    /// <summary>Whether it is the name of a temporary folder of <see cref="Fill"/>.</summary>
+    internal static bool IsUnfinishedCopy(string name) => name.StartsWith(CopyPrefix, StringComparison.Ordinal);
+
     /// <param name="data">The volume's directory.</param>
     internal static void Mount(DeviceMountPlan device, string data)
     {
@@ -39,7 +44,7 @@ internal static class VolumeDevice
     /// </summary>
     internal static void Fill(string data, Func<string, bool> fill)
     {
-        var copy = Directory.CreateDirectory(Path.Combine(data, $".orch-copy-{Guid.NewGuid():N}")).FullName;
+        var copy = Directory.CreateDirectory(Path.Combine(data, $"{CopyPrefix}{Guid.NewGuid():N}")).FullName;
         try
         {
             if (!fill(copy))

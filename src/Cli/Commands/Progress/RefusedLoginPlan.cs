@@ -33,7 +33,7 @@ internal static class RefusedLoginPlan
             : [cause, $"Give the database the password of {stack} with this command, and deploy again:", .. commands];
     }
 
-    private static bool Uses(Service service, OwnedVolume volume) => volume.Users.Any(user => user.ServiceId == service.Id);
+    private static bool Uses(Service service, OwnedVolume volume) => volume.Services.Contains(service.Id);
 
     /// <summary>
     /// The official image trusts its local socket. Its clients may have the same variables, but mount no data directory. The

@@ -47,7 +47,7 @@ internal sealed record NodeReplacePlan(Node Old, IReadOnlyList<string> Stranded,
         var unmounted = from volume in data
                         where old.Status.State == NodeState.Ready && volume.Move is null
                         from name in volume.OnlyOn(old.Id)
-                        where name != volume.Name || volume.Users.Count == 0
+                        where name != volume.Name || !volume.IsUsed
                         select name;
         return new(old, [.. stranded.Select(service => service.Spec.Name)], [.. only.SelectMany(volume => volume.OnlyOn(old.Id))])
         {

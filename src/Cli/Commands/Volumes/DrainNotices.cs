@@ -42,6 +42,8 @@ internal static class DrainNotices
         if (volume.Primary != node && !wasLeft)
             return null;
         var host = overview.NameOf(node);
+        if (volume.Share is not null)
+            return $"The shared folder {volume.Name} moves. Keep {host} running until \"orch volume ls\" shows it elsewhere.";
         if (volume.Users.Count == 0)
             return $"{VolumeText.Subject(volume)} stays on {host}, because no service uses it.";
         if (volume.NodePath is not null)

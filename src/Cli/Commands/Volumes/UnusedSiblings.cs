@@ -11,7 +11,7 @@ internal static class UnusedSiblings
 {
     internal static async Task WarnAsync(Invocation call, OwnedVolume changed, CancellationToken stop)
     {
-        if (changed.Users.Count > 0 || StackOf(changed) is null)
+        if (changed.IsUsed || StackOf(changed) is null)
             return;
         var all = await call.Client.GetAsync<IReadOnlyList<VolumeOverview>>("/orch/volumes", stop);
         await call.WarnAsync(Describe(changed, all.Select(overview => overview.Volume)));
@@ -19,7 +19,7 @@ internal static class UnusedSiblings
 
     internal static IEnumerable<string> Describe(OwnedVolume changed, IEnumerable<OwnedVolume> all) =>
         from other in all
-        where other.Name != changed.Name && other.Users.Count == 0 && StackOf(other) is { } stack && stack == StackOf(changed)
+        where other.Name != changed.Name && !other.IsUsed && StackOf(other) is { } stack && stack == StackOf(changed)
         where !IsAtSameInstant(changed, other)
         select $"WARNING: volume {other.Name} of the same stack keeps its data, because no task links it with {changed.Name} at the moment"
             + (FindCounterpart(changed, other) is { } copy

@@ -46,7 +46,7 @@ internal static class VolumeAbandonCommand
                 $"If its tasks cannot run on {node}, it discards all data there{size} instead, and then:"];
         }
 
-        if (volume.Users.Count > 0)
+        if (volume.IsUsed)
             lines.Add($"{VolumeText.Users(overview)} will start on an EMPTY volume.");
         lines.Add($"If {node} comes back, it keeps that data as a volume with another name.");
         if (volume.FormerCopies.LastOrDefault(copy => copy.KeptAs is { } kept && kept != volume.Name) is { } older)

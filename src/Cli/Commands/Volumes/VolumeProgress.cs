@@ -10,7 +10,7 @@ internal static class VolumeProgress
 {
     internal static ProgressLine Annotate(ProgressLine line, ServiceId service, IReadOnlyList<VolumeOverview> volumes)
     {
-        var used = volumes.Where(overview => overview.Volume.Users.Any(user => user.ServiceId == service)).ToList();
+        var used = volumes.Where(overview => overview.Volume.Services.Contains(service)).ToList();
         if (line.State == VerdictState.Progressing && used.Find(overview => VolumeText.Progress(overview) is not null) is { } busy)
             return line with { Text = $"{line.Text}; {busy.Volume.Title}: {VolumeText.Progress(busy)}" };
         if (line.State == VerdictState.Running && used.WithData().FirstOrDefault(HasLostItsData) is { } empty)

@@ -79,7 +79,7 @@ internal static class VolumeQueries
         var users = services.Where(s => VolumeMounts.All(s.Spec.TaskTemplate).Any()).Select(s => s.Id).ToHashSet();
         return users.Count == 0
             ? []
-            : [.. (await readAll(stop)).Where(v => v.Volume.Users.Any(user => users.Contains(user.ServiceId)))];
+            : [.. (await readAll(stop)).Where(v => v.Volume.Services.Any(users.Contains))];
     }
 
     /// <exception cref="CommandException">The manager would take the settings of the file's volumes for plain labels.</exception>

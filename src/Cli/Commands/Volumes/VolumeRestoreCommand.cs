@@ -81,7 +81,7 @@ internal sealed class VolumeRestoreCommand
     private static async Task WarnOfOthersAsync(
         Invocation call, OwnedVolume volume, List<string> changed, BackupSnapshot? snapshot, CancellationToken stop)
     {
-        if (volume.Users.Count == 0 || VolumeQueries.StackOf(volume) is not { } stack)
+        if (!volume.IsUsed || VolumeQueries.StackOf(volume) is not { } stack)
             return;
         var others = (await call.Client.FindMountsAsync(stack, stop) ?? [])
             .Where(mount => mount is { Users.Count: > 0, IsWritten: not false, Owned.Volume.IsListed: true })

@@ -17,6 +17,8 @@ internal static class VolumeChecks
         var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
         foreach (var settings in file.Paths.Values.Select(path => path.Settings).Append(file.VolumeDefaults))
             CheckSettings(new() { Key = "", At = default, Settings = settings }, secrets, problems);
+        if (file.VolumeDefaults.GetValueOrDefault(VolumeLabels.Data) is { Text: SharedFolders.Mode } shared)
+            problems.Add(shared.At, $"{shared.Subject} would share the volumes of databases too: give 'shared' to single mounts or volumes");
         if (volumes.Count == 0)
             return;
         foreach (var volume in volumes.Values)

@@ -100,8 +100,9 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
             .Any(mount => mount is { Type: "bind", ReadOnly: false } && mount.Source == source);
         if (path.Place is null || !isWritten)
             return path;
-        var follow = new ComposeSetting("data", ComposeNames.Extension, "follow", path.At);
-        return path with { Settings = new Dictionary<string, ComposeSetting>(StringComparer.Ordinal) { [VolumeLabels.Data] = follow } };
+        var mode = path.Settings.GetValueOrDefault(VolumeLabels.Data)?.Text == SharedFolders.Mode ? SharedFolders.Mode : "follow";
+        var data = new ComposeSetting("data", ComposeNames.Extension, mode, path.At);
+        return path with { Settings = new Dictionary<string, ComposeSetting>(StringComparer.Ordinal) { [VolumeLabels.Data] = data } };
     }
 
     private ComposeService WithOwnMounts(ComposeService service, Dictionary<string, ComposePath> paths)

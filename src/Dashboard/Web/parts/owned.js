@@ -26,9 +26,13 @@ export function ownedSize({ Volume: { Name: name, Primary: primary, Status: stat
     return bytes >= 0 ? size(bytes) : h('span.soft', 'unknown');
 }
 
-export const ownedUsers = row => !row.Volume.Users?.length ? h('span.soft', 'no service')
-    : row.Volume.Users.map(({ ServiceID: id, Slot: slot }, at) =>
-        [at > 0 && ', ', serviceLink(nameOf(row, id), `${nameOf(row, id)}.${slot}`)]);
+export function ownedUsers(row) {
+    const links = [
+        ...(row.Volume.Users ?? []).map(({ ServiceID: id, Slot: slot }) => serviceLink(nameOf(row, id), `${nameOf(row, id)}.${slot}`)),
+        ...(row.Volume.Share?.Services ?? []).map(id => serviceLink(nameOf(row, id), `${nameOf(row, id)} (shared)`)),
+    ];
+    return links.length ? links.map((link, at) => [at > 0 && ', ', link]) : h('span.soft', 'no service');
+}
 
 export function standbys(row) {
     const { Standbys: nodes = [], Status: status, Epoch: epoch } = row.Volume;

@@ -76,7 +76,7 @@ function backups() {
     if (status.volumes.value === undefined || status.health.value === undefined)
         return unknown(status.volumes);
     const volumes = (status.volumes.value ?? []).map(row => row.Volume)
-        .filter(volume => volume.Users?.length > 0 && isListed(volume));
+        .filter(volume => (volume.Users?.length > 0 || volume.Share) && isListed(volume));
     const saved = volumes.filter(volume => volume.Policy?.Backup).map(volume => volume.Status?.Backup ?? {});
     const cluster = clusterBackup();
     if (saved.length === 0 && !cluster.isSetUp)

@@ -39,7 +39,7 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
     internal List<DataTarget> ListTargets() =>
     [
         .. mounts.Where(use => DataVolumes.MountedBy(use.Service.Spec.TaskTemplate).Contains(use.Volume.Mount))
-            .Where(use => SlotVolumes.MayOwn(use.Service, use.Volume.Mount))
+            .Where(use => use.Volume.Mount.IsSharedFolder || SlotVolumes.MayOwn(use.Service, use.Volume.Mount))
             .Where(use => IsOfStack(after, use.Volume.Name, use.Volume.Mount.VolumeOptions, stack))
             .DistinctBy(use => use.Volume.Name, StringComparer.Ordinal).OrderBy(use => use.Volume.Name, StringComparer.Ordinal)
             .Select(use => new DataTarget(use, IsNew(use.Volume), FindSource(use))),
@@ -86,11 +86,14 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
     /// <summary>A service without replicas counts with one slot, so that its volume has the data when it is scaled.</summary>
     private static IEnumerable<SlotMount> ListMounts(ClusterState state, string stack) =>
         from service in state.ServiceIndex.InStack(stack)
-        where !service.Spec.Mode.IsGlobal
         let isPerSlot = VolumeMounts.All(service.Spec.TaskTemplate).Any(VolumeMounts.IsPerSlot)
         from slot in Enumerable.Range(1, isPerSlot ? (int)Math.Max(1, ServiceIndex.SlotsOf(service)) : 1)
-        from volume in SlotVolumes.For(service, service.Spec.TaskTemplate, slot)
+        from volume in ListVolumes(service, slot)
         select new SlotMount(service, slot, volume);
+
+    private static IEnumerable<SlotVolume> ListVolumes(Service service, int slot) =>
+        SharedFolders.Mounts(service.Spec.TaskTemplate).Select(mount => new SlotVolume(mount.Source!, mount))
+            .Concat(service.Spec.Mode.IsGlobal ? [] : SlotVolumes.For(service, service.Spec.TaskTemplate, slot));
 
     /// <summary>A name does not decide: <c>shop_eu_data</c> may belong to <c>shop_eu</c>.</summary>
     private static bool IsOfStack(ClusterState state, string volume, VolumeOptions? options, string stack) =>
@@ -120,7 +123,7 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
     {
         if (before.ServiceIndex.Named(Rename(use.Service.Spec.Name)) is not { } service)
             return null;
-        var mounted = SlotVolumes.For(service, service.Spec.TaskTemplate, use.Slot)
+        var mounted = ListVolumes(service, use.Slot)
             .Where(other => PathMounts.IsAnonymous(other.Mount) || !other.Name.StartsWith($"{source}_", StringComparison.Ordinal))
             .FirstOrDefault(other => other.Mount.Target == use.Volume.Mount.Target);
         return Sources.Find(volume => volume.Name == mounted?.Name);

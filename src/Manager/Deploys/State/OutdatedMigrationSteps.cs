@@ -39,7 +39,7 @@ internal static class OutdatedMigrationSteps
     /// <summary>The migrations that mount the volume, or depend on a service that does.</summary>
     private static List<Service> ListMigrations(ClusterState state, OwnedVolume volume) =>
     [
-        .. volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)).OfType<Service>()
+        .. volume.Services.Select(state.Services.GetValueOrDefault).OfType<Service>()
             .SelectMany(user => state.ServiceIndex.DependentsOf(user.Spec.Name).Prepend(user))
             .Where(service => !service.PendingDelete && Migrations.Includes(state, service)).DistinctBy(service => service.Id),
     ];

@@ -25,7 +25,8 @@ internal static class SpecEquivalence
 
     /// <summary>Compares only the tasks. Both specs are of one service, so their modes are of one kind.</summary>
     internal static bool HasSameTasks(ServiceSpec a, ServiceSpec b) =>
-        IsSame(a.Mode, VolumeMounts.WithoutSettings(a.TaskTemplate), VolumeMounts.WithoutSettings(b.TaskTemplate));
+        IsSame(a.Mode, VolumeMounts.WithoutSettings(a.TaskTemplate), VolumeMounts.WithoutSettings(b.TaskTemplate))
+        && SharedFolders.Names(a.TaskTemplate).ToHashSet().SetEquals(SharedFolders.Names(b.TaskTemplate));
 
     /// <summary>The same by the rules of the draft's entry. In older ones, the settings of volumes are part of a task.</summary>
     internal static bool HasSameTasks(Draft draft, ServiceSpec a, ServiceSpec b) =>

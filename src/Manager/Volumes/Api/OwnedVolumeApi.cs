@@ -49,10 +49,10 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
             : null,
         Names = volume.Nodes.Append(volume.Reset?.Node ?? volume.Primary).Where(state.Nodes.ContainsKey)
             .Select(node => (Id: node.Value, Name: VolumeReasons.Hostname(state, node)))
-            .Concat(volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)).OfType<Service>()
+            .Concat(volume.Services.Select(state.Services.GetValueOrDefault).OfType<Service>()
                 .Select(service => (Id: service.Id.Value, service.Spec.Name)))
             .Distinct().ToDictionary(named => named.Id, named => named.Name, StringComparer.Ordinal),
-        CannotFailOver = volume is { Users.Count: > 0, Policy.Copies: > 0 } && FailoverRules.FindBlocker(state, volume, now) is not null,
+        CannotFailOver = volume.IsUsed && volume.Policy.Copies > 0 && FailoverRules.FindBlocker(state, volume, now) is not null,
     };
 
     private Task ListAsync(ApiRequest request)

@@ -19,6 +19,7 @@ internal static class VolumeKeyPlan
 
     internal static void AddTask(List<WorkKey> keys, ServiceTask task)
     {
+        AddSharedFolders(keys, task.Spec);
         if (SlotVolumes.AreMountedBy(task))
             keys.AddRange(new VolumeUserKey(new(task.ServiceId, task.Slot)), Volumes);
         else if (TaskVolumes.WritesStorage(task.Spec))
@@ -101,12 +102,22 @@ internal static class VolumeKeyPlan
         keys.AddRange(new VolumeKey(volume.Name), Volumes, new ResourceKey(Resource.Capacity));
         foreach (var user in volume.Users)
             keys.AddRange(new SlotKey(user.ServiceId, new(user.Slot)), new VolumeUserKey(user));
+        if (volume is { Share: { } share, Files.Detached.Count: > 0 })
+            keys.AddRange(share.Services.Select(service => new SlotRangeKey(service)));
+    }
+
+    private static void AddSharedFolders(List<WorkKey> keys, TaskSpec? template)
+    {
+        if (template is not null && SharedFolders.AreMountedBy(template))
+            keys.AddRange(SharedFolders.Names(template).Select(name => new VolumeKey(name)));
     }
 
     private static void AddService(List<WorkKey> keys, ClusterState before, ClusterState after, ServiceId id)
     {
         keys.AddRange(after.VolumeIndex.UsedBy(id).Select(name => new VolumeKey(name)));
         var (old, service) = (before.Services.GetValueOrDefault(id), after.Services.GetValueOrDefault(id));
+        AddSharedFolders(keys, old?.Spec.TaskTemplate);
+        AddSharedFolders(keys, service?.Spec.TaskTemplate);
         if (WrittenData.BySpec(old).Concat(WrittenData.BySpec(service)).Any())
             keys.Add(Volumes);
         var mounted = SlotVolumes.Keys(old).Concat(SlotVolumes.Keys(service)).Select(use => use.Key).Distinct(StringComparer.Ordinal)

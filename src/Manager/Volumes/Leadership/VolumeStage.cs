@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.Sharing;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 
@@ -15,16 +16,19 @@ internal sealed class VolumeStage(WorkQueue queue, DateTimeOffset now, IdSource 
         var state = queue.State;
         if (!VolumeClaims.AreAvailable(state))
             return;
-        var decision = VolumeDecision.Nothing;
+        VolumeDecision decision;
         if (key is VolumeUserKey { User: var user })
         {
             foreach (var name in state.VolumeIndex.UsedBy(user))
                 queue.Volumes.Add(name);
             decision = ClaimPlan.Plan(state, user, ids);
         }
-        else if (state.Volumes.TryGetValue(((VolumeKey)key).Name, out var volume))
+        else
         {
-            decision = VolumeGroupPlan.Plan(new(state, volume), now);
+            var name = ((VolumeKey)key).Name;
+            decision = state.Volumes.TryGetValue(name, out var volume)
+                ? VolumeGroupPlan.Plan(new(state, volume), now)
+                : SharePlan.Create(state, name, ids);
         }
 
         if (decision.Edits.Count > 0)

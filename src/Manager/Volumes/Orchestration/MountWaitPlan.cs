@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -21,7 +22,7 @@ internal static class MountWaitPlan
         if (slot.Context.FormerWriterWait is { } reason)
             return new(new(reason, ProblemTypes.TaskAwaitsService), IsForOthers: true);
         var state = slot.Context.State;
-        MountWait? wait = null;
+        var wait = SharedFolders.AreMountedBy(task.Spec) ? AwaitSharedFolders(state, task) : null;
         foreach (var mounted in SlotVolumes.For(task))
         {
             var claim = VolumeClaims.Decide(state, task, mounted);
@@ -45,6 +46,15 @@ internal static class MountWaitPlan
         }
 
         return wait;
+    }
+
+    /// <summary>The task's node then waits for its mount.</summary>
+    private static MountWait? AwaitSharedFolders(ClusterState state, ServiceTask task)
+    {
+        if (SharedFolders.Names(task.Spec).FirstOrDefault(name => !SharedFolderRules.IsReadyFor(state, task, name)) is not { } awaited)
+            return null;
+        var volume = state.Volumes.GetValueOrDefault(awaited);
+        return new(volume is null ? null : VolumeReasons.Explain(state, volume) ?? ExplainFiles(volume), IsForOthers: true);
     }
 
     private static WaitReason? ExplainFiles(OwnedVolume volume) =>

@@ -42,7 +42,7 @@ internal sealed class VolumeDeadlines
     internal List<ClusterProblem> ListProblems(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
         var problems = VolumeProblems.List(state, volume, now);
-        if (Observe(volume, now) is { IsStalled: true } operation && volume.Users.Count > 0
+        if (Observe(volume, now) is { IsStalled: true } operation && volume.IsUsed
             && !problems.Exists(problem => problem.Severity == ProblemSeverity.Critical && !problem.IsPast))
         {
             problems.Add(ProblemTypes.VolumeStalled.On(

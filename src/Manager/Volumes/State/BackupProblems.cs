@@ -12,7 +12,7 @@ internal static class BackupProblems
 {
     internal static IEnumerable<ClusterProblem> List(ClusterState state, OwnedVolume volume)
     {
-        if (volume is not { Users.Count: > 0, Policy.Backup: { } policy })
+        if (!volume.IsUsed || volume.Policy.Backup is not { } policy)
             yield break;
         var (subject, status) = (Subject(volume), volume.Status.Backup ?? new());
         if (FindFailure(state, volume, policy, status) is { } failure)

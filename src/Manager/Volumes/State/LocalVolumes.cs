@@ -47,6 +47,7 @@ internal static class LocalVolumes
 
     /// <summary>A name with the task's id in it names a new volume for every task.</summary>
     private static bool IsLocal(Mount mount) => mount is { Type: "volume", Source.Length: > 0 } && VolumeDrivers.PluginOf(mount) is null
+        && !mount.IsSharedFolder
         && !NotStoredHere.Contains(mount.VolumeOptions?.DriverConfig?.Options.GetValueOrDefault("type"), StringComparer.Ordinal)
         && !mount.Source.Contains(".Task.ID", StringComparison.Ordinal) && !mount.Source.Contains(".Task.Name", StringComparison.Ordinal);
 }

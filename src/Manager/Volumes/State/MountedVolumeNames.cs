@@ -35,7 +35,7 @@ internal static class MountedVolumeNames
     {
         if (!state.Volumes.TryGetValue(name, out var record) || record.Primary == node)
             return false;
-        return record.HasLivePrimary(state) && record.Users.Any(user => user.ServiceId == service.Id);
+        return record.HasLivePrimary(state) && record.Services.Contains(service.Id);
     }
 
     private static List<(Service Service, string[] Parts)> ListPatterns(

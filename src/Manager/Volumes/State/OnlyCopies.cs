@@ -60,7 +60,7 @@ public static class OnlyCopies
 
     /// <summary>A primary that leaves hands the volume to a standby that is ready, with all writes.</summary>
     private static bool IsNeededOn(ClusterState state, OwnedVolume volume, NodeId node) =>
-        volume.Primary == node && volume.Users.Any(user => state.Services.GetValueOrDefault(user.ServiceId) is { PendingDelete: false })
+        volume.Primary == node && volume.Services.Any(id => state.Services.GetValueOrDefault(id) is { PendingDelete: false })
         && !volume.Standbys.Any(standby =>
             volume.CopyOn(standby) is not null && state.Nodes.GetValueOrDefault(standby) is { } other && NodeFit.TakesVolumes(other));
 

@@ -45,12 +45,21 @@ internal static class SeededVolumes
             : null;
     }
 
+    /// <summary>As <see cref="Find"/>, for a shared folder. A node that may not serve it gives it up by a move.</summary>
+    internal static NodeId? FindNodeWithFiles(ClusterState state, Mount mount)
+    {
+        if (PathMounts.Label(mount, PathMounts.NodeLabel) is { } named && state.Nodes.ContainsKey(new(named)))
+            return new(named);
+        return Holders(state, mount.Source!).Where(holder => holder.Volume.HasFiles)
+            .OrderByDescending(holder => holder.Volume.CreatedAt).FirstOrDefault().Node?.Id;
+    }
+
     /// <summary>A problem for each node with files under the volume's name that no task has seen.</summary>
     internal static IEnumerable<ClusterProblem> ListPassedOver(ClusterState state, OwnedVolume volume) =>
-        from holder in volume.Users.Count == 0 ? [] : Holders(state, volume.Name)
+        from holder in volume.IsUsed ? Holders(state, volume.Name) : []
         let id = holder.Node.Id
         where holder.Volume.HasFiles && holder.Volume.FormerOwner != volume.Id && id != volume.Primary
-            && !WasUsedByTasks(state, holder.Node, volume.Name)
+            && (volume.Share is not null || !WasUsedByTasks(state, holder.Node, volume.Name))
         select ProblemTypes.VolumeFilesPassedOver.On(
             VolumeReasons.Subject(volume), ("part", id.Value), ("node", VolumeReasons.Hostname(state, id)),
             ("primary", VolumeReasons.Hostname(state, volume.Primary)), ("tie", VolumeReasons.FindPinnedPath(state, volume)?.Name));

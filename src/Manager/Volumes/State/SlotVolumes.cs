@@ -11,8 +11,9 @@ namespace Orchestrator.Manager.Volumes.State;
 /// <param name="Name">With its template filled in.</param>
 internal sealed record SlotVolume(string Name, Mount Mount)
 {
-    /// <summary>Only <c>data: local</c> on the volume itself lets an update run two writers.</summary>
-    internal bool NeedsOneWriter => !Mount.ReadOnly && Mount.VolumeOptions?.Labels.GetValueOrDefault(VolumeLabels.Data) != "local";
+    /// <summary>Only <c>data: local</c> or <c>shared</c> on the volume itself lets an update run two writers.</summary>
+    internal bool NeedsOneWriter =>
+        !Mount.ReadOnly && VolumeMounts.Labels(Mount).GetValueOrDefault(VolumeLabels.Data) is not ("local" or SharedFolders.Mode);
 }
 
 /// <summary>
@@ -22,7 +23,7 @@ internal sealed record SlotVolume(string Name, Mount Mount)
 internal static class SlotVolumes
 {
     internal static bool AreMountedBy(ServiceTask task) =>
-        task is { Slot: > 0, Spec.ContainerSpec.Mounts: { Count: > 0 } mounts } && mounts.Any(VolumeMounts.IsOwnable);
+        task is { Slot: > 0, Spec.ContainerSpec.Mounts: { Count: > 0 } mounts } && mounts.Any(IsForSlots);
 
     internal static IEnumerable<SlotVolume> For(ServiceTask task) =>
         AreMountedBy(task) ? For(task.Spec, task.ServiceId, task.ServiceName, task.Slot) : [];
@@ -39,11 +40,12 @@ internal static class SlotVolumes
     /// The keys of the service's volumes. It claims one that its slots own and write, or to which it gives copies or backups.
     /// </summary>
     internal static IEnumerable<(string Key, bool IsClaim)> Keys(Service? service) =>
-        service is not { PendingDelete: false, Spec: { Mode.IsGlobal: false, TaskTemplate.ContainerSpec.Mounts: { Count: > 0 } mounts } }
+        service is not { PendingDelete: false, Spec.TaskTemplate.ContainerSpec.Mounts: { Count: > 0 } mounts }
             ? []
-            : mounts.Where(VolumeMounts.IsOwnable).GroupBy(mount => VolumeMounts.Key(service.Id.Value, mount), StringComparer.Ordinal)
+            : mounts.Where(mount => service.Spec.Mode.IsGlobal ? mount.IsSharedFolder : VolumeMounts.IsOwnable(mount))
+                .GroupBy(mount => VolumeMounts.Key(service.Id.Value, mount), StringComparer.Ordinal)
                 .Select(same => (same.Key, same.Any(mount =>
-                    MayOwn(service, mount) && (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount)))));
+                    IsForSlots(mount) && MayOwn(service, mount) && (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount)))));
 
     /// <summary>Each slot has the volume alone, or all slots share it.</summary>
     internal static bool MayOwn(Service service, Mount mount) => IsSingle(service) || VolumeMounts.IsPerSlot(mount)
@@ -65,6 +67,8 @@ internal static class SlotVolumes
         DriverConfig = options.DriverConfig is { } driver ? driver with { Options = Fill(driver.Options, service, slot) } : null,
     };
 
+    private static bool IsForSlots(Mount mount) => VolumeMounts.IsOwnable(mount) && !mount.IsSharedFolder;
+
     private static SortedDictionary<string, string> Fill(IReadOnlyDictionary<string, string> values, Service service, int slot) => new(
         values.ToDictionary(
             v => v.Key, v => VolumeMounts.Render(v.Value, service.Id, service.Spec.Name, slot) ?? v.Value, StringComparer.Ordinal),
@@ -72,7 +76,7 @@ internal static class SlotVolumes
 
     private static IEnumerable<SlotVolume> For(TaskSpec template, ServiceId service, string serviceName, int slot) =>
         from mount in template.ContainerSpec?.Mounts ?? []
-        where VolumeMounts.IsOwnable(mount)
+        where IsForSlots(mount)
         let name = VolumeMounts.Render(mount.Source!, service, serviceName, slot)
         where name is { Length: > 0 }
         select new SlotVolume(name, mount);

@@ -20,9 +20,9 @@ internal static class TaskVolumes
             .Where(mounted =>
                 state.VolumeIndex.IsUsedBy(mounted.Name, service.Id, slot) || VolumeClaims.IsClaimed(state, service, mounted));
 
-    /// <summary>A task with this template can write to storage that outlives it, whether that is an owned volume or not.</summary>
-    internal static bool WritesStorage(TaskSpec template) =>
-        DataServices.MayWrite(template.ContainerSpec?.Mounts ?? []);
+    /// <summary>A task with this template can write to storage that outlives it, and that may not bear a second writer.</summary>
+    internal static bool WritesStorage(TaskSpec template) => template.ContainerSpec?.Mounts is { Count: > 0 } mounts
+        && mounts.Any(static mount => DataServices.IsWritable(mount) && !mount.IsSharedFolder);
 
     /// <summary>The volumes that get a record when the task is placed.</summary>
     internal static IEnumerable<SlotVolume> Unrecorded(ClusterState state, ServiceTask task) =>
@@ -34,11 +34,12 @@ internal static class TaskVolumes
         if (volume.PinsTasks(state) && !volume.IsMountableOn(state, task.NodeId))
             return false;
         return volume.Primary != task.NodeId || !VolumeFilesPlan.Holds(state, volume, task);
-    });
+    }) && SharedFolderRules.AreReadyFor(state, task);
 
     /// <summary>The task is the first of its service among the <see cref="VolumeFiles.Detached"/> ones of a volume.</summary>
-    internal static bool IsNextDetached(ClusterState state, ServiceTask task) => Used(state, task).Any(volume =>
-        volume.Files?.Detached.FirstOrDefault(id => state.Tasks.Find(id)?.ServiceId == task.ServiceId) == task.Id);
+    internal static bool IsNextDetached(ClusterState state, ServiceTask task) =>
+        Used(state, task).Concat(SharedFolderRules.MountedBy(state, task)).Any(volume =>
+            volume.Files?.Detached.FirstOrDefault(id => state.Tasks.Find(id)?.ServiceId == task.ServiceId) == task.Id);
 
     /// <summary>Two tasks of a slot may mount the volume at once: the service's present spec says so, or there is no data.</summary>
     internal static bool AllowsTwoWriters(ClusterState state, Service service, SlotVolume mounted) =>

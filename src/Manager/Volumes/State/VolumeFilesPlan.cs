@@ -68,7 +68,8 @@ internal sealed class VolumeFilesPlan
 
     private string? CanaryImage => uses.FindLast(use => !Known.Contains(use.Image) && RunsCanary(use.Service)).Image;
 
-    private IEnumerable<ServiceTask> Tasks => volume.Tasks(state);
+    private IEnumerable<ServiceTask> Tasks =>
+        volume.Tasks(state).Concat(SharedFolderRules.ListTasks(state, volume.Name, volume.Share?.Services ?? []));
 
     internal static bool IsAvailable(ClusterState state) => ClusterCapabilities.MountRecords.IsAvailable(state.NodeIndex.Outdated.Values);
 
@@ -91,7 +92,7 @@ internal sealed class VolumeFilesPlan
     /// <summary>The order that the record should have.</summary>
     internal VolumeFiles? Next()
     {
-        if (uses.Count == 0 || volume.Users.Count == 0)
+        if (uses.Count == 0 || !volume.IsUsed)
             return null;
         var isOnOlderNode = state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } node
             && !ClusterCapabilities.MountRecords.IsSupportedBy(node);

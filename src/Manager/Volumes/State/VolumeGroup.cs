@@ -70,6 +70,15 @@ internal sealed class VolumeGroup
     internal IEnumerable<OwnedVolume> PinnedPaths =>
         Volumes.Where(volume => volume is { NodePath: not null, Reset: null } && !volume.MayRejoin(State));
 
+    /// <summary>A shared folder needs a node although no task is tied to it.</summary>
+    internal bool HasSharedFolder => Volumes.Any(volume => volume.Share is not null);
+
+    /// <summary>Some task waits if the data is away.</summary>
+    internal bool IsAwaited => Live.Count > 0 || HasSharedFolder;
+
+    /// <summary>Some service has a say in where the data is.</summary>
+    internal bool IsUsed => Templates.Count > 0 || HasSharedFolder;
+
     /// <summary>Its tasks mount no other volume, which would stay on their node.</summary>
     internal bool HasAllLocalVolumes => Live.All(task => LocalVolumes.Names(task.Spec).Count() == TaskVolumes.Used(State, task).Count());
 
@@ -81,7 +90,8 @@ internal sealed class VolumeGroup
     internal bool IsAllowedOn(Node node) => FindPathElsewhere(node) is null && MayKeepCopies(node);
 
     /// <summary>A path of another node keeps the tasks away, but the copies still save the volumes if that node is lost.</summary>
-    internal bool MayKeepCopies(Node node) => Templates.All(template => NodeFit.Allows(node, template));
+    internal bool MayKeepCopies(Node node) => Templates.All(template => NodeFit.Allows(node, template))
+        && Volumes.All(volume => volume.Share is null || SharedFolderRules.MayServe(State, volume.Name, node));
 
     internal OwnedVolume? FindPathElsewhere(Node node) => PinnedPaths.FirstOrDefault(volume => volume.Primary != node.Id);
 

@@ -18,6 +18,7 @@ internal static class VolumePredicates
         /// <summary>The nodes that the record names, some of them more than once.</summary>
         internal IEnumerable<NodeId> Nodes => volume.Standbys.Concat(volume.FormerCopies.Select(copy => copy.Node))
             .Concat(volume.Move is { } move ? [volume.Primary, move.Target] : [volume.Primary])
+            .Concat(volume.Share?.Clients ?? [])
             .Concat(volume.Restore is { Error: null, Node: { } downloader } ? [downloader] : []);
 
         /// <summary>The primary has no data of the epoch, and cannot get any by itself.</summary>

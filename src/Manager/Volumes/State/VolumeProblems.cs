@@ -24,7 +24,7 @@ internal static class VolumeProblems
     [
         .. new[]
         {
-            volume.Users.Count > 0 && volume.PinsTasks(state) ? FindLoss(state, volume) : null, FindFailoverProblem(state, volume, now),
+            volume.IsUsed && volume.PinsTasks(state) ? FindLoss(state, volume) : null, FindFailoverProblem(state, volume, now),
             FindFilesProblem(volume),
             FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume),
         }.OfType<ClusterProblem>(),
@@ -37,7 +37,7 @@ internal static class VolumeProblems
         .. new[] { FindMissingStandby(state, volume) }.OfType<ClusterProblem>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
         .. ImageProblems.ListStandbys(state, volume),
-        .. SeededVolumes.ListPassedOver(state, volume),
+        .. SeededVolumes.ListPassedOver(state, volume), .. SharedFolderProblems.List(state, volume),
     ];
 
     /// <summary>While the primary is down, <see cref="FindLoss"/> has the reason. A move or a new epoch is about to change it.</summary>
@@ -114,7 +114,7 @@ internal static class VolumeProblems
     /// <summary>The nodes are blamed only if too few of them qualify. That passes over the nodes until it has found enough.</summary>
     private static ClusterProblem? FindMissingStandby(ClusterState state, OwnedVolume volume)
     {
-        if (volume.Users.Count == 0 || volume.Standbys.Count >= volume.Policy.Copies || volume.IsChanging)
+        if (!volume.IsUsed || volume.Standbys.Count >= volume.Policy.Copies || volume.IsChanging)
             return null;
         var (writers, lacking) = (new VolumeGroup(state, volume).Writers, volume.Policy.Copies - volume.Standbys.Count);
         var isPossible = !volume.IsOnOlderNode(state) && state.Nodes.Values
@@ -128,12 +128,12 @@ internal static class VolumeProblems
 
     private static IEnumerable<ClusterProblem> ListStandbys(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
-        foreach (var node in volume.Users.Count == 0 ? [] : volume.Standbys)
+        foreach (var node in volume.IsUsed ? volume.Standbys : [])
         {
             var status = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
             var isAway = state.Nodes.GetValueOrDefault(node) is not { Status.State: NodeState.Ready };
             var isSlow = now - status?.SnapshotTime - StaleGrace is { } late && late / 3 > CopyIntervals.Max(volume)
-                && volume.MayBeWritten(state);
+                && (volume.Share is not null || volume.MayBeWritten(state));
             if (isAway || status?.Error is not null || isSlow)
             {
                 yield return StandbyStale.On(

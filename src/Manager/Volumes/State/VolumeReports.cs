@@ -32,9 +32,9 @@ internal static class VolumeReports
             return volume;
         if (report.Status is { } status)
             volume = volume with { Status = MergeStatus(volume, status) };
-        return !report.IsRemoved || volume.Reset is not null ? volume
-            : !volume.Tasks(state).Any(task => task.IsLive) ? null
-            : VolumeEdits.Abandon(state, volume);
+        if (!report.IsRemoved || volume.Reset is not null)
+            return volume;
+        return volume.Share is not null || volume.Tasks(state).Any(task => task.IsLive) ? VolumeEdits.Abandon(state, volume) : null;
     }
 
     /// <summary>Cuts the report's texts and lists, so that a node cannot fill the log.</summary>
@@ -48,7 +48,7 @@ internal static class VolumeReports
         Status = report.Status is not { } status ? null : status with
         {
             Error = Cut(status.Error), Damage = Cut(status.Damage), Fingerprint = Cut(status.Fingerprint),
-            Files = Cut(status.Files),
+            Files = Cut(status.Files), DatabaseFile = Cut(status.DatabaseFile),
             Move = status.Move is { } move ? move with { Error = Cut(move.Error) } : null,
             Backup = Cut(status.Backup), Verification = Cut(status.Verification),
             Standbys =

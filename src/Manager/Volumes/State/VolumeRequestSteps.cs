@@ -74,7 +74,7 @@ internal static class VolumeRequestSteps
         if (Find(draft, command) is not { } volume)
             return;
         var isLost = !draft.Nodes.ContainsKey(volume.Primary) || (volume.HasLostData && draft.Has(ClusterCapabilities.LostDataRemoval));
-        if (volume.Users.Count > 0 || !isLost)
+        if (volume.IsUsed || !isLost)
             draft.Refuse(RefusalKind.Conflict, $"remove {volume.Name}: volume is in use");
         else
             draft.Remove(StoredKinds.Volumes, volume.Name);
@@ -168,7 +168,7 @@ internal static class VolumeRequestSteps
     internal static string? CheckMounts(Draft draft, OwnedVolume volume) => draft.Tasks.OnNode(volume.Primary).FirstOrDefault(task =>
             task.IsLive && task.OccupiesNode && !draft.State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
             && (task.Slot > 0 || volume.Users.Count == 0)
-            && VolumeMounts.All(task.Spec).Any(mount => !mount.ReadOnly && mount.Source == volume.Name))
+            && VolumeMounts.All(task.Spec).Any(mount => !mount.ReadOnly && !mount.IsSharedFolder && mount.Source == volume.Name))
         is { } other
         ? $"service {other.ServiceName} writes a volume of that name on each of its nodes: run it with one replica"
         : null;

@@ -39,7 +39,9 @@ internal static class VolumeSettings
     }
 
     internal static VolumePolicy PolicyOf(IEnumerable<Mount> mounts) =>
-        mounts.FirstOrDefault(mount => VolumeMounts.Settings(mount).Any()) is { } first ? VolumeMounts.Policy(first) : new();
+        mounts.Where(mount => VolumeMounts.Settings(mount).Any())
+            .OrderByDescending(mount => VolumeMounts.Labels(mount).Any(VolumeLabels.IsOwnSetting)).Select(VolumeMounts.Policy)
+            .FirstOrDefault() ?? new();
 
     /// <summary>A deployer's service that mounts such a volume without settings leaves the volume's settings alone.</summary>
     internal static bool HasOtherOwner(ClusterState state, string volume, Service service) =>

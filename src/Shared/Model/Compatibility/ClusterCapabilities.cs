@@ -140,6 +140,13 @@ public static partial class ClusterCapabilities
         ],
     });
 
+    /// <summary>An older node reports no GlusterFS, so it gets neither such a task nor the data.</summary>
+    public static ClusterCapability SharedFolders { get; } = Add(new("data: shared", Release15, Managers)
+    {
+        IsUsedBy = spec => Volumes.SharedFolders.AreMountedBy(spec.TaskTemplate),
+        StoredProperties = ["Share", "Description.GlusterFS", "Status.IsServerStopped", "Status.DatabaseFile"],
+    });
+
     /// <summary>Without it, every deploy warns of all the changes that it holds back.</summary>
     public static ClusterCapability HeldChanges { get; } = Add(new("a record of the changes that a deploy holds back", Release15, Managers)
     {

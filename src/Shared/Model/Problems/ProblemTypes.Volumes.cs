@@ -212,6 +212,18 @@ public static partial class ProblemTypes
         + "delete them with \"orch volume rm --node {node} {name}\"",
         "");
 
+    public static ProblemType SharedFolderHasDatabase { get; } = Volume(
+        "is shared, and has a database's files",
+        "the shared folder {name} has the file {file}. A database is slow there, and can be damaged if several nodes write it",
+        "give the database a volume of its own, without \"data: shared\"",
+        "");
+
+    public static ProblemType SharedFolderLacksProgram { get; } = Volume(
+        "cannot be mounted on every node",
+        "node {node}[more? and others lack][more! lacks] GlusterFS, so no task with the shared folder {name} runs there",
+        Volumes.SharedFolders.InstallAdvice,
+        "");
+
     private static ProblemType Volume(string effect, string message, string advice, string remedies, [CallerMemberName] string code = "") =>
         Add(new(Warning, $"{Title} {effect}", message) { Advice = advice, Remedies = $"{remedies} volume" }, code);
 

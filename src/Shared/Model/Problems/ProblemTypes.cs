@@ -187,6 +187,7 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.UserPortClosed, "cannot open the port for users"),
         Condition(ConditionTypes.VolumeStillMounted, "cannot unmount a cluster volume"),
         Condition(ConditionTypes.VolumeStuck, "cannot retire its old copy of a volume", needs: Resources.Disk | Resources.DiskSpace),
+        Condition(ConditionTypes.SharedFolderFailing, "cannot serve or mount a shared folder"),
         Condition(ConditionTypes.VolumeWriteMissed, "has found a write that earlier copies of a volume missed"),
     ];
 

@@ -50,7 +50,7 @@ internal static class AutoscaleValidation
             yield break;
         if (KeptAddresses.AreUsedBy(spec))
             yield return "autoscaling above 1 replica cannot be combined with stable or fixed addresses: others rely on each slot";
-        foreach (var mount in VolumeMounts.All(spec.TaskTemplate).Where(VolumeMounts.IsOwnable))
+        foreach (var mount in VolumeMounts.All(spec.TaskTemplate).Where(mount => VolumeMounts.IsOwnable(mount) && !mount.IsSharedFolder))
         {
             if (VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly && VolumeMounts.Policy(mount).Data != VolumeDataMode.Local))
             {

@@ -24,6 +24,9 @@ public sealed record OwnedVolume
     /// <summary>The slots whose tasks mount it. Empty after their services were removed: the record stays with the data.</summary>
     public IReadOnlyList<VolumeUser> Users { get; init => field = value ?? []; } = [];
 
+    /// <summary>Null: no service mounts it as a shared folder.</summary>
+    public VolumeShare? Share { get; init; }
+
     public VolumePolicy Policy { get => field ?? new(); init; } = new();
 
     /// <summary>The mount's labels and driver options, with which another node creates the volume.</summary>

@@ -33,5 +33,5 @@ public static class ReplicaSharing
     /// <summary>The volumes that all replicas of the service write under one name, and could share.</summary>
     public static IEnumerable<Mount> Shareable(ServiceSpec spec) => VolumeMounts.All(spec.TaskTemplate).Where(mount =>
         !mount.ReadOnly && VolumeMounts.IsOwnable(mount) && !VolumeMounts.IsPerSlot(mount) && VolumeMounts.HasFixedName(mount)
-        && FindSpreadSetting(spec, mount) is null);
+        && !mount.IsSharedFolder && FindSpreadSetting(spec, mount) is null);
 }

@@ -18,6 +18,9 @@ public sealed record VolumeFiles
     /// <summary>The node sets it for a volume that began with another stack's backup, and so never had the first version.</summary>
     [System.Text.Json.Serialization.JsonIgnore] public bool IsForFilledVolume { get; init; }
 
+    /// <summary>The node sets it for a shared folder, whose tasks all see one folder. A trial then gets no copy.</summary>
+    [System.Text.Json.Serialization.JsonIgnore] public bool IsForSharedFolder { get; init; }
+
     /// <summary>The stack's deploy at the time of the order. A later one repeats an order that has failed.</summary>
     public ulong Deploy { get; init; }
 

@@ -30,9 +30,10 @@ public static class VolumeKeys
 
     public static SettingTable<VolumePolicy> Table { get; } = new(
     [
-        Key.Create("data", SettingSyntax.Choice(StringComparison.Ordinal, "local", "follow"), null,
-            (p, v) => p with { Data = (VolumeDataMode?)v },
-            "`follow`: the data moves with its task. `local`: a task may start elsewhere without it. The default is the cluster's."),
+        Key.Create("data", SettingSyntax.Choice(StringComparison.Ordinal, "local", "follow", SharedFolders.Mode), null,
+            (p, v) => p with { Data = v > 0 ? VolumeDataMode.Follow : (VolumeDataMode?)v },
+            "`follow`: the data moves with its task. `local`: a task may start elsewhere without it. "
+            + "`shared`: [every node mounts it](shared-folders.md). The default is the cluster's."),
         Key.Create("copies", SettingSyntax.Count(0, MaxCopies), null, (p, v) => p with { Copies = v ?? 0 },
             "the number of [standby copies](volumes.md#standby-copies) on other nodes"),
         Key.Create("every", Every, null, (p, v) => p with { Every = v ?? default }, "the time between two standby copies; by default `10s`, and up to `1m` while copies take long"),

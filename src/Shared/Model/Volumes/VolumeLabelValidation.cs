@@ -23,6 +23,8 @@ public static class VolumeLabelValidation
             "standby copies need data that follows its task, but data is 'local': remove one of the two");
         found.When(labels.ContainsKey(VolumeLabels.Every) && !labels.ContainsKey(VolumeLabels.Copies), VolumeLabels.Every,
             "it is the time between two standby copies, and the volume has none: set copies too");
+        foreach (var label in labels.Keys.Where(label => SharedFolders.AreNamedBy(labels) && VolumeLabels.NamesCommand(label)).Take(1))
+            found.Add(label, "the command would need a task on the node of the data, which a shared folder need not have: remove it");
         CheckFailover(found, labels);
         if (labels.Keys.Any(label => label.StartsWith(VolumeLabels.BackupPrefix, StringComparison.Ordinal)))
             CheckBackup(found, labels);

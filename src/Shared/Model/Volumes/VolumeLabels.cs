@@ -23,6 +23,10 @@ public static class VolumeLabels
 
     public static bool IsPolicy(string label) => label.StartsWith(BackupPrefix, StringComparison.Ordinal) || Find(label) is not null;
 
+    /// <summary>Every mount of a shared folder says <c>data: shared</c>, so that alone agrees with the settings of any other.</summary>
+    public static bool IsOwnSetting(KeyValuePair<string, string> label) =>
+        IsPolicy(label.Key) && label is not { Key: Data, Value: SharedFolders.Mode };
+
     /// <summary>Release 0.11.0 takes these settings for plain labels.</summary>
     public static bool IsFailover(string label) => label is Failover or FailoverMaxAge or FailoverAfter;
 

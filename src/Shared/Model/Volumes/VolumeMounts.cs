@@ -56,6 +56,8 @@ public static class VolumeMounts
     {
         if (FindBlocker(mount) is { } blocker)
             return blocker;
+        if (mount.IsSharedFolder)
+            return mount.Source!.Contains("{{", StringComparison.Ordinal) ? "the name of a shared folder cannot have a template" : null;
         if (spec.Mode.IsGlobal)
             return "a global service has a volume of its own on each node";
         if (!HasFixedName(mount))

@@ -17,7 +17,7 @@ public enum VolumeDataMode
 /// <summary>A volume's settings from <c>x-orch</c>. Mounts carry them as the volume's labels (<c>VolumeLabels</c>).</summary>
 public sealed record VolumePolicy
 {
-    /// <summary>Null: the cluster's default. Standby copies imply <see cref="VolumeDataMode.Follow"/>.</summary>
+    /// <summary>Null: the cluster's default. Standby copies and a shared folder imply <see cref="VolumeDataMode.Follow"/>.</summary>
     public VolumeDataMode? Data { get; init; }
 
     /// <summary>The number of standby copies on other nodes.</summary>

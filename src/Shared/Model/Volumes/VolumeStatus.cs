@@ -29,6 +29,12 @@ public sealed record VolumeStatus
     /// <summary>The primary has found the files of a database. It looks only in a stack's volume with copies or backups.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasDatabase { get; init; }
 
+    /// <summary>For a shared folder: a database's file that the primary has found in it.</summary>
+    public string? DatabaseFile { get; init; }
+
+    /// <summary>The server of a shared folder has stopped for the record's <see cref="OwnedVolume.Reset"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsServerStopped { get; init; }
+
     public VolumeFilesStatus? Files { get; init; }
     public long? SizeBytes { get; init; }
     public MoveProgress? Move { get; init; }

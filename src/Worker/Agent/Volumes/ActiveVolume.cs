@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Agent.Volumes.Sharing;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
@@ -94,6 +95,8 @@ internal sealed class ActiveVolume(
         }
     }
 
+    private SharedFolderAgent? Shares => volume.Services.Shares;
+
     private bool IsStopping => volume.Services.IsStopUnheard && volume.LastCopyAfter is null;
 
     /// <summary>Runs the jobs until cancelled.</summary>
@@ -103,11 +106,15 @@ internal sealed class ActiveVolume(
         FollowAsync("tracking a volume's writes", CopyTracking.KeyOf, tracking.RunAsync, stop),
         FollowAsync("looking for a database", role => local.IsDirectory ? DatabaseMonitor.KeyOf(role) : null,
             new DatabaseMonitor(this).RunAsync, stop),
+        FollowAsync("looking for a database", role => local.IsDirectory && role.Record.Share is not null ? "" : null,
+            new DatabaseMonitor(this).WatchSharedAsync, stop),
         FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
         FollowAsync("copying a volume to its standbys", role => $"{StandbySender.KeyOf(role)} {volume.LastCopyAfter:O}",
             new StandbySender(this).RunAsync, stop),
         FollowAsync("backing up a volume", BackupSender.KeyOf, token => BackupSender.RunAsync(this, local.Owner!.BeganEmpty, token), stop),
         FollowAsync("updating files", role => local.IsDirectory ? FilesJob.KeyOf(role) : null, new FilesJob(this).RunAsync, stop),
+        FollowAsync("serving a shared folder", role => local.IsDirectory && Shares is not null ? ServerJob.KeyOf(role) : null,
+            token => new ServerJob(this, Shares!).RunAsync(token), stop),
         FollowAsync("checking a volume's directory", _ => local.IsDirectory ? "" : null, WatchDataAsync, stop),
         FollowAsync("measuring a volume", _ => local.IsDirectory ? "" : null, new SizeMonitor(this).RunAsync, stop));
 

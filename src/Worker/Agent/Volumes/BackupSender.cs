@@ -53,7 +53,7 @@ internal sealed class BackupSender
         await context.Folder.DeleteScratchAsync();
         if (!KeepsBase(record))
             await context.Folder.DeleteBaseAsync();
-        if (repository is null || backup.Repository != known?.Repository || record.Users.Count == 0)
+        if (repository is null || backup.Repository != known?.Repository || !record.IsUsed)
             await context.Folder.DeleteCacheAsync();
         if (repository is null)
         {
@@ -233,7 +233,7 @@ internal sealed class BackupSender
     {
         while (true)
         {
-            if (Status is var before && (before.Snapshot ?? before.MissingSnapshot) is not null && Record.Users.Count > 0)
+            if (Status is var before && (before.Snapshot ?? before.MissingSnapshot) is not null && Record.IsUsed)
             {
                 using var turn = await services.Restic.Probing.AcquireAsync(stop);
                 await services.Work.TryAsync("looking at a repository", () => LookAsync(before, stop), stop);

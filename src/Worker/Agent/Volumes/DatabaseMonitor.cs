@@ -19,4 +19,15 @@ internal sealed class DatabaseMonitor(ActiveVolume volume)
             await Task.Delay(looks < EarlyLooks ? EarlyInterval : Interval, volume.Context.Services.Time, stop);
         volume.Report(status => status with { HasDatabase = true });
     }
+
+    /// <summary>For a shared folder, whose operator is warned for as long as it has such a file.</summary>
+    internal async Task WatchSharedAsync(CancellationToken stop)
+    {
+        for (var looks = 0; ; looks = Math.Min(looks + 1, EarlyLooks))
+        {
+            if (DatabaseFiles.Find(volume.DataFolder) is var file && file != volume.Observed.DatabaseFile)
+                volume.Report(status => status with { DatabaseFile = file });
+            await Task.Delay(looks < EarlyLooks ? EarlyInterval : Interval, volume.Context.Services.Time, stop);
+        }
+    }
 }

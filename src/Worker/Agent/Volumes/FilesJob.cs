@@ -2,6 +2,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Engine.Containers.Paths;
+using Orchestrator.Worker.Volumes.Sharing;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -28,7 +29,7 @@ internal sealed class FilesJob(ActiveVolume volume)
 
     /// <summary>The data must not change during the final copy of a move.</summary>
     internal static string? KeyOf(VolumeRole role) =>
-        role.Record.Move is { IsFinal: true } ? null : $"{role.Record.Files?.Number} {role.Record.Files?.Image} {role.Record.Users.Count > 0}";
+        role.Record.Move is { IsFinal: true } ? null : $"{role.Record.Files?.Number} {role.Record.Files?.Image} {role.Record.IsUsed}";
 
     internal static string StackOf(OwnedVolume record) =>
         record.Files?.Stack ?? record.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) ?? "";
@@ -51,7 +52,10 @@ internal sealed class FilesJob(ActiveVolume volume)
 
     private async Task<VolumeFilesStatus> ApplyAsync(FolderVolume folder, VolumeFiles order, CancellationToken stop)
     {
-        var status = await folder.ApplyAsync(order with { IsForFilledVolume = Record.Origin.FilledFrom is not null }, stop);
+        order = order with { IsForFilledVolume = Record.Origin.FilledFrom is not null, IsForSharedFolder = Record.Share is not null };
+        var status = await folder.ApplyAsync(order, stop);
+        if (order.IsForSharedFolder && Record.Status.Files is not null)
+            await Task.Delay(GlusterFs.CacheTime, services.Time, stop); // the files have changed without their server
         if ((volume.Observed.Files ?? Record.Status.Files) is { } earlier)
         {
             var left = earlier.Image == status.Image
@@ -91,7 +95,7 @@ internal sealed class FilesJob(ActiveVolume volume)
             if (isWritten is not null && isWritten != volume.Observed.IsWritten)
                 volume.Report(observed => observed with { IsWritten = isWritten });
             var ticks = Math.Clamp(services.Time.GetElapsedTime(began).Ticks / AgeDivisor, MinInterval.Ticks, MaxInterval.Ticks);
-            scan = await PauseAsync(Record.Users.Count == 0 ? MaxInterval : TimeSpan.FromTicks(ticks), scan, stop);
+            scan = await PauseAsync(Record.IsUsed ? TimeSpan.FromTicks(ticks) : MaxInterval, scan, stop);
         }
     }
 

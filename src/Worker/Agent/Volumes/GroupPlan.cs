@@ -18,7 +18,7 @@ internal static class GroupPlan
 
     /// <summary>The same, but the volumes that a stack uses are connected too. They share their instants, and nothing else.</summary>
     internal static IReadOnlyDictionary<string, IReadOnlyList<OwnedVolume>> PartitionByStack(IReadOnlyList<OwnedVolume> volumes) =>
-        Partition(volumes, volume => volume is { Stack: { } stack, Users.Count: > 0 } ? volume.Users.Append<object>(stack) : volume.Users);
+        Partition(volumes, volume => volume is { Stack: { } stack } && volume.IsUsed ? volume.Users.Append<object>(stack) : volume.Users);
 
     private static Dictionary<string, IReadOnlyList<OwnedVolume>> Partition(
         IReadOnlyList<OwnedVolume> volumes, Func<OwnedVolume, IEnumerable<object>> links)

@@ -9,6 +9,9 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(40, LogLevel.Information, "Volume {Name} is active on this node in epoch {Epoch}; its origin is {Origin}")]
     public static partial void VolumeActive(this ILogger log, string name, ulong epoch, VolumeOriginKind origin);
 
+    [LoggerMessage(139, LogLevel.Warning, "Killing container {Container}, so that its task starts again: {Reason}")]
+    public static partial void KillingContainerOfMount(this ILogger log, string container, string reason);
+
     [LoggerMessage(41, LogLevel.Information, "A former copy of volume {Name} is kept as volume {KeptAs}")]
     public static partial void CopyKept(this ILogger log, string name, string keptAs);
 

@@ -85,7 +85,7 @@ internal sealed class RestoreDownloader(VolumeContext volume)
             var reader = new BackupReader(restic, restore?.SourceVolume ?? record.Name) { Spare = volume.Folder.Spare };
             var lineage = BackupLineage.From(record.Id, record.Status.Backup);
             var (snapshot, _) = await reader.ChooseAsync(restore?.Snapshot ?? record.Origin.Snapshot, lineage, stop);
-            if (SnapshotChoice.RefuseDump(snapshot, record.Name, record.Users.Count > 0) is { } refusal)
+            if (SnapshotChoice.RefuseDump(snapshot, record.Name, record.IsUsed) is { } refusal)
                 throw new ResticException(refusal);
             await volume.Folder.DownloadAsync(folder => reader.RestoreAsync(snapshot, folder, stop));
             volume.State.Update(state => state with { Download = new(key, snapshot.Time) });

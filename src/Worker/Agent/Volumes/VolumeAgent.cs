@@ -3,7 +3,9 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Volumes.Sharing;
 using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -29,9 +31,10 @@ public sealed class VolumeAgent
     private volatile ImmutableSortedDictionary<string, VolumeRunner> runners =
         ImmutableSortedDictionary.Create<string, VolumeRunner>(StringComparer.Ordinal);
 
-    internal VolumeAgent(VolumeServices services)
+    internal VolumeAgent(VolumeServices services, SharingHost? sharing = null)
     {
         this.services = services;
+        services.Shares = sharing is null ? null : new(sharing, services, () => Roles);
         services.Store.ConfirmSource = async (kept, stop) => runners.GetValueOrDefault(kept.Kept!.Volume) is { } runner
             ? await runner.Context.Confirmer.ConfirmSourceAsync(kept, stop)
             : null;
@@ -56,6 +59,8 @@ public sealed class VolumeAgent
     internal void WriteMetrics(MetricList to) => CopyTracking.WriteMetrics(to, services);
 
     internal IEnumerable<VolumeRunner> Runners => runners.Values;
+
+    private IEnumerable<VolumeRole> Roles => runners.Values.Select(runner => runner.Context.Newest).OfType<VolumeRole>();
 
     /// <summary>False: a backup reads the base now, or the volume is not active on this node.</summary>
     internal async Task<bool> TryDeleteBackupBaseAsync(string name) =>
@@ -88,7 +93,7 @@ public sealed class VolumeAgent
             }
         }
 
-        services.Groups.Assign(runners.Values.Select(runner => runner.Context.Newest).OfType<VolumeRole>());
+        services.Groups.Assign(Roles);
     }
 
     /// <summary>Runs the volumes' loops until cancelled, also while the node has no session.</summary>
@@ -98,6 +103,8 @@ public sealed class VolumeAgent
         services.Connect = connect;
         await using var loops = new KeyedWorkers<object>(stop);
         _ = loops.Start(services.Reporter, ends => services.Reporter.RunAsync(dispatcher, node, services.Work, ends));
+        if (services.Shares is { } shares)
+            _ = loops.Start(shares, shares.RunAsync);
         for (; ; await assigned.WaitAsync(stop))
         {
             // Under the lock, so that a runner that has just been removed is not started again.
@@ -145,6 +152,8 @@ public sealed class VolumeAgent
     internal string? WaitReason(TaskAssignment task)
     {
         var known = runners;
+        if (services.Shares is { } shares && SharedFolders.Names(task.Task.Spec).Select(shares.WaitReason).Max() is { } unmounted)
+            return unmounted;
         if (known.IsEmpty)
             return null;
         return VolumeWriters.MountedBy(task).Where(mount => known.ContainsKey(mount.Name))
@@ -186,6 +195,7 @@ public sealed class VolumeAgent
     {
         Assign([]);
         using var deadline = new Deadline(LeaveTimeout, services.Time, stop);
+        await (services.Shares?.ReconcileAsync(deadline.Token) ?? Task.CompletedTask);
         await Task.WhenAll(runners.Values.Select(
             runner => RunToEndAsync(runner, (_, _, _) => throw new IOException("this node has left its cluster"), deadline.Token)));
     }
@@ -261,6 +271,7 @@ public sealed class VolumeAgent
         }
 
         assigned.Set();
+        services.Shares?.Wake();
         services.Admissions.NotifyAll();
     }
 

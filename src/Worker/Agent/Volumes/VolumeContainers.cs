@@ -1,4 +1,5 @@
 using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Volumes.Sharing;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -30,7 +31,7 @@ internal sealed class VolumeContainers(VolumeContext volume)
     private async Task<IReadOnlyList<string>> ListAsync(CancellationToken stop) =>
         (await services.Store.InspectAsync(volume.Name, stop))?.Mounted ?? [];
 
-    /// <summary>A user that is no container is a copy of files, which may write.</summary>
+    /// <summary>A user that is no container is a copy of files or a shared folder's server, which may write.</summary>
     internal async Task<IReadOnlyList<string>> ListWritersAsync(CancellationToken stop) =>
     [
         .. (await ListAsync(stop)).Where(id => services.Containers.TryFind(id) is not { } found
@@ -41,6 +42,12 @@ internal sealed class VolumeContainers(VolumeContext volume)
     {
         await Task.WhenAll((await list(stop)).Select(async id =>
         {
+            if (id == SharePaths.ServerId(volume.Name))
+            {
+                await services.Shares!.StopServerAsync(volume.Name);
+                return;
+            }
+
             try
             {
                 if (services.Containers.TryFind(id) is not null)

@@ -71,6 +71,7 @@ internal static class VolumeReportPlan
             Backup = observed.Backup ?? known.Backup, Verification = observed.Verification ?? known.Verification,
             Repair = observed.Repair,
             IsWritten = observed.IsWritten, HasDatabase = observed.HasDatabase,
+            IsServerStopped = observed.IsServerStopped, DatabaseFile = observed.DatabaseFile,
             Files = observed.Files,
         };
     }

@@ -49,7 +49,7 @@ internal sealed class VolumeRunner : IVolumeGuard
         var role => VolumeStepPlan.Refusal(role, volume.State.Current, Local),
     };
 
-    public bool IsInUse => volume.Newest is { IsPrimary: true, Record: { Users.Count: > 0 } or { Move: not null } };
+    public bool IsInUse => volume.Newest is { IsPrimary: true, Record: var record } && (record.IsUsed || record.Move is not null);
 
     public bool HasBackups => volume.Stored is { IsPrimary: true, Record.Policy.Backup: not null };
 

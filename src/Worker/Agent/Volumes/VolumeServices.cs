@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Client;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
+using Orchestrator.Worker.Agent.Volumes.Sharing;
 using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
@@ -35,6 +36,9 @@ internal sealed record VolumeServices(
 
     /// <summary>Null: the node neither gives volumes a project's files, nor looks for writes.</summary>
     internal FolderVolumes? Folders { get; init; }
+
+    /// <summary>Null: the node neither serves nor mounts shared folders. The volume agent sets it.</summary>
+    internal SharedFolderAgent? Shares { get; set; }
 
     internal WriteTracker Tracker { get; } = new(Time);
 

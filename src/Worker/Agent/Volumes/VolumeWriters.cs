@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 
@@ -79,5 +80,5 @@ internal sealed class VolumeWriters(AsyncSignal admissions)
     }
 
     private static IEnumerable<Mount> NamedMounts(TaskAssignment task) =>
-        (task.Task.Spec.ContainerSpec?.Mounts ?? []).Where(mount => mount is { Type: "volume", Source.Length: > 0 });
+        VolumeMounts.All(task.Task.Spec).Where(mount => mount.Source is { Length: > 0 } && !mount.IsSharedFolder);
 }

@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Sharing;
 
 namespace Orchestrator.Worker.Engine.Containers;
 
@@ -17,8 +18,9 @@ internal sealed class ContainerRecovery(ContainerServices services)
     {
         Directory.CreateDirectory(services.Root);
         MemoryFiles.Clean(services.MemoryRoot);
-        var known = (await services.Runtime.ListAsync(stop))
-            .Where(r => !r.Id.StartsWith(PluginLocation.ProgramPrefix, StringComparison.Ordinal))
+        var programs = await services.Runtime.ListAsync(stop);
+        var known = programs
+            .Where(r => !r.Id.StartsWith(PluginLocation.ProgramPrefix, StringComparison.Ordinal) && SharePaths.VolumeOfServer(r.Id) is null)
             .ToDictionary(r => r.Id, StringComparer.Ordinal);
         FoundContainer[] found =
         [
@@ -27,10 +29,14 @@ internal sealed class ContainerRecovery(ContainerServices services)
         ];
         var damaged = found.Where(f => f.Damage is not null).ToDictionary(f => f.Id, f => f.Damage!, StringComparer.Ordinal);
         var plan = RecoveryPlan.Build(found, known, services.Time.GetUtcNow());
+        var servers = from program in programs
+                      let volume = SharePaths.VolumeOfServer(program.Id)
+                      where volume is not null
+                      select new RecoveredVolumeUser(program.Id, program.Exit is null, [volume]);
         services.Volumes.Recover(
-            [.. plan.Keep.Select(k => new RecoveredVolumeUser(
+            [.. servers, .. plan.Keep.Select(k => new RecoveredVolumeUser(
                 k.Container.Id, known.TryGetValue(k.Container.Id, out var record)
-                    && record.Exit is null, [.. k.Container.Volumes.Where(v => v.Type == "volume").Select(v => v.Name)]))]);
+                    && record.Exit is null, [.. k.Container.Volumes.Where(v => v.IsInStore).Select(v => v.Name)]))]);
         foreach (var id in plan.Remove)
             await RemoveLeftoverAsync(id, damaged.GetValueOrDefault(id), stop);
 

@@ -10,6 +10,7 @@ using Orchestrator.Worker.Engine.Containers.Logs.Archive;
 using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers.Sharing;
 using Orchestrator.Worker.Engine.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Paths;
@@ -32,6 +33,9 @@ public sealed record ContainerServices
 
     /// <inheritdoc cref="FileImages"/>
     public FolderVolumes? Folders { get; init; }
+
+    /// <summary>Null: no container mounts a shared folder.</summary>
+    internal SharedFolderBinds? SharedFolders { get; init; }
 
     public required EngineEvents Events { get; init; }
     public required HostFacts Facts { get; init; }

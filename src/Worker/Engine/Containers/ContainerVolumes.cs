@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers.Sharing;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Containers;
@@ -15,6 +16,9 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
 {
     /// <summary>Null if the owner starts no container.</summary>
     internal FolderVolumes? Folders { get; init; }
+
+    /// <inheritdoc cref="Folders"/>
+    internal SharedFolderBinds? SharedFolders { get; init; }
 
     /// <summary>
     /// Creates missing volumes, registers the container as a user of all, and copies image content into empty ones. Repeating it does no
@@ -28,7 +32,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                 await store.HoldAsync(Request(mount), container.Id, stop);
 
             // Of several targets of one volume, the first at which the image has files fills it.
-            foreach (var mount in container.Volumes.Where(mount => mount is { Type: "volume", NoCopy: false }))
+            foreach (var mount in container.Volumes.Where(mount => mount is { IsInStore: true, NoCopy: false }))
                 await store.FillAsync(mount.Name, Fill(mount, layers));
         }
         catch (VolumeException e)
@@ -52,10 +56,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                 var source = mount.Source;
                 if (mount.Type == "volume")
                 {
-                    var use = new VolumeUse(mount.Destination, mount.ReadOnly) { Request = Request(mount) };
-                    source = await store.MountAsync(mount.Name, container.Id, use, mount.NoCopy ? null : Fill(mount, layers));
-                    if (Folders is { } folders)
-                        source = await folders.PrepareAsync(container.Config.Labels, mount, () => UserOf(container, layers)) ?? source;
+                    source = await (mount.IsSharedFolder ? BindSharedAsync(container, mount, layers) : MountAsync(container, mount, layers));
                     if (mount.Subpath is not null)
                     {
                         source = store.Pin(mount.Name, source, mount.Subpath, container.Id, pins.Count);
@@ -116,6 +117,24 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         }
     }
 
+    private async Task<string> MountAsync(StoredContainer container, StoredMount mount, ImmutableArray<string> layers)
+    {
+        var use = new VolumeUse(mount.Destination, mount.ReadOnly) { Request = Request(mount) };
+        var source = await store.MountAsync(mount.Name, container.Id, use, mount.NoCopy ? null : Fill(mount, layers));
+        return Folders is { } folders
+            ? await folders.PrepareAsync(container.Config.Labels, mount, () => UserOf(container, layers)) ?? source
+            : source;
+    }
+
+    private async Task<string> BindSharedAsync(StoredContainer container, StoredMount mount, ImmutableArray<string> layers)
+    {
+        var source = SharedFolders!.Find(mount.Name);
+        if (!mount.NoCopy)
+            await SharedFolders.FillAsync(mount.Name, Fill(mount, layers));
+        await Folders!.PrepareSharedAsync(source, container.Config.Labels, mount, () => UserOf(container, layers));
+        return source;
+    }
+
     private async Task HoldMissingAsync(StoredContainer container, ImmutableArray<string> layers)
     {
         if (Volumes(container).Any(v => store.Find(v.Name)?.Users.Contains(container.Id) != true))
@@ -126,7 +145,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         ContainerUser.Find(layers, container.Config.User ?? "", container.HostConfig.GroupAdd).Ids;
 
     private static IEnumerable<StoredMount> Volumes(StoredContainer container) =>
-        container.Volumes.Where(v => v.Type == "volume").DistinctBy(v => v.Name, StringComparer.Ordinal);
+        container.Volumes.Where(v => v.IsInStore).DistinctBy(v => v.Name, StringComparer.Ordinal);
 
     private static Func<string, bool> Fill(StoredMount mount, ImmutableArray<string> layers) => into =>
     {

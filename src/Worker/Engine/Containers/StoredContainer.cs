@@ -3,6 +3,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Engine.Containers;
 
@@ -90,6 +91,11 @@ public sealed record StoredMount
 
     /// <summary>The image's content is not copied into the volume.</summary>
     public bool NoCopy { get; init; }
+
+    /// <summary>The volume is on its primary, so this node's store knows nothing of the mount.</summary>
+    internal bool IsSharedFolder => Type == "volume" && SharedFolders.AreNamedBy(Labels);
+
+    internal bool IsInStore => Type == "volume" && !IsSharedFolder;
 
     /// <summary>The user did not name the volume. On request, it is removed with its last container.</summary>
     public bool Anonymous { get; init; }

@@ -13,7 +13,8 @@ internal static class OwnMounts
     /// <summary>The mount points, the last mounted first.</summary>
     internal static IReadOnlyList<string> List(string dataRoot, string execRoot) =>
     [
-        .. Below(execRoot, path => path is ["build" or "containers" or "csi" or "files" or "netns" or "plugins" or "userns", _, ..]),
+        .. Below(execRoot, path =>
+            path is ["build" or "containers" or "csi" or "files" or "netns" or "plugins" or "shares" or "userns", _, ..]),
         .. Below(dataRoot, path => path switch
         {
             ["containers", _, "shm" or "merged", ..] or ["plugins", _, _, ..] or ["build", _, ..] => true,

@@ -31,6 +31,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     private ImmutableDictionary<string, long> droppedSince = ImmutableDictionary<string, long>.Empty;
     private volatile IPEndPoint? cluster;
     private volatile IReadOnlyList<int>? proxyPorts; // null: not known yet
+    private volatile int sharedFolderPort; // 0: the node serves none
     private TunnelTable tunnels = TunnelTable.None; // of the network thread
     private string? lastFailure;
 
@@ -51,6 +52,13 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
             return;
         proxyPorts = ports;
         Changed.Set();
+    }
+
+    /// <summary>It is admitted like the proxy's ports, because the firewalls of older nodes have no rule for it. TLS protects it.</summary>
+    internal void UseSharedFolderPort(int? port)
+    {
+        if (Interlocked.Exchange(ref sharedFolderPort, port ?? 0) != (port ?? 0))
+            Changed.Set();
     }
 
     /// <summary>Called on the network thread with each new table. Most differ only in their containers, which need no check.</summary>
@@ -129,8 +137,10 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
             NftHook.Input, [.. WireGuardRules.Exemptions(kernel.Names, host.Tunnels)],
             (table, error) => failure = $"table {table}: {error.Message}");
         var refusal = await zones.ReconcileAsync(firewall, links, decrypted, stop);
-        if (proxyPorts is { } ports)
+        if (proxyPorts is { } ofProxy)
         {
+            var ports = sharedFolderPort is > 0 and var shared ? [.. ofProxy, shared] : ofProxy;
+
             // The packet has no port, so the operator's own rules about the proxy's ports stay ahead of the exemption.
             var clients = new FirewallCheck(firewall, links).ProxyClients(ports).ToList();
             new Exemptions(host.Netfilter, firewall, kernel.Names.Table) { Protocol = NftExpressions.Tcp }.Reconcile(

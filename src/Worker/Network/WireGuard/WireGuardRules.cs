@@ -1,4 +1,5 @@
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
@@ -47,7 +48,11 @@ internal static class WireGuardRules
         batch.AddRule("input", NftVerdict.Accept, rule => rule.Established());
         batch.AddRule("input", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Icmp));
         if (clusterPort is { } cluster)
+        {
             Admit(NftExpressions.Tcp, cluster);
+            Admit(NftExpressions.Tcp, cluster + SharedFolders.PortOffset);
+        }
+
         batch.AddRule("input", rule => rule.Verdict(NftVerdict.Drop));
         return batch.Finish();
 

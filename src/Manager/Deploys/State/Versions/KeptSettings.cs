@@ -82,6 +82,9 @@ internal sealed class KeptSettings(IReadOnlyList<StackItem> today, IReadOnlyList
                 labels[key] = value;
         }
 
+        // Whether the tasks mount a shared folder belongs to their version, like the placement that depends on it.
+        if (mount.IsSharedFolder != current.IsSharedFolder)
+            labels[VolumeLabels.Data] = mount.IsSharedFolder ? SharedFolders.Mode : "follow";
         var sorted = new SortedDictionary<string, string>(labels, StringComparer.Ordinal);
         var isSame = sorted.SequenceEqual(VolumeMounts.Labels(mount).OrderBy(label => label.Key, StringComparer.Ordinal));
         return isSame ? mount : mount with { VolumeOptions = (mount.VolumeOptions ?? new()) with { Labels = sorted } };

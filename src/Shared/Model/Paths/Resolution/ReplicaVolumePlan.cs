@@ -25,7 +25,7 @@ internal static class ReplicaVolumePlan
         }
 
         var separate = VolumeMounts.All(service.TaskTemplate).Except(shared)
-            .Where(mount => !mount.ReadOnly && PathMounts.Label(mount, PathMounts.PathLabel) is not null).ToList();
+            .Where(mount => !mount.ReadOnly && !mount.IsSharedFolder && PathMounts.Label(mount, PathMounts.PathLabel) is not null).ToList();
         if (separate.Count > 0 && deployed is null)
         {
             context.Warnings.Add($"each node that runs {service.Name} has its own volume {Names(separate)}, because of "

@@ -24,5 +24,6 @@ public static class ServiceGroups
     /// <summary>The volumes that keep a service on one node with their other users.</summary>
     public static IEnumerable<string> VolumesOf(ServiceSpec service) => service.Mode.IsGlobal
         ? []
-        : MountContext.MountsOf(service).Where(VolumeMounts.IsOwnable).Select(mount => VolumeMounts.Key(service.Name, mount));
+        : MountContext.MountsOf(service).Where(mount => VolumeMounts.IsOwnable(mount) && !mount.IsSharedFolder)
+            .Select(mount => VolumeMounts.Key(service.Name, mount));
 }

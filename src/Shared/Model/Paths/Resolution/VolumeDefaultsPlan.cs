@@ -37,9 +37,10 @@ internal static class VolumeDefaultsPlan
             }
 
             var labels = new SortedDictionary<string, string>(VolumeMounts.Labels(mount).ToDictionary(), StringComparer.Ordinal);
-            foreach (var (name, value) in defaults.Where(label => !pinned.Contains(service.Name) || !IsOfCopies(label.Key)))
+            var isPinned = pinned.Contains(service.Name) && !mount.IsSharedFolder;
+            foreach (var (name, value) in defaults.Where(label => !isPinned || !IsOfCopies(label.Key)))
                 labels.TryAdd(name, value);
-            if (pinned.Contains(service.Name) && VolumeLabels.Parse(defaults).Copies > 0)
+            if (isPinned && VolumeLabels.Parse(defaults).Copies > 0)
                 gaps[$"{subject} with standby copies"] = "its users stay with a path of their node";
             return mount with { VolumeOptions = mount.VolumeOptions! with { Labels = labels } };
         }
@@ -47,9 +48,9 @@ internal static class VolumeDefaultsPlan
 
     private static bool IsOfCopies(string label) => label is VolumeLabels.Copies or VolumeLabels.Every || VolumeLabels.IsFailover(label);
 
-    /// <summary>A path says <c>data: follow</c> to become a volume, which is no reason to leave it unprotected.</summary>
-    private static bool HasOwnSettings(Mount mount) =>
-        mount.Source is not null && VolumeMounts.Settings(mount).Any(label => (label.Key, label.Value) != (VolumeLabels.Data, "follow"));
+    /// <summary>A path says <c>data: follow</c> or <c>shared</c> to become a volume, which is no reason to leave it unprotected.</summary>
+    private static bool HasOwnSettings(Mount mount) => mount.Source is not null
+        && VolumeMounts.Settings(mount).Any(label => label is not { Key: VolumeLabels.Data, Value: "follow" or SharedFolders.Mode });
 
     private static string? FindBlocker(ServiceSpec service, Mount mount, MountContext context)
     {
@@ -57,6 +58,8 @@ internal static class VolumeDefaultsPlan
             return blocker;
         if (PathMounts.Label(mount, StackSpec.NamespaceLabel) != context.Stack)
             return "it is external, so give it an x-orch of its own";
+        if (mount.IsSharedFolder)
+            return null;
         if (MountContext.IsAutoscaled(service))
             return $"the autoscaled service {service.Name} has one on each node";
         return context.FindDeployed(service) is { IsSpread: true } && !VolumeMounts.IsPerSlot(mount)

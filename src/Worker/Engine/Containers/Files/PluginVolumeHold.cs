@@ -16,7 +16,7 @@ internal sealed class PluginVolumeHold(ContainerServices services) : IAsyncDispo
     /// <summary>A refusal is only logged, because the copy reads the container's own mount.</summary>
     internal async Task AcquireAsync(ContainerSnapshot container)
     {
-        var names = container.Container.Volumes.Where(v => v.Type == "volume").Select(v => v.Name).Distinct(StringComparer.Ordinal);
+        var names = container.Container.Volumes.Where(v => v.IsInStore).Select(v => v.Name).Distinct(StringComparer.Ordinal);
         foreach (var name in names.Where(name => container.IsRunning && services.Volumes.Find(name) is { Volume.IsLocal: false }))
         {
             try

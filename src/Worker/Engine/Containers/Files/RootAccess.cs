@@ -41,7 +41,7 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
     {
         var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, CancellationToken.None);
         var user = $"files-{Interlocked.Increment(ref uses)}"; // of the volumes, which know their users by name
-        var volumeNames = container.Volumes.Where(v => v.Type == "volume").Select(v => v.Name).Distinct(StringComparer.Ordinal).ToList();
+        var volumeNames = container.Volumes.Where(v => v.IsInStore).Select(v => v.Name).Distinct(StringComparer.Ordinal).ToList();
         var pins = new List<string>();
         var paths = new Dictionary<string, string>(StringComparer.Ordinal);
         async Task DropAsync()
@@ -54,6 +54,8 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
         {
             foreach (var name in volumeNames)
                 paths[name] = await services.Volumes.MountAsync(name, user, null, null);
+            foreach (var mount in container.Volumes.Where(v => v.IsSharedFolder))
+                paths[mount.Name] = services.SharedFolders!.Find(mount.Name);
             var binds = Binds(container, volume =>
             {
                 if (volume.Subpath is null)

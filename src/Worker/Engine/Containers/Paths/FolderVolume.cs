@@ -172,7 +172,8 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
     /// <summary>The tasks of a trial need the application's data, so with any they share the volume with the tasks that serve.</summary>
     private async Task BeginTrialAsync(VolumeFiles order, CancellationToken stop)
     {
-        if (await FindScannerAsync(order.Stack, stop) is not { } scanner || await Task.Run(() => scanner.IsWritten(""), stop))
+        var scanner = order.IsForSharedFolder ? null : await FindScannerAsync(order.Stack, stop);
+        if (scanner is null || await Task.Run(() => scanner.IsWritten(""), stop))
         {
             await UpdateAsync(order with { Image = order.Trial!, IsDeploy = true }, stop);
             return;

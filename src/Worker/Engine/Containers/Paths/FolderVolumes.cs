@@ -39,9 +39,8 @@ public sealed class FolderVolumes(
     {
         if (!labels.TryGetValue(StackSpec.NamespaceLabel, out var stack))
             return null;
-        if (mount.Labels.TryGetValue(PathMounts.SourceLabel, out var source))
-            await store.EditAsync(mount.Name, folder => FillFromHost(folder, source, mount, labels.GetValueOrDefault(TaskLabels.NodeId)));
-        if (!mount.Labels.TryGetValue(PathMounts.PathLabel, out var path))
+        await FillFromHostAsync(mount.Name, mount.Labels, labels.GetValueOrDefault(TaskLabels.NodeId));
+        if (!mount.Labels.ContainsKey(PathMounts.PathLabel))
             return null;
         var version = mount.Labels.GetValueOrDefault(PathMounts.FilesLabel);
         var hasOrder = store.Guards.GetValueOrDefault(mount.Name) is { HasFilesOrder: true };
@@ -53,17 +52,30 @@ public sealed class FolderVolumes(
         var user = findUser();
         await store.EditAsync(mount.Name, folder =>
         {
-            var volume = new FolderTree(trial ?? folder.Data);
-            if (mount.Subpath is { } subpath && !ProjectPath.Parse(path).IsFile && volume.Status(subpath) is null)
-                FolderOwners.EnsureDirectory(volume, subpath).Dispose();
-            if (mount.ReadOnly)
-                return;
-            FolderOwners.Admit(folder.Data, image, mount.Subpath ?? "", user);
-            if (trial is not null)
-                FolderOwners.Admit(trial, image, mount.Subpath ?? "", user);
+            Admit(trial ?? folder.Data, mount, image, user);
+            if (trial is not null && !mount.ReadOnly)
+                FolderOwners.Admit(folder.Data, image, mount.Subpath ?? "", user);
         });
         return trial;
     }
+
+    /// <summary>As <see cref="PrepareAsync"/>, through the node's mount of a shared folder. Its primary has put the files in place.</summary>
+    internal async Task PrepareSharedAsync(
+        string mountPoint, IReadOnlyDictionary<string, string> labels, StoredMount mount, Func<OciUser> findUser)
+    {
+        if (!labels.TryGetValue(StackSpec.NamespaceLabel, out var stack) || !mount.Labels.ContainsKey(PathMounts.PathLabel))
+            return;
+        var version = mount.Labels.GetValueOrDefault(PathMounts.FilesLabel);
+        using var image = version is null ? null : await images.OpenPackedAsync(version, stack, CancellationToken.None);
+        await Task.Run(() => Admit(mountPoint, mount, image, findUser()));
+    }
+
+    /// <summary>Does nothing unless the volume is to begin with a path of its node, and has not yet.</summary>
+    /// <param name="labels">Those of the volume's mount.</param>
+    internal Task FillFromHostAsync(string volume, IReadOnlyDictionary<string, string> labels, string? ownNode) =>
+        labels.TryGetValue(PathMounts.SourceLabel, out var source)
+            ? store.EditAsync(volume, folder => FillFromHost(folder, source, labels.GetValueOrDefault(PathMounts.NodeLabel, ""), ownNode))
+            : Task.CompletedTask;
 
     /// <summary>Called when a container's run has ended. The condition of a volume ends with its last container.</summary>
     internal void Release(string container, StoredMount mount)
@@ -73,6 +85,15 @@ public sealed class FolderVolumes(
 
         bool IsOtherUser(ContainerSnapshot other) =>
             other.IsRunning && other.Id != container && other.Container.Volumes.Any(used => used.Name == mount.Name);
+    }
+
+    private static void Admit(string top, StoredMount mount, PackedFiles? image, OciUser user)
+    {
+        var volume = new FolderTree(top);
+        if (mount.Subpath is { } subpath && !ProjectPath.Parse(mount.Labels[PathMounts.PathLabel]).IsFile && volume.Status(subpath) is null)
+            FolderOwners.EnsureDirectory(volume, subpath).Dispose();
+        if (!mount.ReadOnly)
+            FolderOwners.Admit(top, image, mount.Subpath ?? "", user);
     }
 
     /// <summary>
@@ -94,11 +115,10 @@ public sealed class FolderVolumes(
     }
 
     /// <summary>The path stays as it is. Its copy is of one instant only if nothing writes to it.</summary>
-    private void FillFromHost(VolumeFolder folder, string source, StoredMount mount, string? ownNode)
+    private void FillFromHost(VolumeFolder folder, string source, string node, string? ownNode)
     {
         if (!folder.IsEmpty || FolderMarks.ReadImage(folder.Data) is not null)
             return;
-        var node = mount.Labels.GetValueOrDefault(PathMounts.NodeLabel, "");
         if ((ownNode ?? node) != node)
             throw new IOException($"it is filled from {source} on node {node}: let the service run there once, or use \"orch volume cp\"");
         if (ListBinds(source).FirstOrDefault(bind => bind.Writes).Container is { } writer)

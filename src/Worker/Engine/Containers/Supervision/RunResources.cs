@@ -20,7 +20,10 @@ internal sealed record StartedRun(StartedContainer Process, IReadOnlyList<Stored
 internal sealed class RunResources(
     ContainerServices services, RecordedContainer recorded, ContainerLauncher launch, SharedMemory memory, LogForwarding forwarding)
 {
-    private readonly ContainerVolumes volumes = new(services.Volumes, services.Log) { Folders = services.Folders };
+    private readonly ContainerVolumes volumes = new(services.Volumes, services.Log)
+    {
+        Folders = services.Folders, SharedFolders = services.SharedFolders,
+    };
     private Task detaching = Task.CompletedTask;
     private bool leftovers; // the runtime or a network still has something of a run that ended
 
