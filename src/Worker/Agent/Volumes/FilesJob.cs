@@ -54,7 +54,7 @@ internal sealed class FilesJob(ActiveVolume volume)
     {
         order = order with { IsForFilledVolume = Record.Origin.FilledFrom is not null, IsForSharedFolder = Record.Share is not null };
         var status = await folder.ApplyAsync(order, stop);
-        if (order.IsForSharedFolder && Record.Status.Files is not null)
+        if (order.IsForSharedFolder && status.Image != (volume.Observed.Files ?? Record.Status.Files)?.Image)
             await Task.Delay(GlusterFs.CacheTime, services.Time, stop); // the files have changed without their server
         if ((volume.Observed.Files ?? Record.Status.Files) is { } earlier)
         {

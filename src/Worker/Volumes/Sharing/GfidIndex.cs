@@ -67,41 +67,39 @@ internal sealed class GfidIndex(string data)
         bool IsUnlinked(FileStatus? entry) => entry is { Links: 1 } found && (found.Kind == FileKind.Regular || !keepsDirectories);
     }
 
-    /// <param name="parentId">Null: the parent has no id yet, so the server has to link the directories in it.</param>
-    private static void Add(SafeFileHandle index, SafeFileHandle parent, string name, string? parentId, CancellationToken stop)
+    private static void Add(SafeFileHandle index, SafeFileHandle parent, string name, string parentId, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         using var file = Inodes.Pin(parent, name);
         if (file is null)
             return;
         var status = FileOps.Status(file);
-        var id = ExtendedAttributes.Get(file, IdAttribute) is { Length: IdBytes } bytes ? new Guid(bytes, bigEndian: true).ToString() : null;
-        if (id is not null && !TryLink(index, id, parent, name, status, parentId))
+        var id = ExtendedAttributes.Get(file, IdAttribute) is { Length: IdBytes } bytes ? new Guid(bytes, bigEndian: true) : Guid.Empty;
+
+        // Two files with one id, as after "cp -a" on the host, would be one file to the clients.
+        while (id == Guid.Empty || !TryLink(index, id.ToString(), parent, name, status, parentId))
         {
-            // Two files with one id, as after "cp -a" on the host, would be one file to the clients. The server gives it a new id.
-            ExtendedAttributes.Remove(file, IdAttribute);
-            id = null;
+            id = Guid.NewGuid();
+            ExtendedAttributes.Set(file, IdAttribute, id.ToByteArray(bigEndian: true));
         }
 
         if (status.Kind != FileKind.Directory)
             return;
         FileTree.EnsureStackSpace(name);
         foreach (var child in FileTree.Names(file))
-            Add(index, file, child, id, stop);
+            Add(index, file, child, id.ToString(), stop);
     }
 
-    private static bool TryLink(SafeFileHandle index, string id, SafeFileHandle parent, string name, FileStatus status, string? parentId)
+    private static bool TryLink(SafeFileHandle index, string id, SafeFileHandle parent, string name, FileStatus status, string parentId)
     {
         using var outer = OpenOrCreate(index, id[..2]);
         using var inner = OpenOrCreate(outer, id[2..4]);
         if (FileOps.Status(inner, id) is { } linked)
             return linked.Inode == status.Inode;
-        if (status.Kind != FileKind.Directory)
-            FileOps.MakeHardLink(parent, name, inner, id);
-        else if (parentId is null)
-            return false;
-        else
+        if (status.Kind == FileKind.Directory)
             FileOps.MakeSymlink($"../../{parentId[..2]}/{parentId[2..4]}/{parentId}/{name}", inner, id);
+        else
+            FileOps.MakeHardLink(parent, name, inner, id);
         return true;
     }
 

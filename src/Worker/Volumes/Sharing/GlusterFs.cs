@@ -28,12 +28,12 @@ public static class GlusterFs
     /// <exception cref="IOException">The program is not installed.</exception>
     internal static IReadOnlyList<string> ServerCommand(string settings) => Command(ServerProgram, settings);
 
-    /// <summary>The kernel keeps nothing that the server could not invalidate, and reads a file again after each open.</summary>
+    /// <summary>The kernel caches nothing, because no invalidation would reach it before the next call.</summary>
     /// <inheritdoc cref="ServerCommand"/>
     internal static IReadOnlyList<string> ClientCommand(string settings, string mountPoint) =>
     [
         .. Command(ClientProgram, settings), $"--subdir-mount={Export}", "--entry-timeout=0", "--attribute-timeout=0",
-        "--fopen-keep-cache=off", "--lru-limit=8192", mountPoint,
+        "--direct-io-mode=on", "--fopen-keep-cache=off", "--lru-limit=8192", mountPoint,
     ];
 
     internal static string ServerSettings(string brick, string socket) => $"""
@@ -73,7 +73,10 @@ public static class GlusterFs
 
         """;
 
-    /// <summary>One event thread keeps an invalidation ahead of the replies that follow it, such as that to a lock.</summary>
+    /// <summary>
+    /// One event thread keeps an invalidation ahead of the replies that follow it, such as that to a lock. The server sends none for a file
+    /// that a rename replaces, so the last translator makes each lookup ask for an attribute that the cache cannot have.
+    /// </summary>
     internal static string ClientSettings(string socket) => $"""
         volume client
           type protocol/client
@@ -86,11 +89,25 @@ public static class GlusterFs
           option strict-locks on
           option event-threads 1
         end-volume
-        volume cache
+        volume contents
+          type performance/quick-read
+          option cache-size 4MB
+          option cache-timeout {CacheTime.TotalSeconds}
+          option quick-read-cache-invalidation on
+          option ctime-invalidation on
+          subvolumes client
+        end-volume
+        volume attributes
           type performance/md-cache
           option md-cache-timeout {CacheTime.TotalSeconds}
           option cache-invalidation on
-          subvolumes client
+          subvolumes contents
+        end-volume
+        volume names
+          type performance/md-cache
+          option md-cache-timeout 0
+          option xattr-cache-list user.orch.uncached
+          subvolumes attributes
         end-volume
 
         """;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -40,16 +41,16 @@ internal static partial class RelayJson
 {
     internal static async Task SendAsync(Socket socket, byte[] message, CancellationToken stop)
     {
-        await using var stream = new NetworkStream(socket);
-        await stream.WriteAsync(message, stop);
+        for (var rest = message.AsMemory(); !rest.IsEmpty;)
+            rest = rest[await socket.SendAsync(rest, stop)..];
         socket.Shutdown(SocketShutdown.Send);
     }
 
     internal static async Task<byte[]> ReceiveAsync(Socket socket, CancellationToken stop)
     {
-        await using var stream = new NetworkStream(socket);
-        using var message = new MemoryStream();
-        await stream.CopyToAsync(message, 4096, stop);
-        return message.Length > 0 ? message.ToArray() : throw new EndOfStreamException("the relay's connection ended without a message");
+        var message = new ArrayBufferWriter<byte>();
+        while (await socket.ReceiveAsync(message.GetMemory(), stop) is > 0 and var length)
+            message.Advance(length);
+        return message.WrittenCount > 0 ? message.WrittenSpan.ToArray() : throw new EndOfStreamException("the relay has not replied");
     }
 }
