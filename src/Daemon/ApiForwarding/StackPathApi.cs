@@ -44,7 +44,8 @@ internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> en
         if (node.Manager is not { Cluster.Current: var state } || engines() is not { } proxy)
             throw new ApiException(503, node.NoManagerReason);
         var body = ModelJson.Write(query);
-        var fanOut = new NodeFanOut(query.Volumes.Any(volume => volume.Changes.Count > 0) ? CompareTimeout : Timeout, time);
+        var compares = query.DeviceCopy is not null || query.Volumes.Any(volume => volume.Changes.Count > 0);
+        var fanOut = new NodeFanOut(compares ? CompareTimeout : Timeout, time);
         return await fanOut.AskAsync(nodes, AskAsync, (_, problem) => new() { Problem = problem }, stop);
 
         async Task<PathReport> AskAsync(Node asked, CancellationToken ends) =>

@@ -50,12 +50,11 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
         List<string> withheld = [.. wanted.Paths.Except(query.Paths, StringComparer.Ordinal)];
         List<VolumeQuery> volumes = [.. query.Volumes.Select(volume => volume with { Versions = ListVersions(state, volume) })];
         var reports = await askNodes(nodes, query with { Stack = stack, Volumes = volumes }, request.Stop);
-        return
-        [
-            .. nodes.Zip(reports, (asked, report) =>
-                report with { NodeId = asked.Id.Value, Hostname = asked.Description?.Hostname ?? asked.Id.Value, Withheld = withheld }),
-        ];
+        return [.. nodes.Zip(reports, (asked, report) => WithNode(asked, report) with { Withheld = withheld })];
     }
+
+    internal static PathReport WithNode(Node asked, PathReport report) =>
+        report with { NodeId = asked.Id.Value, Hostname = asked.Description?.Hostname ?? asked.Id.Value };
 
     /// <summary>A spec that a migration holds back is the service's next one, so it counts. This passes over the owned volumes.</summary>
     internal static StackMounts ListMounts(ClusterState state, string stack)

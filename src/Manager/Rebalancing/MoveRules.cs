@@ -77,7 +77,11 @@ internal static class MoveRules
         if (owned.Find(volume => volume.Users.Count > 1 && PlacementGroup.Find(task.Spec, volume.Name) is not null) is { } group)
             return new($"it belongs to {group.Title}; \"orch volume move {group.Name} NODE\" moves them together");
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)
-            return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together");
+        {
+            return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together"
+                + (shared.KeepsReplicasTogether ? $". To run them on several nodes, {ReplicaSharing.Advice}" : ""));
+        }
+
         if (!withData)
             return new($"{ExplainData(owned)}; {Flag}");
         return owned.Find(volume => volume.IsChanging || !volume.IsActive) is { } busy

@@ -31,6 +31,7 @@ internal sealed class PlannedRequest
     private readonly Refusal? refusal;
     private ConsentPlan decision;
     private List<OwnedVolume> newlyWritten = [];
+    private List<string> ofMounts = [];
 
     internal PlannedRequest(ClusterAccess access, ApiRequest request, Command unsigned)
     {
@@ -58,7 +59,7 @@ internal sealed class PlannedRequest
     private string Stack => (command as DeployStack)?.Name ?? DryRun?.State.Services.ChangesSince(Before.Services)
         .Select(change => StackNames.FromLabels((change.After ?? change.Before)!.Spec.Labels)).FirstOrDefault() ?? "";
 
-    internal IEnumerable<string> Warnings => decision.ListWarnings();
+    internal IEnumerable<string> Warnings => decision.ListWarnings().Concat(ofMounts);
 
     /// <summary>Makes the checks of the change itself, without the question to a person.</summary>
     /// <exception cref="ApiException">The change would be refused.</exception>
@@ -74,6 +75,10 @@ internal sealed class PlannedRequest
         var writers = command is DeployStack stack
             ? new SecondWriterPlan(Before, DryRun.State, stack).Check().Concat(new PathCopyPlan(Before, DryRun.State, stack.Name).Check())
             : [];
+        var findings = await new MountAdmission(access, request, Before).CheckAsync(DryRun.State, command, Stack);
+        var refusals = findings.Where(finding => finding.Refuses).Select(finding => new Problem("", finding.Text)).ToList();
+        Require(RefusalKind.Conflict, refusals.Count == 0 ? [] : [.. refusals, new("", "nothing was changed")]);
+        ofMounts = findings.ConvertAll(finding => finding.Text);
         Require(RefusalKind.Conflict, [.. writers, .. decision.CheckProtection()]);
         return DryRun;
     }
@@ -147,6 +152,7 @@ internal sealed class PlannedRequest
         var mounts = new MountChangePlan(Before, dryRun.State, command, Stack);
         if (mounts.BuildQuery() is { } query)
             mounts.Reports = await StackPathAccess.AskAsync(access, request, Stack, query);
+        mounts.Copies = await new MountAdmission(access, request, Before).CompareCopiesAsync(mounts.ListDeviceMoves(Mounts?.Sources ?? []));
         newlyWritten = mounts.ListNewlyWritten();
         if (newlyWritten.Count > 0)
         {

@@ -26,6 +26,9 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
 
     internal IReadOnlyList<PathReport> Reports { get; set; } = [];
 
+    /// <summary>The responses about <see cref="ListDeviceMoves"/>.</summary>
+    internal Dictionary<SourceChange, PathReport> Copies { get; set; } = [];
+
     private bool IsRollback => command is RestoreStack or RestoreService or UpdateService { Rollback: true };
 
     private List<SourceChange> Changes => field ??= command is DeployStack || IsRollback ? ListChanges(after) : ListResumedChanges();
@@ -64,15 +67,19 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
     /// <summary>The volumes whose first write the record lacks.</summary>
     internal List<OwnedVolume> ListNewlyWritten() => Used.FindAll(volume => volume.IsUnwritten && IsWritten(volume, ""));
 
+    internal IEnumerable<DeviceMovePlan> ListDeviceMoves(IReadOnlyList<StatedSource> stated) =>
+        Changes.Where(HasData).Select(change => FindDeviceMove(change, stated)).OfType<DeviceMovePlan>();
+
     /// <param name="stated">The sources of a deploy's file.</param>
     internal ChangePlan AddTo(ChangePlan plan, IReadOnlyList<StatedSource> stated)
     {
         var judged = Changes.Select(change => change.Record.Volume).ToHashSet(StringComparer.Ordinal);
         var others = plan.Losses.Where(loss => loss.Type != ProblemTypes.VolumeUnmounted || !IsJudged(loss.Subject));
+        var ofMoves = ListDeviceMoves(stated).Where(IsCopied).SelectMany(move => move.ListNotices());
         return plan with
         {
             Losses = [.. ListLosses(stated).Select(loss => loss.Rendered()), .. others],
-            Notices = [.. plan.Notices, .. ListNotices()],
+            Notices = [.. plan.Notices, .. ListNotices(), .. ofMoves],
         };
 
         // The name of one slot's volume stands for a template after moved_from.
@@ -126,7 +133,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
             var isPrepared = FindPath(SuccessorPath(change), node: null).Any(status => status.HasContent);
             var isStated = stated.FirstOrDefault(source => source.Key == SuccessorPath(change)) is { MovedFrom: not null };
             var isMeant = isStated || HasVanished(change);
-            if (isPrepared && isMeant)
+            var move = FindDeviceMove(change, stated);
+            if ((isPrepared && isMeant) || (move is not null && IsCopied(move)))
                 continue;
 
             // A path's files may not be a task's. So a single file, or a path whose successor has files, gives only a warning.
@@ -137,7 +145,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
                 ("part", change.Target), ("source", change.Record.Kind == MountKind.NodePath
                     ? change.Record.NodePath
                     : $"volume {StoredMounts.VolumesOf(before, change.Record).FirstOrDefault()?.Name ?? change.Record.Volume}"),
-                (ConsentPlan.Alternative, isCertain ? Advise(change, stated) : null));
+                (ConsentPlan.Alternative, isCertain ? Advise(change, stated, move) : null));
         }
 
         foreach (var volume in Used)
@@ -203,6 +211,11 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
             : null;
     }
 
+    private DeviceMovePlan? FindDeviceMove(SourceChange change, IReadOnlyList<StatedSource> stated) =>
+        command is DeployStack ? DeviceMovePlan.Find(before, after, stack, change, stated) : null;
+
+    private bool IsCopied(DeviceMovePlan move) => Copies.GetValueOrDefault(move.Change) is { DeviceCopy: { Error: null, Missing: [] } };
+
     private static string? SuccessorPath(SourceChange change) =>
         change.Successor is { Kind: MountKind.NodePath } next ? next.NodePath : null;
 
@@ -214,7 +227,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         _ => record.Source,
     };
 
-    private string Advise(SourceChange change, IReadOnlyList<StatedSource> stated)
+    private string Advise(SourceChange change, IReadOnlyList<StatedSource> stated, DeviceMovePlan? move)
     {
         if (IsRollback)
             return "to keep the data, deploy the earlier version's file with the current mount";
@@ -232,6 +245,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         {
             null => "to keep the data, mount it again",
             MountKind.NodePath => $"to keep the data, copy it to {change.Successor.NodePath}, and give that mount {key}",
+            _ when move is not null => move.Advise(Copies.GetValueOrDefault(change), key),
             _ when isPart => "to keep the data, restore the former mount, or stop the stack and copy the files with \"orch volume cp\"",
             MountKind.Anonymous => $"to keep the data, mount a named volume there with {key}",
             _ => $"to keep the data, give the new mount {key}",

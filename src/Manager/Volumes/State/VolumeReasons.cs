@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
@@ -129,8 +130,10 @@ internal static class VolumeReasons
 
         if (!volume.IsOnOlderNode(state))
         {
-            return $"{volume.Title} is on node {node}, "
-                + "and moves only to an active node of release 0.11.0 or later that can take all its tasks";
+            var hasOlderNodes = !state.NodeIndex.Outdated.Values.All(ClusterCapabilities.VolumeRoles.IsSupportedBy);
+            var release = hasOlderNodes ? " of release 0.11.0 or later" : "";
+            return $"{volume.Title} is on node {node}, and moves only to an active node{release} that can take all its tasks"
+                + (volume.KeepsReplicasTogether ? $". To run them on several nodes, {ReplicaSharing.Advice}" : "");
         }
 
         var restore = volume.Policy.Backup is not { Dump: null } ? "" : $"restore a backup with \"orch volume restore {volume.Name}\", or ";

@@ -146,6 +146,15 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Records[].HeldBack", "Paths.HeldBack"],
     });
 
+    /// <summary>An older manager would refuse every update of such a service.</summary>
+    public static ClusterCapability AutoscaledVolumes { get; } = Add(new("autoscaling of replicas that share a volume", Release15, Managers)
+    {
+        IsUsedBy = Volumes.ReplicaSharing.IsAutoscaledOnOneNode,
+    });
+
+    /// <summary>A node says which of its volumes have a device or a plugin, and compares a volume's files with those of a device.</summary>
+    public static ClusterCapability DeviceChecks { get; } = Add(new("the check of a volume with driver options", Release15, OneNode));
+
     /// <summary>Without it, a deploy may drop a file in silence, and a rollback restores the values of its version.</summary>
     public static ClusterCapability RecordedInputs { get; } = Add(new("a record of a stack's files and variables", Release14, Managers)
     {

@@ -58,6 +58,34 @@ public sealed record PathQuery
     public IReadOnlyList<string> Paths { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<VolumeQuery> Volumes { get; init => field = value ?? []; } = [];
+
+    /// <summary>Asks which of these volumes have a device or a plugin. Null for an older node, which refuses the member.</summary>
+    public IReadOnlyList<string>? DriverVolumes { get; init; }
+
+    /// <summary>Null for an older node, which refuses the member.</summary>
+    public DeviceCopyQuery? DeviceCopy { get; init; }
+}
+
+/// <summary>Asks whether a device has a copy of the files in a volume or a path.</summary>
+/// <param name="Part">The path in the volume, or on the node.</param>
+/// <param name="Subpath">The path of the copy on the device.</param>
+public sealed record DeviceCopyQuery(string Part, string Subpath)
+{
+    /// <summary>Null for a path of the node.</summary>
+    public string? Volume { get; init; }
+
+    /// <summary>The options of the local driver that mount the device.</summary>
+    public IReadOnlyDictionary<string, string> Options { get; init => field = value ?? Empty.Map; } = Empty.Map;
+}
+
+/// <summary>A node's response to a <see cref="DeviceCopyQuery"/>.</summary>
+public sealed record DeviceCopyStatus
+{
+    /// <summary>The first files that the device lacks, or has in an older version.</summary>
+    public IReadOnlyList<string> Missing { get; init => field = value ?? []; } = [];
+
+    /// <summary>The reason why the node could not compare the files.</summary>
+    public string? Error { get; init; }
 }
 
 /// <summary>Asks for the state of a volume that stands for a path.</summary>
@@ -98,6 +126,11 @@ public sealed record PathReport
     public IReadOnlyList<PathStatus> Paths { get; init => field = value ?? []; } = [];
 
     public IReadOnlyList<FolderVolumeStatus> Volumes { get; init => field = value ?? []; } = [];
+
+    /// <summary>Those of the query's <see cref="PathQuery.DriverVolumes"/> that have a device or a plugin on this node.</summary>
+    public IReadOnlyList<string>? DriverVolumes { get; init; }
+
+    public DeviceCopyStatus? DeviceCopy { get; init; }
 }
 
 /// <summary>A path that exists on a node.</summary>

@@ -10,6 +10,7 @@ public static partial class ProblemTypes
     public const string TasksAspect = "tasks";
 
     private const string Logs = "[task?orch service logs {task}][task!orch service logs {name}]", Ps = "orch service ps {name}";
+    private const string Together = "let the replicas leave the node of their volume with \"data: shared\"";
 
     /// <summary>A program may fail because of any of these.</summary>
     private const Resources ProgramNeeds = Resources.Data | Resources.WorkingHost | Resources.Peers;
@@ -93,6 +94,7 @@ public static partial class ProblemTypes
             + "\"orch volume cp --node OTHER {volume}:/. DIRECTORY\", and upload them to the replica's node with "
             + "\"orch volume cp --node KEPT DIRECTORY/. {volume}:/\". "
             + "Then remove the service and deploy it again, because its replicas would return to their previous nodes. "
+            + "To keep them on several nodes, deploy it then with \"data: shared\". "
             + "If each node may have its own data, give the volume \"data: local\"",
     });
 
@@ -115,13 +117,15 @@ public static partial class ProblemTypes
     public static ProblemType TaskNodesUnavailable { get; } =
         Unplaced("the nodes are drained, paused or down. Activate one, or add a node", "activate");
 
-    public static ProblemType TaskLacksResources { get; } = Unplaced("lower the reservation, or add a node", "resources scale");
+    public static ProblemType TaskLacksResources { get; } =
+        Unplaced($"lower the reservation, or [together!add a node][together?{Together}]", "resources scale");
 
     public static ProblemType TaskConstraintsUnmet { get; } = Unplaced("change the constraints, or label a node", "constraints nodes");
 
-    public static ProblemType TaskReplicaLimit { get; } = Unplaced("scale down, or add a node", "scale");
+    public static ProblemType TaskReplicaLimit { get; } = Unplaced($"scale down, or [together!add a node][together?{Together}]", "scale");
 
-    public static ProblemType TaskPortTaken { get; } = Unplaced("another task uses this port. Choose another one", "ports scale");
+    public static ProblemType TaskPortTaken { get; } =
+        Unplaced($"another task uses this port. Choose another one[together?, or {Together}]", "ports scale");
 
     public static ProblemType TaskPlatformUnsupported { get; } = Unplaced("the image is for another CPU architecture", "image")
         .Depends(Resources.None);

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
 namespace Orchestrator.Shared.Model.Problems;
@@ -33,6 +34,7 @@ public static class ServiceProblemPlan
             ProblemSubject.For(service),
             ("error", usual.Error), (effect, effect == "running" ? counts.RunningTasks : true), ("desired", counts.DesiredTasks),
             ("slot", usual.Slot), ("slots", slots.Count),
+            ("together", usual.Error.Contains(ReplicaSharing.Advice, StringComparison.Ordinal)), // a volume keeps them from other nodes
             ("times", slots.Max(slot => Math.Max(slot.Failures.Count, StreakOf(slot)?.Count ?? 0))),
             ("task", usual.Failures is [var last, ..] ? last.Id.Value : null),
             ("nextAttempt", slots.Min(slot => slot.Newest.Status.NextAttempt)),

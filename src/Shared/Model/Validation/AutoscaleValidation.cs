@@ -50,13 +50,16 @@ internal static class AutoscaleValidation
             yield break;
         if (KeptAddresses.AreUsedBy(spec))
             yield return "autoscaling above 1 replica cannot be combined with stable or fixed addresses: others rely on each slot";
+        var setting = ReplicaSharing.FindSpreadSetting(spec);
         foreach (var mount in VolumeMounts.All(spec.TaskTemplate).Where(VolumeMounts.IsOwnable))
         {
-            if (VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly && VolumeMounts.Policy(mount).Data != VolumeDataMode.Local))
-            {
-                yield return $"autoscaling above 1 replica would divide the data of volume {mount.Source} among tasks that come and go: "
-                    + "mount it read-only, or give it the setting \"data: local\" if each node may have its own";
-            }
+            var hasData = VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly && VolumeMounts.Policy(mount).Data != VolumeDataMode.Local);
+            var isShareable = ReplicaSharing.NeedsOneNode(mount);
+            if (!hasData || ReplicaSharing.IsServedToAllNodes(mount) || (isShareable && setting is null))
+                continue;
+            yield return $"autoscaling above 1 replica would divide the data of volume {mount.Source} among tasks that come and go: "
+                + (isShareable ? $"remove {setting}, {ReplicaSharing.Advice}, " : "")
+                + "mount it read-only, or give it the setting \"data: local\" if each node may have its own";
         }
     }
 }

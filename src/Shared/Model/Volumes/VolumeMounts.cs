@@ -61,7 +61,8 @@ public static class VolumeMounts
         if (!HasFixedName(mount))
             return "its name must depend on nothing but {{.Service.Name}}, {{.Service.ID}} and {{.Task.Slot}}";
         return IsOfSeveralSlots(mount, spec.Mode) && ReplicaSharing.FindSpreadSetting(spec, mount) is { } setting
-            ? $"several replicas mount it, and with {setting} each node has its own: remove that setting, or run one replica"
+            ? $"several replicas mount it, and with {setting} each node has its own: remove that setting, run one replica, or "
+                + ReplicaSharing.Advice
             : null;
     }
 

@@ -38,7 +38,12 @@ public sealed class AutoscaleValidationTests
         Refused(spec with { Orch = new() { Autoscale = new() { Max = 4, Cpu = 70 } } }, "the labels orch.autoscale.* differ");
 
         var volume = new Mount { Type = "volume", Source = "data", Target = "/data" };
-        Refused(Mounting(spec, volume), "autoscaling above 1 replica would divide the data of volume data");
+        Assert.Empty(ServiceSpecValidation.Check(Mounting(spec, volume)));
+        Refused(Mounting(spec, volume with { Source = "data-{{.Task.Slot}}" }), "autoscaling above 1 replica would divide the data");
+        var sharing = Mounting(spec, volume);
+        Refused(
+            sharing with { TaskTemplate = sharing.TaskTemplate with { Placement = new() { MaxReplicas = 1 } } },
+            "autoscaling above 1 replica would divide the data of volume data among tasks that come and go: remove max_replicas_per_node");
         Assert.Empty(ServiceSpecValidation.Check(Mounting(spec, volume with { ReadOnly = true })));
         var local = new VolumeOptions { Labels = new Dictionary<string, string> { ["orch.data"] = "local" } };
         Assert.Empty(ServiceSpecValidation.Check(Mounting(spec, volume with { VolumeOptions = local })));

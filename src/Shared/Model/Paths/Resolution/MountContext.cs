@@ -31,10 +31,11 @@ internal sealed class MountContext(string stack, StackPaths paths, StackMounts d
         TaskTemplate = service.TaskTemplate with { ContainerSpec = service.TaskTemplate.ContainerSpec! with { Mounts = [.. mounts] } },
     };
 
-    /// <summary>An autoscaled service has to be free to start anywhere.</summary>
     internal static bool IsAutoscaled(ServiceSpec service) => AutoscaleOptions.Effective(service)?.Max > 1;
 
-    internal static bool CanStayOnOneNode(ServiceSpec service) => ReplicaSharing.FitsOneNode(service) && !IsAutoscaled(service);
+    /// <summary>An autoscaled service has to be free to start anywhere, unless a volume keeps its replicas together anyway.</summary>
+    internal static bool CanStayOnOneNode(ServiceSpec service) =>
+        ReplicaSharing.FitsOneNode(service) && (!IsAutoscaled(service) || ReplicaSharing.IsAutoscaledOnOneNode(service));
 
     /// <summary>A path as a part of a volume's name: <c>./data/db</c> gives <c>data-db</c>.</summary>
     internal static string Slug(string path)

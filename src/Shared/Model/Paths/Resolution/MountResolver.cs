@@ -67,7 +67,7 @@ public sealed class MountResolver
     {
         var grouped = HasPaths ? ResolvePaths(reports) : new(stated, [], []);
         var services = VolumeDefaultsPlan.Plan(grouped.Services, context).GetRange(0, spec.Services.Count);
-        services.ForEach(service => ReplicaVolumePlan.Describe(service, context));
+        services.ForEach(service => ReplicaVolumePlan.Describe(service, grouped.Services, context));
         var folders = sources.Folders.Select(folder => Complete(folder, services)).Where(folder => folder.Record.Users.Count > 0)
             .OrderBy(folder => folder.Place, StringComparer.Ordinal).ToList();
         var ofNodes = sources.OfNodes.Select(path =>

@@ -5,9 +5,9 @@ namespace Orchestrator.Shared.Model.Paths.Resolution;
 /// <summary>Says what the replicas of a service do with a volume that all of them write.</summary>
 internal static class ReplicaVolumePlan
 {
-    internal static void Describe(ServiceSpec service, MountContext context)
+    internal static void Describe(ServiceSpec service, IReadOnlyList<ServiceSpec> stack, MountContext context)
     {
-        if (!service.Mode.IsGlobal && !ReplicaSharing.HasSeveralSlots(service.Mode))
+        if (IsSingle(service))
             return;
         var deployed = context.FindDeployed(service);
         var shared = ReplicaSharing.Shareable(service)
@@ -21,17 +21,26 @@ internal static class ReplicaVolumePlan
         {
             context.Lines.Add($"The replicas of {service.Name} run on one node, because they share the volume {Names(shared)}"
                 + (shared.Exists(mount => PathMounts.ImageOf(mount) is not null) ? "; a path that they only read needs \":ro\"" : "")
-                + ". To spread them, keep these files in object storage or on NFS");
+                + $". To run them on several nodes, {ReplicaSharing.Advice}");
         }
 
         var separate = VolumeMounts.All(service.TaskTemplate).Except(shared)
-            .Where(mount => !mount.ReadOnly && PathMounts.Label(mount, PathMounts.PathLabel) is not null).ToList();
+            .Where(mount => !mount.ReadOnly && PathMounts.Label(mount, PathMounts.PathLabel) is not null)
+            .Where(mount => ReplicaSharing.NeedsOneNode(mount) && !IsKeptTogether(mount)).ToList();
         if (separate.Count > 0 && deployed is null)
         {
             context.Warnings.Add($"each node that runs {service.Name} has its own volume {Names(separate)}, because of "
-                + (ReplicaSharing.FindSpreadSetting(service) ?? "\"orch swarm update --volumes local\""));
+                + (ReplicaSharing.FindSpreadSetting(service) ?? "\"orch swarm update --volumes local\"")
+                + $". To have the same files on all nodes, {ReplicaSharing.Advice}");
         }
+
+        // The scheduler puts all replicas on the node of a volume that another service owns. The plan of the change says so.
+        bool IsKeptTogether(Mount mount) => !service.Mode.IsGlobal && context.Deployed.VolumesFollow && stack.Any(other =>
+            VolumeMounts.All(other.TaskTemplate).Any(own => own.Source == mount.Source && VolumeMounts.CanOwn(own, other)));
     }
+
+    private static bool IsSingle(ServiceSpec service) =>
+        !service.Mode.IsGlobal && !ReplicaSharing.HasSeveralSlots(service.Mode) && !MountContext.IsAutoscaled(service);
 
     private static string Names(IEnumerable<Mount> mounts) => string.Join(" and ", mounts.Select(mount => mount.Source).Distinct());
 }

@@ -53,10 +53,16 @@ internal sealed class SourcePlan
         foreach (var path in Travelling.Where(path => FindVolume(path.Place) is null))
             AddFiles(path);
         var named = from service in services
-                    from mount in VolumeMounts.All(service.TaskTemplate).Where(VolumeMounts.IsOwnable)
+                    from mount in VolumeMounts.All(service.TaskTemplate)
+                    where mount.Source is { Length: > 0 }
                     group new PathUse(service, mount) by mount.Source!;
         foreach (var uses in named)
-            AddAlias(uses.Key, [.. uses]);
+        {
+            if (uses.Where(use => VolumeMounts.IsOwnable(use.Mount)).ToList() is [_, ..] ownable)
+                AddAlias(uses.Key, ownable);
+            else
+                AddDriverAlias(uses.Key, uses.First().Mount);
+        }
     }
 
     /// <summary>The innermost volume that has the place.</summary>
@@ -305,12 +311,31 @@ internal sealed class SourcePlan
     {
         var stated = uses.Select(use => context.FindPath(use.Service, use.Mount)).FirstOrDefault(one => one.MovedFrom is not null);
         var known = LocateFormer(FindFormer(stated ?? new(""), name))
-            ?? records.Find(record => record.Kind == MountKind.Volume && record.Source == name);
+            ?? records.Find(record => record.Kind == MountKind.Volume && record.Source == name && record.Volume != DeviceName(name));
         var alias = new MountRecord(MountKind.Volume, name) { Volume = known?.Volume, NodePath = known?.NodePath, Node = known?.Node };
         if (known is { Kind: MountKind.NodePath, Node: null })
             context.Problems.Add($"{stated!.At}: {known.Source} is a path of each node: give its mount \"x-orch: {{data: follow}}\" first");
         else if (known is not null || !context.Paths.FixedVolumes.Contains(name))
             Aliases.Add(alias with { Volume = alias.Volume ?? NewName(name, name, uses) });
+    }
+
+    /// <summary>
+    /// A node refuses driver options for a volume that it has as a folder, so a volume with a device then gets another name. A plugin finds
+    /// its data by the name, and other stacks rely on a name that the file states, so only the user can change those.
+    /// </summary>
+    private void AddDriverAlias(string name, Mount mount)
+    {
+        var deployed = context.Deployed.Services.SelectMany(service => service.Mounts).Where(one => !VolumeMounts.IsOwnable(one))
+            .Select(one => one.Source).ToHashSet(StringComparer.Ordinal);
+        var alias = new MountRecord(MountKind.Volume, name) { Volume = DeviceName(name) };
+        var isFolder = context.Deployed.Volumes.Any(volume => volume.Source == name)
+            || context.Deployed.Records.Any(record => record.Kind == MountKind.Folder && record.Volume == name);
+        if (!deployed.Contains(alias.Volume) && (!isFolder || deployed.Contains(name)))
+            return;
+        if (VolumeDrivers.PluginOf(mount) is null && !context.Paths.FixedVolumes.Contains(name))
+            Aliases.Add(alias);
+        else if (isFolder)
+            context.Problems.Add($"volume {name} exists without a driver or its options: give the new volume another name");
     }
 
     /// <summary>A source takes over the volume with its name only if the same service has had that volume at the same target.</summary>
@@ -357,6 +382,8 @@ internal sealed class SourcePlan
 
     private static bool HasUserOf(MountRecord record, IEnumerable<PathUse> uses) =>
         uses.Any(use => record.Users.Any(user => (user.Service, user.Target) == (use.Service.Name, use.Mount.Target.TrimEnd('/'))));
+
+    private static string DeviceName(string name) => name + MountContext.Suffix($"device {name}");
 
     private static string? FirstSlotOf(MountRecord record) => VolumeMounts.Render(record.Volume!, new(""), "", 1);
 

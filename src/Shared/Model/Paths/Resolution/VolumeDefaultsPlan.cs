@@ -57,7 +57,7 @@ internal static class VolumeDefaultsPlan
             return blocker;
         if (PathMounts.Label(mount, StackSpec.NamespaceLabel) != context.Stack)
             return "it is external, so give it an x-orch of its own";
-        if (MountContext.IsAutoscaled(service))
+        if (MountContext.IsAutoscaled(service) && mount.ReadOnly)
             return $"the autoscaled service {service.Name} has one on each node";
         return context.FindDeployed(service) is { IsSpread: true } && !VolumeMounts.IsPerSlot(mount)
             ? $"the replicas of {service.Name} have one on each node already"

@@ -23,11 +23,20 @@ public sealed class PathInspector(FolderVolumes folders, VolumeStore volumes, st
             Paths = [.. query.Paths.Select(InspectPath).OfType<PathStatus>()],
             Vanished = [.. query.Paths.Where(path => !Path.Exists(path) && folders.ListBinds(path).Any(bind => bind.Source == path))],
             Volumes = found,
+            DriverVolumes = query.DriverVolumes is { } names ? await ListWithDriverAsync(names, stop) : null,
+            DeviceCopy = query.DeviceCopy is { } copy ? await DeviceCopyCheck.RunAsync(volumes, copy, stop) : null,
         };
     }
 
     internal static bool HasContent(string path) =>
         Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(path).Any() : Path.Exists(path);
+
+    /// <summary>A task also gets a volume that only a plugin of its node knows.</summary>
+    private async Task<List<string>> ListWithDriverAsync(IReadOnlyList<string> names, CancellationToken stop)
+    {
+        var (all, _) = await volumes.ListAllAsync(stop);
+        return [.. all.Where(view => !view.Volume.IsDirectory).Select(view => view.Volume.Name).Intersect(names, StringComparer.Ordinal)];
+    }
 
     /// <summary>The checkout of a watched branch lies in the data root, and is gone after its deploy.</summary>
     private PathStatus? InspectPath(string path)

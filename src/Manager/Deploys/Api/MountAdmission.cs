@@ -1,0 +1,54 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Paths;
+
+namespace Orchestrator.Manager.Deploys.Api;
+
+/// <summary>Asks the nodes for the plans that keep a task from an empty volume in place of its data.</summary>
+/// <remarks>
+/// The questions about devices bypass <see cref="StackPathAccess.Restrict"/>. They concern only the mounts of a change whose dry run has
+/// checked the user's rights.
+/// </remarks>
+internal sealed class MountAdmission(ClusterAccess access, ApiRequest request, ClusterState before)
+{
+    internal async Task<List<MountFinding>> CheckAsync(ClusterState after, Command command, string stack)
+    {
+        var (split, external) = (new SplitVolumePlan(before, after, command), new ExternalVolumePlan(before, after, command));
+        var ofWrites = split.BuildQuery() is { } writes ? await StackPathAccess.AskAsync(access, request, stack, writes) : [];
+        var ofDrivers = external.BuildQuery() is { } drivers ? await AskAsync([.. before.Nodes.Values], drivers) : [];
+        return [.. split.List(ofWrites), .. external.List(ofDrivers)];
+    }
+
+    internal async Task<Dictionary<SourceChange, PathReport>> CompareCopiesAsync(IEnumerable<DeviceMovePlan> moves)
+    {
+        var reports = new Dictionary<SourceChange, PathReport>();
+        foreach (var move in moves)
+        {
+            if (move.BuildQuery() is var (node, query) && await AskAsync([before.Nodes[node]], query) is [var report])
+                reports[move.Change] = report;
+        }
+
+        return reports;
+    }
+
+    /// <summary>An older node would refuse the question.</summary>
+    private async Task<IReadOnlyList<PathReport>> AskAsync(List<Node> nodes, PathQuery query)
+    {
+        if (access.AskNodes is not { } ask)
+            return [];
+        var capability = ClusterCapabilities.DeviceChecks;
+        var able = nodes.FindAll(capability.IsSupportedBy);
+        var older = new PathReport { Problem = $"that needs orch {capability.Release} on the node" };
+        return
+        [
+            .. able.Zip(await ask(able, query, request.Stop), StackPathAccess.WithNode),
+            .. nodes.Where(node => !capability.IsSupportedBy(node)).Select(node => StackPathAccess.WithNode(node, older)),
+        ];
+    }
+}
