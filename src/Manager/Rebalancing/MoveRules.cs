@@ -79,7 +79,7 @@ internal static class MoveRules
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)
         {
             return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together"
-                + (shared.KeepsReplicasTogether ? $". To run them on several nodes, {ReplicaSharing.Advice}" : ""));
+                + (shared.KeepsReplicasOnOneNode ? $". To run them on several nodes, {ReplicaSharing.Advice}" : ""));
         }
 
         if (!withData)

@@ -46,12 +46,12 @@ internal static class DrainNotices
             return $"{VolumeText.Subject(volume)} stays on {host}, because no service uses it.";
         if (volume.NodePath is not null)
             return $"WARNING: {volume.Title} cannot move, and keeps {VolumeText.Users(overview)} from leaving {host}. See: orch problems";
-        var together = volume.KeepsReplicasTogether
+        var ofReplicas = volume.KeepsReplicasOnOneNode
             ? $" Its replicas all stop for the move. To run them on several nodes, {ReplicaSharing.Advice}."
             : "";
         return volume.Policy.Follows(cluster)
             ? $"Volume {volume.Name} moves with {VolumeText.Users(overview)}. Keep {host} running until \"orch volume ls\" shows it "
-              + $"elsewhere.{together}"
+              + $"elsewhere.{ofReplicas}"
             : $"WARNING: volume {volume.Name} stays on {host}, and {VolumeText.Users(overview)} starts on an EMPTY volume elsewhere. "
                 + "Data moves with its task after: orch swarm update --volumes follow";
     }

@@ -133,7 +133,7 @@ internal static class VolumeReasons
             var hasOlderNodes = !state.NodeIndex.Outdated.Values.All(ClusterCapabilities.VolumeRoles.IsSupportedBy);
             var release = hasOlderNodes ? " of release 0.11.0 or later" : "";
             return $"{volume.Title} is on node {node}, and moves only to an active node{release} that can take all its tasks"
-                + (volume.KeepsReplicasTogether ? $". To run them on several nodes, {ReplicaSharing.Advice}" : "");
+                + (volume.KeepsReplicasOnOneNode ? $". To run them on several nodes, {ReplicaSharing.Advice}" : "");
         }
 
         var restore = volume.Policy.Backup is not { Dump: null } ? "" : $"restore a backup with \"orch volume restore {volume.Name}\", or ";

@@ -10,7 +10,7 @@ public static partial class ProblemTypes
     public const string TasksAspect = "tasks";
 
     private const string Logs = "[task?orch service logs {task}][task!orch service logs {name}]", Ps = "orch service ps {name}";
-    private const string Together = "let the replicas leave the node of their volume with \"data: shared\"";
+    private const string ShareVolume = "let the replicas leave the node of their volume with \"data: shared\"";
 
     /// <summary>A program may fail because of any of these.</summary>
     private const Resources ProgramNeeds = Resources.Data | Resources.WorkingHost | Resources.Peers;
@@ -118,14 +118,15 @@ public static partial class ProblemTypes
         Unplaced("the nodes are drained, paused or down. Activate one, or add a node", "activate");
 
     public static ProblemType TaskLacksResources { get; } =
-        Unplaced($"lower the reservation, or [together!add a node][together?{Together}]", "resources scale");
+        Unplaced($"lower the reservation, or [together!add a node][together?{ShareVolume}]", "resources scale");
 
     public static ProblemType TaskConstraintsUnmet { get; } = Unplaced("change the constraints, or label a node", "constraints nodes");
 
-    public static ProblemType TaskReplicaLimit { get; } = Unplaced($"scale down, or [together!add a node][together?{Together}]", "scale");
+    public static ProblemType TaskReplicaLimit { get; } =
+        Unplaced($"scale down, or [together!add a node][together?{ShareVolume}]", "scale");
 
     public static ProblemType TaskPortTaken { get; } =
-        Unplaced($"another task uses this port. Choose another one[together?, or {Together}]", "ports scale");
+        Unplaced($"another task uses this port. Choose another one[together?, or {ShareVolume}]", "ports scale");
 
     public static ProblemType TaskPlatformUnsupported { get; } = Unplaced("the image is for another CPU architecture", "image")
         .Depends(Resources.None);

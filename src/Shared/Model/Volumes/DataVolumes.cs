@@ -31,7 +31,7 @@ public static class DataVolumes
         public bool IsPlacementGroup => volume.Options?.Labels.ContainsKey(PathMounts.PlacementLabel) == true;
 
         /// <summary>Several replicas of a service use its data, so <see cref="ReplicaSharing.Advice"/> applies to it.</summary>
-        public bool KeepsReplicasTogether => volume.IsListed && volume.Users.CountBy(user => user.ServiceId).Any(slots => slots.Value > 1);
+        public bool KeepsReplicasOnOneNode => volume.IsListed && volume.Users.CountBy(user => user.ServiceId).Any(slots => slots.Value > 1);
 
         /// <summary>A group that is not pinned has no data to lose, so it can begin again on any node.</summary>
         public bool IsMovableGroup => volume.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.GroupPlacement;

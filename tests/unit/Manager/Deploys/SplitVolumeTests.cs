@@ -75,7 +75,7 @@ public sealed class SplitVolumeTests
     }
 
     [Fact]
-    public async Task Replicas_that_have_the_setting_and_are_still_together_are_updated_but_not_scaled_up()
+    public async Task Replicas_that_have_the_setting_and_are_still_on_one_node_are_updated_but_not_scaled_up()
     {
         Run(Spec(3));
         scene.Update(Web.Id, _ => Spec(3, Preference));

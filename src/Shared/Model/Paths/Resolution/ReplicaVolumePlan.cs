@@ -26,7 +26,7 @@ internal static class ReplicaVolumePlan
 
         var separate = VolumeMounts.All(service.TaskTemplate).Except(shared)
             .Where(mount => !mount.ReadOnly && PathMounts.Label(mount, PathMounts.PathLabel) is not null)
-            .Where(mount => ReplicaSharing.NeedsOneNode(mount) && !IsKeptTogether(mount)).ToList();
+            .Where(mount => ReplicaSharing.NeedsOneNode(mount) && !IsOwnedByOther(mount)).ToList();
         if (separate.Count > 0 && deployed is null)
         {
             context.Warnings.Add($"each node that runs {service.Name} has its own volume {Names(separate)}, because of "
@@ -35,7 +35,7 @@ internal static class ReplicaVolumePlan
         }
 
         // The scheduler puts all replicas on the node of a volume that another service owns. The plan of the change says so.
-        bool IsKeptTogether(Mount mount) => !service.Mode.IsGlobal && context.Deployed.VolumesFollow && stack.Any(other =>
+        bool IsOwnedByOther(Mount mount) => !service.Mode.IsGlobal && context.Deployed.VolumesFollow && stack.Any(other =>
             VolumeMounts.All(other.TaskTemplate).Any(own => own.Source == mount.Source && VolumeMounts.CanOwn(own, other)));
     }
 
