@@ -60,7 +60,7 @@ internal static class VolumeDefaultsPlan
             return "it is external, so give it an x-orch of its own";
         if (mount.IsSharedFolder)
             return null;
-        if (MountContext.IsAutoscaled(service))
+        if (MountContext.IsAutoscaled(service) && mount.ReadOnly)
             return $"the autoscaled service {service.Name} has one on each node";
         return context.FindDeployed(service) is { IsSpread: true } && !VolumeMounts.IsPerSlot(mount)
             ? $"the replicas of {service.Name} have one on each node already"
