@@ -9,6 +9,7 @@ using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Deploys;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Dispatch.Autoscaling;
+using Orchestrator.Manager.Dispatch.Quotas;
 using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.Encryption;
 using Orchestrator.Manager.Gossip;
@@ -133,6 +134,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
         dispatcher.HeartbeatReceived += requests.Add;
         dispatcher.HeartbeatReceived += autoscale.Add;
         dispatcher.HeartbeatReceived += measurements.Add;
+        var stackDisks = new StackDiskLoop(For<Dispatcher>());
+        dispatcher.HeartbeatReceived += stackDisks.Add;
         control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
         clusterVolumes = options.Csi is { } csi ? new(For<ClusterVolumeLoop>(), csi) : null;
         images = options.Images is { } open ? new(For<ImageReplicaLoop>(), node => open(cluster.Current, node, peers.Channel(node))) : null;
@@ -150,7 +153,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
             [
                 ("control plane", control.RunAsync), ("dispatcher", dispatcher.RunAsync), ("autoscaling", autoscale.RunAsync),
                 ("canaries", canaries.RunAsync), ("deploys", new DeployLoop(For<DeployLoop>(), Finder, ids).RunAsync),
-                ("failing requests", requests.RunAsync), ("measurements", measurements.RunAsync),
+                ("failing requests", requests.RunAsync), ("measurements", measurements.RunAsync), ("disk quotas", stackDisks.RunAsync),
                 ("verdicts of releases", new ReleaseLoop(For<DeployLoop>(), Finder, requests.Errors).RunAsync),
                 ("expiry of previews", new ExpiryLoop(For<DeployLoop>(), options.NodeVolumes).RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? IdleAsync(stop)),

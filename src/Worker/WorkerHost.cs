@@ -165,6 +165,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
     public string InstanceGroup => HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot));
 
+    internal DiskQuotaExchange DiskQuotas { get; } = new();
+
     /// <summary>The faults of this host that its operator has to see.</summary>
     public NodeConditions Conditions { get; }
 
@@ -269,7 +271,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
                 Proxy = proxy,
-                Stop = Stop,
+                Stop = Stop, DiskQuotas = DiskQuotas,
                 TaskCounters = Containers.Usage.ReadTaskCounters, Incidents = Incidents, FreeResources = ReadFreeResources,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
@@ -290,6 +292,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var executor = Executor(log, CreateTaskImages(log, (image, _, _) => throw ImageException.NotFound(image))); // it starts no task
         var work = new LoopWork("leaving the cluster", options.Time, log);
         SetBehindNat(false);
+        DiskQuotas.Use([]);
         (string Operation, Func<Task> Do)[] steps =
         [
             ("removing published ports and service names", async () =>
@@ -354,7 +357,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private ContainerTaskExecutor Executor(ILogger log, TaskImages images) => new(Containers, networks, images, epoch, log)
     {
-        NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts, Reserve = Reserve,
+        NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts, Reserve = Reserve, DiskQuotas = DiskQuotas,
         Configure = network => HostNetworkList.Configure(network, options.DataRoot, Unreadable),
     };
 

@@ -37,4 +37,10 @@ internal static partial class WorkerLog
 
     [LoggerMessage(23, LogLevel.Information, "Resumed container {Container}, because the disk has room again")]
     public static partial void WriterResumed(this ILogger log, string container);
+
+    [LoggerMessage(30, LogLevel.Warning, "Paused container {Container} of service {Service}, which writes beyond a disk quota")]
+    public static partial void PausedForQuota(this ILogger log, string container, string service);
+
+    [LoggerMessage(31, LogLevel.Information, "Container {Container} is no longer paused for a disk quota")]
+    public static partial void ResumedForQuota(this ILogger log, string container);
 }

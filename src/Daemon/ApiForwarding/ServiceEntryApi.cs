@@ -31,6 +31,11 @@ internal sealed class ServiceEntryApi(ISwarmNode node, Func<RemoteEngineClient?>
     {
         request.DemandUpgrade(NodeEntryApi.Protocol);
         var order = await entry.PermitCommandAsync(request);
+        await entry.RunCommandAsync(request, order, () => RelayAsync(request, order));
+    }
+
+    private async Task RelayAsync(ApiRequest request, OneOffOrder order)
+    {
         if (order.Assignment.Task.NodeId == Manager.Self)
         {
             await local.RunAsync(request, order);

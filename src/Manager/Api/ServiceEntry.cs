@@ -33,9 +33,14 @@ public sealed class ServiceEntry(ISwarmNode node, TimeProvider time)
         if (request.Deployer is { } deployer)
             UserAccess.DemandEntry(state, deployer.Spec, service, service.Spec.TaskTemplate, $"service {service.Spec.Name}");
         var order = OneOffPlan.Plan(state, service, wanted, new(ClusterAccess.NewId()), access.Manager.Self);
-        await access.ProposeAsync(new PermitOneOff(OneOffPlan.CreatePermit(order, access.Now)) { At = access.Now }, request);
+        var permit = new PermitOneOff(OneOffPlan.CreatePermit(order, access.Now)) { At = access.Now };
+        await access.ProposeAsync(await new QuotaLeases(access).AddAsync(permit, order, request), request);
         return order;
     }
+
+    /// <summary>Runs a permitted command, which counts against its user's quota for that time.</summary>
+    public Task RunCommandAsync(ApiRequest request, OneOffOrder order, Func<Task> run) =>
+        new QuotaLeases(access).HoldAsync(order, request, run);
 
     /// <summary>The containers to try for a forwarded connection. Empty only for a dry run, which waits for no task.</summary>
     public async Task<IReadOnlyList<ForwardOrder>> FindServingAsync(ApiRequest request, bool isDryRun)

@@ -1,8 +1,10 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Quotas;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Validation;
 
@@ -17,6 +19,8 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
             request.User?.Spec ?? new() { Name = request.Http.Features.Get<ICallerFeature>()?.Name ?? "", Role = UserRole.Admin }));
         var routes = new ClusterRoutes(router, access);
         routes.Map("GET", "/orch/whoami/registry-token", Permission.Build, ShowRegistryTokenAsync);
+        routes.Map("GET", "/orch/whoami/quota", Permission.Basic, request => request.ReplyAsync(
+            CountUse(access.State.Users.GetValueOrDefault(request.User?.User.Id ?? "")) ?? new()));
         routes.Map("GET", "/orch/users", Permission.Admin, request => request.ReplyAsync<IReadOnlyList<ClusterUser>>(
             [.. access.State.Users.Values.Select(Show).OrderBy(user => user.Spec.Name, StringComparer.Ordinal)]));
         routes.Map("POST", "/orch/users/create", Permission.Admin, CreateAsync);
@@ -31,6 +35,7 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
         Stacks = [.. spec.Stacks.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)],
         Grants = [.. spec.Grants.Select(UserGrants.Normalize).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)],
         Constraints = spec.Constraints is [_, ..] constraints ? [.. constraints.Distinct(StringComparer.Ordinal)] : null,
+        Quota = spec.Quota == QuotaAmounts.None ? null : spec.Quota,
     };
 
     private static void Require(IReadOnlyList<Problem> problems)
@@ -43,7 +48,13 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
     private Problem[] CheckExpiry(UserSpec spec) =>
         spec.ExpiresAt <= access.Now ? [new("ExpiresAt", $"it has passed: this manager's time is {access.Now.UtcDateTime:u}")] : [];
 
-    private ClusterUser Show(StoredUser stored) => stored.User with { LastUse = access.State.UserUses.GetValueOrDefault(stored.User.Id) };
+    private ClusterUser Show(StoredUser stored) => stored.User with
+    {
+        LastUse = access.State.UserUses.GetValueOrDefault(stored.User.Id), QuotaUse = CountUse(stored),
+    };
+
+    private QuotaUse? CountUse(StoredUser? stored) =>
+        stored?.User.Spec.Quota is null ? null : new QuotaCount(access.State, stored, access.Now).Count();
 
     private Task ShowRegistryTokenAsync(ApiRequest request)
     {
@@ -74,8 +85,9 @@ internal sealed class UserApi(ISwarmNode node, ClusterAccess access)
     private async Task UpdateAsync(ApiRequest request)
     {
         var (user, version, sent) = (Find(request).User, request.Number("version"), await request.StrictBodyAsync<UserSpec>());
-        var spec = Normalize(
-            sent is { Constraints: null, Role: UserRole.Deployer } ? sent with { Constraints = user.Spec.Constraints } : sent);
+        var spec = Normalize(sent.Role == UserRole.Deployer
+            ? sent with { Constraints = sent.Constraints ?? user.Spec.Constraints, Quota = sent.Quota ?? user.Spec.Quota }
+            : sent);
         Require(UserValidation.Check(spec));
         await access.ProposeAsync(new UpdateUser(user.Id, version, spec) { At = access.Now }, request);
         await request.ReplyAsync(204);

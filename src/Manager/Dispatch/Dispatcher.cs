@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Dispatch.Quotas;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Volumes.Dispatch;
@@ -176,6 +177,7 @@ internal sealed class Dispatcher : IDispatcher
         {
             Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = mayHaveLease ? lease : TimeSpan.Zero,
             Stop = StopReplyPlan.Plan(cluster.Current, request.NodeId, request.Stop, time.GetUtcNow()),
+            DiskQuotas = DiskQuotaTablePlan.Plan(cluster.Current, request.NodeId),
         });
     }
 

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
@@ -92,6 +93,9 @@ public sealed record ClusterState
 
     /// <inheritdoc cref="MeasuredNodes"/>
     internal BTreeMap<ServiceId, MeasuredService> MeasuredServices { get; init; } = BTreeMap<ServiceId, MeasuredService>.Empty;
+
+    /// <summary>Only of the nodes that have data of a stack under a disk quota.</summary>
+    internal BTreeMap<NodeId, MeasuredStacks> MeasuredStacks { get; init; } = BTreeMap<NodeId, MeasuredStacks>.Empty;
 
     public TaskTable Tasks { get; init; } = TaskTable.Empty;
 

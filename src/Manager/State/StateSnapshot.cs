@@ -6,6 +6,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
@@ -27,6 +28,7 @@ internal sealed record SnapshotRecord
     public Revocation? Revocation { get; init; }
     public Node? Node { get; init; }
     public MeasuredNode? MeasuredNode { get; init; }
+    public MeasuredStacks? MeasuredStacks { get; init; }
     public MeasuredService? MeasuredService { get; init; }
     public Network? Network { get; init; }
     public Network? LeavingNetwork { get; init; }

@@ -275,6 +275,8 @@ public sealed record HeartbeatRequest : IWritesEmpty
     public LoadReport? Load { get; init; }
     /// <summary>Null if it has not changed since the node last sent it in this session. Releases before 0.14.0 do not read it.</summary>
     public CapacityReport? Capacity { get; init; }
+    /// <summary>Null unless the node has had <see cref="HeartbeatReply.DiskQuotas"/>, and has measured their stacks.</summary>
+    public IReadOnlyList<StackDisk>? StackDisks { get; init; }
 
     /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
     public PlannedStop? Stop { get; init; }
@@ -303,6 +305,9 @@ public sealed record HeartbeatReply
 
     /// <summary>Null if no planned stop concerns the node, and while a manager is older than release 0.12.0.</summary>
     public StopReply? Stop { get; init; }
+
+    /// <summary>Null if no user has a disk quota. Releases before 0.15.0 do not read them.</summary>
+    public IReadOnlyList<DiskQuota>? DiskQuotas { get; init; }
 
     /// <summary>
     /// The time over which the nodes of a large cluster spread what all of them would do at once: the search for a new leader, and their

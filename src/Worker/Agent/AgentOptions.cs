@@ -63,6 +63,9 @@ internal sealed record AgentOptions
     /// <summary>Reads the host's free memory and disk space. Null: the node reports no capacity (most simulations).</summary>
     public Func<FreeResources>? FreeResources { get; init; }
 
+    /// <summary>Null: the node has no disk (the simulation).</summary>
+    public DiskQuotaExchange? DiskQuotas { get; init; }
+
     /// <summary>Null: the node keeps no history (the simulation).</summary>
     public Tasks.TaskIncidents? Incidents { get; init; }
 

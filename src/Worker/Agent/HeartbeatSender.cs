@@ -65,12 +65,13 @@ internal sealed class HeartbeatSender(
                 {
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
                     Conditions = ReferenceEquals(current, reported) ? null : current, Canaries = options.Proxy?.TakeCanarySamples(),
-                    Load = Load.Take(), Requests = options.Proxy?.TakeRequestSamples(),
+                    Load = Load.Take(), Requests = options.Proxy?.TakeRequestSamples(), StackDisks = options.DiskQuotas?.Report,
                     Stop = announcer?.Current, Capacity = ReferenceEquals(Capacity.Current, capacity) ? null : Capacity.Current,
                 };
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
                 options.Volumes?.Agent.EndHeartbeat(leaseBegan, reply);
+                options.DiskQuotas?.Use(reply.DiskQuotas ?? []);
                 if (now.Boot is { } boot)
                     options.Boot?.Accept(boot);
                 (known, reported, capacity) = (now, current, heartbeat.Capacity ?? capacity);

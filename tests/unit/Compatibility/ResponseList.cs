@@ -9,6 +9,7 @@ using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Quotas;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
@@ -91,6 +92,7 @@ internal static class ResponseList
         ["GET /orch/users/{name}"] = typeof(ClusterUser),
         ["POST /orch/users/{name}/rotate"] = typeof(UserCredentials),
         ["GET /orch/whoami"] = typeof(UserSpec),
+        ["GET /orch/whoami/quota"] = typeof(QuotaUse),
         ["GET /orch/whoami/registry-token"] = typeof(RegistryTokenReply),
         ["GET /orch/volumes"] = typeof(IReadOnlyList<VolumeOverview>),
         ["GET /orch/volumes/{name}"] = typeof(VolumeOverview),

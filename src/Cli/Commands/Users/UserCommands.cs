@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Quotas;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Users;
@@ -58,7 +59,8 @@ internal static class UserCommands
         return new Command("ls", "List users").Also("list").WithAction(shell, [format, quiet], async (call, stop) =>
         {
             var users = await call.Client.GetAsync<IReadOnlyList<ClusterUser>>(Route, stop);
-            await call.WriteAsync(Listing(call.Now), users, call.FormatOf(null, format, quiet, "{{.Name}}"));
+            var listing = Listing(call.Now, users.Any(user => user.Spec.Quota is not null) ? ["Quota"] : []);
+            await call.WriteAsync(listing, users, call.FormatOf(null, format, quiet, "{{.Name}}"));
             return 0;
         });
     }
@@ -84,9 +86,10 @@ internal static class UserCommands
         var addConstraints = Flags.List("--constraint-add", UserCredentialCommands.ConstraintHelp, "constraint");
         var removeConstraints =
             Flags.List("--constraint-rm", "Remove a constraint. Services keep it until their next deploy", "constraint");
-        return new Command("update", "Change a user's role, stacks, grants, constraints or expiry, and close the user's open connections")
+        var quota = QuotaFlag.Create();
+        return new Command("update", "Change a user's role, stacks, grants, constraints, quota or expiry, and close its open connections")
             .WithAction(
-            shell, [role, expiry, addStacks, removeStacks, addGrants, removeGrants, addConstraints, removeConstraints, name],
+            shell, [role, expiry, addStacks, removeStacks, addGrants, removeGrants, addConstraints, removeConstraints, quota, name],
             async (call, stop) =>
         {
             var wanted = ReadRole(call, role);
@@ -98,6 +101,7 @@ internal static class UserCommands
             {
                 Role = wanted ?? old.Role,
                 ExpiresAt = ReadExpiry(call, expiry, old.ExpiresAt),
+                Quota = QuotaFlag.Read(call, quota, old.Quota),
                 Stacks = Edit("stack", isDeployer ? old.Stacks : [], call.Get(removeStacks) ?? [], call.Get(addStacks)),
                 Grants = Edit("grant", isDeployer ? old.Grants : [], revoked, call.Get(addGrants)),
                 Constraints = isDeployer && !call.Has(addConstraints) && !call.Has(removeConstraints) ? old.Constraints
@@ -125,6 +129,7 @@ internal static class UserCommands
             .WithAction(shell, [format], async (call, stop) =>
         {
             var self = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);
+            var use = self.Quota is null ? null : await call.Client.GetAsync<QuotaUse>("/orch/whoami/quota", stop);
             var listing = new Listing<UserSpec>(
                 [
                     new("Name", "NAME", user => user.Name),
@@ -133,14 +138,16 @@ internal static class UserCommands
                     new("Grants", "GRANTS", user => string.Join(", ", user.Grants)),
                     new("Constraints", "CONSTRAINTS", user => string.Join(", ", user.Constraints ?? [])),
                     new("ExpiresAt", "EXPIRES", user => DescribeExpiry(user, call.Now)),
+                    new("Quota", "QUOTA", user => QuotaFlag.Describe(user.Quota, use)),
                 ],
-                ["Name", "Role", "Stacks", "Grants", "ExpiresAt"]);
+                ["Name", "Role", "Stacks", "Grants", "ExpiresAt", .. use is null ? [] : (string[])["Quota"]]);
             await call.WriteAsync(listing, [self], call.FormatOf(null, format));
             return 0;
         });
     }
 
-    private static Listing<ClusterUser> Listing(DateTimeOffset now) => new(
+    /// <param name="further">Columns after the usual ones, which scripts may read by position.</param>
+    private static Listing<ClusterUser> Listing(DateTimeOffset now, string[] further) => new(
         [
             new("ID", "ID", user => user.Id),
             new("Name", "NAME", user => user.Spec.Name),
@@ -154,6 +161,7 @@ internal static class UserCommands
             {
                 Severity = user => user.Spec.ExpiresAt <= now ? Severity.Bad : Severity.Plain,
             },
+            new("Quota", "QUOTA", user => QuotaFlag.Describe(user.Spec.Quota, user.QuotaUse)),
         ],
-        ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt", "LastUse"]);
+        ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt", "LastUse", .. further]);
 }

@@ -26,8 +26,9 @@ internal static class UserCredentialCommands
             "A stack that the deployer may manage, or a pattern for previews such as 'pr-*'. It does not have to exist yet", "stack");
         var grants = Flags.List("--grant", GrantWords, "grant");
         var (constraints, expiry) = (Flags.List("--constraint", ConstraintHelp, "constraint"), UserCommands.ExpiryFlag());
+        var quota = QuotaFlag.Create();
         return new Command("create", "Create a user and print its token. It is shown only once")
-            .WithAction(shell, [role, stacks, grants, constraints, expiry, hosts, output, name], (call, stop) =>
+            .WithAction(shell, [role, stacks, grants, constraints, quota, expiry, hosts, output, name], (call, stop) =>
         {
             var spec = new UserSpec
             {
@@ -36,6 +37,7 @@ internal static class UserCredentialCommands
                 Stacks = call.Get(stacks) ?? [],
                 Grants = call.Get(grants) ?? [],
                 Constraints = call.Has(constraints) ? call.Get(constraints) : null,
+                Quota = QuotaFlag.Read(call, quota, null),
                 ExpiresAt = UserCommands.ReadExpiry(call, expiry, null),
             };
             var request = new UserRequest { Spec = spec, Hosts = call.Get(hosts) ?? [] };

@@ -4,6 +4,7 @@ import { get } from '../lib/api.js';
 import { poll } from '../lib/poll.js';
 import { mayAdminister, session } from '../lib/session.js';
 import { h } from '../lib/view.js';
+import { memory } from '../lib/words.js';
 import { button, errorNote, head, tag } from '../parts/layout.js';
 import { table } from '../parts/table.js';
 import { time } from '../parts/time.js';
@@ -22,10 +23,27 @@ function expiry({ Spec: { ExpiresAt: end } }) {
     return Date.parse(end) <= Date.now() ? tag({ word: 'Expired', tone: 'fails' }) : time(end);
 }
 
+const resources = [
+    ['memory', 'MemoryBytes', memory], ['cpus', 'NanoCPUs', nano => nano / 1e9], ['replicas', 'Replicas', String],
+    ['disk', 'DiskBytes', memory],
+];
+
+function quota({ Spec: { Quota: limits }, QuotaUse: use }) {
+    if (!limits)
+        return h('span.soft', 'none');
+    const note = (name, services) => services?.length > 0 && h('small', `${name}: ${services.join(', ')}`);
+    return [
+        resources.filter(([, key]) => limits[key]).map(([name, key, show]) =>
+            h('div', `${name} ${show(use?.Total?.[key] ?? 0)} of ${show(limits[key])}`)),
+        note('without limits', use?.UnlimitedServices), note('paused', use?.PausedServices),
+    ];
+}
+
 const columns = [
     { name: 'User', by: user => user.Spec.Name, show: user => h('b', user.Spec.Name) },
     { name: 'Role', by: user => user.Spec.Role ?? 'viewer', show: user => user.Spec.Role ?? 'viewer' },
     { name: 'Stacks', show: ({ Spec: spec }) => [spec.Stacks?.join(', '), spec.Grants?.length > 0 && h('small', spec.Grants.join(', '))] },
+    { name: 'Quota', show: quota },
     { name: 'Expires', show: expiry },
     { name: 'Last use', show: ({ LastUse: use }) => use ? [time(use.At), h('small', `from ${use.Address}`)] : h('span.soft', 'never') },
     {

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;
@@ -18,6 +19,9 @@ internal sealed record AutoscaleContext(ClusterState State, Service Service, Aut
 
     /// <summary>The tasks that services may still ask for, by the cluster's limit.</summary>
     internal long FreeTasks { get; init; } = long.MaxValue;
+
+    /// <summary>Null if no quota limits the service.</summary>
+    internal ReplicaHeadroom? Quota { get; init; }
 
     internal ulong Replicas => ReplicaCount.For(Service);
 

@@ -76,7 +76,7 @@ internal static class AutoscalePlan
     private static (ulong Replicas, string Reason) Rise(AutoscaleContext context, Demand demand)
     {
         var wanted = Math.Max(Count(context, demand.Low), context.Replicas);
-        var more = Math.Min(wanted - context.Replicas, (ulong)Math.Max(0, context.FreeTasks));
+        var more = Math.Min(wanted - context.Replicas, (ulong)Math.Clamp(context.FreeTasks, 0, context.Quota?.Replicas ?? long.MaxValue));
         return (context.Replicas + more, context.Replicas == 0 ? "a request has arrived" : demand.Reason);
     }
 
@@ -144,6 +144,8 @@ internal static class AutoscalePlan
             return $"the requests are not known: {uncounted}";
         if (demands.Find(demand => demand.Problem is not null) is { } incomplete)
             return incomplete.Problem;
+        if (isHeldBack && context.Replicas < config.Max && context.Quota is { Replicas: 0, User: var user })
+            return $"the load needs more replicas, but the quota of user {user} allows no more";
         return !isHeldBack || config.Max <= Math.Max(1, config.Min ?? 1) ? null
             : context.Replicas == config.Max
                 ? string.Create(CultureInfo.InvariantCulture, $"the load needs more than the maximum of {config.Max} replicas")

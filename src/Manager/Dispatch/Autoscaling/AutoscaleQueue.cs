@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
@@ -57,6 +58,7 @@ internal sealed class AutoscaleQueue
         loads.RemoveOlderThan(now - timing.MaxAge);
         var commands = ImmutableArray.CreateBuilder<SetAutoscaleStatus>();
         var (missingProxy, free) = (loads.FindMissingProxy(state), TaskLimit.Wanted(state) - TaskAdmission.Asked(state));
+        var quotas = new QuotaHeadroom(state, now);
         while (due.TakeDue(now) is { } entry)
         {
             if (entries.GetValueOrDefault(entry.Id) != entry || entry.Config is not { } config)
@@ -64,6 +66,7 @@ internal sealed class AutoscaleQueue
             var context = new AutoscaleContext(state, known[entry.Id], config, loads, now)
             {
                 Timing = timing, MissingProxy = missingProxy, LastRequest = entry.LastRequest, FreeTasks = free,
+                Quota = quotas.Find(known[entry.Id]),
             };
             due.Set(entry, NextTick(now + AutoscalePlan.Interval)); // also if the plan throws
             var step = AutoscalePlan.Plan(context, entry.History);
@@ -72,6 +75,12 @@ internal sealed class AutoscaleQueue
             if (step.Command is not { } command)
                 continue;
             free -= Math.Max(0, (long)command.Replicas - (long)context.Replicas);
+            if (context.Quota is not null && command.Replicas > context.Replicas)
+            {
+                quotas.Take(context.Service, (long)(command.Replicas - Math.Max(1, context.Replicas)));
+                command = command with { Verdict = new(state.Index, null) };
+            }
+
             commands.Add(command);
         }
 

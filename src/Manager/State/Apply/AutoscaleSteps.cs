@@ -13,6 +13,9 @@ internal static class AutoscaleSteps
     /// <summary>Only the status changes: versions, times, the previous spec and the update stay as they are.</summary>
     internal static void Set(Draft draft, SetAutoscaleStatus command)
     {
+        // A rise under a quota has a verdict. A deploy since then may have taken the same amounts, so the leader plans it again.
+        if (command.Verdict?.Index < draft.State.PolicyIndex)
+            return;
         if (ServiceSteps.Current(draft, command.Id, command.SpecVersion) is not { AutoscaleStatus: { } status } service
             || AutoscaleOptions.Effective(service.Spec) is not { } config)
             return;

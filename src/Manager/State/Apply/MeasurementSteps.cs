@@ -12,5 +12,12 @@ internal static class MeasurementSteps
             draft.Put(StoredKinds.MeasuredNodes, node);
         foreach (var service in command.Services.Where(service => draft.Services.ContainsKey(service.Id)))
             draft.Put(StoredKinds.MeasuredServices, service);
+        foreach (var measured in (command.Stacks ?? []).Where(measured => draft.Nodes.ContainsKey(measured.Id)))
+        {
+            if (measured.Stacks.Count > 0)
+                draft.Put(StoredKinds.MeasuredStacks, measured);
+            else
+                draft.Remove(StoredKinds.MeasuredStacks, measured.Id);
+        }
     }
 }

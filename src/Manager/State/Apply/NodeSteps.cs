@@ -50,6 +50,7 @@ internal static class NodeSteps
             VolumeRequestSteps.AbandonUnwritten(draft, command.Id);
             draft.Remove(StoredKinds.Nodes, command.Id);
             draft.Remove(StoredKinds.MeasuredNodes, command.Id);
+            draft.Remove(StoredKinds.MeasuredStacks, command.Id);
             AttachmentSteps.DetachAll(draft, command.Id);
             draft.Revoke(command.Id, RevocationKind.Removed);
             foreach (var task in draft.Tasks.OnNode(command.Id).Where(t => !t.Status.State.IsTerminal()))

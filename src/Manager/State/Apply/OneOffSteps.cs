@@ -21,6 +21,8 @@ internal static class OneOffSteps
         }
 
         draft.Put(StoredKinds.OneOffPermits, command.Permit with { Index = draft.Version.Index });
+        if (command.Lease is { } lease && draft.State.Users.GetValueOrDefault(command.UserId ?? "") is { } user)
+            UserSteps.PutLease(draft, user, lease);
         draft.RecordChange(new ClientAction("service", "run-command", service.Id.Value, service.Spec.Name));
     }
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -39,6 +40,8 @@ internal static class RightsFence
     private static bool ChangesPolicyInput(ClusterState before, ClusterState after) =>
         after.Services.ChangesSince(before.Services)
             .Any(c => c.Before?.SpecVersion != c.After?.SpecVersion || !Ports(c.Before).SequenceEqual(Ports(c.After)))
+        || (QuotaCount.ListUsers(after).Any() && after.Services.ChangesSince(before.Services)
+            .Any(c => c.After?.AutoscaleStatus?.Replicas > c.Before?.AutoscaleStatus?.Replicas))
         || after.Owners != before.Owners || after.HasOwners != before.HasOwners
         || after.Nodes.ChangesSince(before.Nodes)
             .Any(c => c.Before?.Status.Addr != c.After?.Status.Addr || c.Before?.ManagerStatus?.Addr != c.After?.ManagerStatus?.Addr);

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model.Users;
@@ -18,6 +19,7 @@ internal static class UserSteps
             case LogOutUser logout when Find(draft, logout.Id) is { } stored:
                 draft.Put(StoredKinds.Users, stored with { Login = stored.Login.WithLogout(logout.Session) });
                 break;
+            case SetQuotaLease set when Find(draft, set.Id) is { } stored: PutLease(draft, stored, set.Lease); break;
             case RemoveUser remove when Find(draft, remove.Id) is { } stored: Remove(draft, stored); break;
             default: break; // Find has refused it
         }
@@ -46,9 +48,14 @@ internal static class UserSteps
         var problems = LifetimeRights.Refuse(before, user, command) is { } denial
             ? [new("", denial)]
             : UserPolicy.Check(user, command, before, draft.State, draft.Changes());
+        if (command.IsDryRun && problems.Count == 0 && draft.Refused is null)
+            problems = QuotaPolicy.Check(command.UserId, command, before, draft.State);
         foreach (var problem in problems)
             draft.Refuse(RefusalKind.Denied, problem.Message, problem.Where);
     }
+
+    internal static void PutLease(Draft draft, StoredUser stored, QuotaLease lease) =>
+        draft.Put(StoredKinds.Users, stored with { Leases = lease.AddTo(stored.Leases, draft.At) });
 
     private static void Create(Draft draft, CreateUser command)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -50,6 +51,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(UpdateUser), "user-update")]
 [JsonDerivedType(typeof(RotateUser), "user-rotate")]
 [JsonDerivedType(typeof(LogOutUser), "user-logout")]
+[JsonDerivedType(typeof(SetQuotaLease), "quota-lease-set")]
 [JsonDerivedType(typeof(RemoveUser), "user-remove")]
 [JsonDerivedType(typeof(SetRegistry), "registry-set")]
 [JsonDerivedType(typeof(CreateRegistryToken), "registry-token-create")]
@@ -221,7 +223,11 @@ internal sealed record UpdateService(ServiceId Id, ulong Version, ServiceSpec Sp
 internal sealed record RemoveService(ServiceId Id) : Command;
 
 /// <summary>Lets a node run a one-off command of a service.</summary>
-internal sealed record PermitOneOff(OneOffPermit Permit) : Command;
+internal sealed record PermitOneOff(OneOffPermit Permit) : Command
+{
+    /// <summary>Null unless the user has a quota.</summary>
+    public QuotaLease? Lease { get; init; }
+}
 
 /// <summary>Sets and removes variables of a stack.</summary>
 internal sealed record ChangeStackEnv(string Stack, StackEnvChange Change) : Command;

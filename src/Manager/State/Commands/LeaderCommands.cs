@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -189,6 +190,7 @@ internal sealed record RecordMeasurements : LeaderCommand
 {
     public IReadOnlyList<MeasuredNode> Nodes { get; init => field = value ?? []; } = [];
     public IReadOnlyList<MeasuredService> Services { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<MeasuredStacks>? Stacks { get; init; }
 }
 
 /// <summary>A node proved that it uses a certificate of this issuer, and reported which roots it trusts.</summary>

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model.Users;
 
@@ -18,6 +19,9 @@ internal sealed record RotateUser(string Id, UserLogin Login) : UserCommand;
 
 /// <summary>Ends a session of the dashboard. The user keeps its version, because a new one would end its other calls too.</summary>
 internal sealed record LogOutUser(string Id, DashboardSession Session) : UserCommand;
+
+/// <summary>Renews a lease, or ends it with a time that has come. The user keeps its version.</summary>
+internal sealed record SetQuotaLease(string Id, QuotaLease Lease) : UserCommand;
 
 /// <summary>Removes a user, and with the last one the users' CA.</summary>
 internal sealed record RemoveUser(string Id) : UserCommand;

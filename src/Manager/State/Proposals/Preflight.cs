@@ -64,6 +64,10 @@ internal static class Preflight
             SetStackStopped => ClusterCapabilities.StoppedStacks.Check(state.NodeIndex.Outdated.Values),
             SetMaintenance => ClusterCapabilities.Maintenance.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
+            CreateUser { Spec.Quota.DiskBytes: not null } or UpdateUser { Spec.Quota.DiskBytes: not null } =>
+                ClusterCapabilities.DiskQuotas.Check(state.NodeIndex.Outdated.Values, "Quota"),
+            CreateUser { Spec.Quota: not null } or UpdateUser { Spec.Quota: not null } or SetQuotaLease =>
+                ClusterCapabilities.Quotas.Check(state.NodeIndex.Outdated.Values, "Quota"),
             CreateUser { Spec.HasPatterns: true } or UpdateUser { Spec.HasPatterns: true } =>
                 ClusterCapabilities.StackPatterns.Check(state.NodeIndex.Outdated.Values, "Stacks"),
             CreateUser { Spec.Constraints: not null } or UpdateUser { Spec.Constraints: not null } =>

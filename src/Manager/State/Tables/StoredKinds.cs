@@ -3,6 +3,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Users;
@@ -37,6 +38,12 @@ internal static class StoredKinds
     {
         Key = m => m.Id, Get = state => state.MeasuredNodes, Set = (state, table) => state with { MeasuredNodes = table },
         ToRecord = m => new() { MeasuredNode = m }, FromRecord = record => record.MeasuredNode, Part = StateParts.Work,
+    };
+
+    internal static readonly StoredKind<NodeId, MeasuredStacks> MeasuredStacks = new()
+    {
+        Key = m => m.Id, Get = state => state.MeasuredStacks, Set = (state, table) => state with { MeasuredStacks = table },
+        ToRecord = m => new() { MeasuredStacks = m }, FromRecord = record => record.MeasuredStacks, Part = StateParts.None,
     };
 
     internal static readonly StoredKind<ServiceId, MeasuredService> MeasuredServices = new()
@@ -255,6 +262,6 @@ internal static class StoredKinds
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
         Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances, Owners,
-        UserUses, AddressRecords, Mounts, MeasuredNodes, MeasuredServices, Lifetimes, ImageChecks,
+        UserUses, AddressRecords, Mounts, MeasuredNodes, MeasuredServices, Lifetimes, ImageChecks, MeasuredStacks,
     ];
 }

@@ -1,9 +1,14 @@
+using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Users;
 
 /// <summary>A user with the hashes of its credentials.</summary>
-internal sealed record StoredUser(ClusterUser User, UserLogin Login);
+internal sealed record StoredUser(ClusterUser User, UserLogin Login)
+{
+    /// <summary>The user's one-off commands that count against its quota; null: none.</summary>
+    public IReadOnlyList<QuotaLease>? Leases { get; init; }
+}
 
 /// <summary>The cluster's record of one set of credentials.</summary>
 /// <param name="TokenHash">SHA-256 of the token's text, hex.</param>

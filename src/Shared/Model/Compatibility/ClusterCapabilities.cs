@@ -206,6 +206,19 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Move.LeavesFullDisk", "Origin.FullDisk"],
     });
 
+    /// <summary>An older manager would drop the quota, and as the leader accept every deploy.</summary>
+    public static ClusterCapability Quotas { get; } = Add(new("a quota", Release15, Managers)
+    {
+        StoredProperties =
+        [
+            "Spec.Quota", "QuotaUse", "User.Leases", "(kind=one-off-permit).Lease", "(kind=quota-lease-set)", "snapshot.MeasuredStacks",
+            "(kind=measurements-record).Stacks",
+        ],
+    });
+
+    /// <summary>An older node neither measures the stacks nor pauses their writers.</summary>
+    public static ClusterCapability DiskQuotas { get; } = Add(new("a disk quota", Release15, AllNodes));
+
     /// <summary>An older manager takes a watch without a tag for one that builds the folder's Dockerfile.</summary>
     public static ClusterCapability StackWatches { get; } = Add(new("a stack watch", Release15, Managers));
 

@@ -148,6 +148,7 @@ public static partial class ProblemTypes
             ConditionTypes.DiskFailed),
         Disk(ConditionTypes.DiskFull, "has a full disk", Resources.DiskSpace | Resources.Copy, Resources.None, MoveToStandby),
         Disk(ConditionTypes.DiskPressure, "is running out of disk space", Resources.DiskReserve, Resources.DiskSpace),
+        Condition(ConditionTypes.DiskQuotaExceeded, "holds back writers that exceed a disk quota"),
         Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain", Resources.Network),
         Condition(ConditionTypes.ExportFailing, "cannot export metrics or logs"),
         Condition(ConditionTypes.FilesNotApplied, "runs a task without the deployed files"),

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Quotas;
 
 namespace Orchestrator.Shared.Model.Users;
 
@@ -17,6 +18,9 @@ public sealed record ClusterUser
 
     /// <summary>Filled in for API responses. Null: the user has made no call since the managers began to record that.</summary>
     public UserUse? LastUse { get; init; }
+
+    /// <summary>Filled in for API responses. Null: the user has no quota.</summary>
+    public QuotaUse? QuotaUse { get; init; }
 
     [JsonIgnore] public string CallerName => CallerPrefix + Spec.Name;
 }
@@ -39,6 +43,9 @@ public sealed record UserSpec
 
     /// <summary>The placement constraints of all tasks and builds of a deployer. Absent in an update: unchanged.</summary>
     public IReadOnlyList<string>? Constraints { get; init; }
+
+    /// <summary>The limits of a deployer's stacks and previews together. Absent in an update: unchanged. Empty: none.</summary>
+    public QuotaAmounts? Quota { get; init; }
 
     /// <summary>From this time on, the user's credentials are refused. Null: never.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }

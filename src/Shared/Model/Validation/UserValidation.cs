@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Quotas;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Users;
 
@@ -22,6 +23,9 @@ public static class UserValidation
             problems.Add(new("Grants", "only a deployer has grants"));
         if (spec is { Role: not UserRole.Deployer, Constraints.Count: > 0 })
             problems.Add(new("Constraints", "only a deployer has constraints"));
+        if (spec is { Role: not UserRole.Deployer, Quota: not null })
+            problems.Add(new("Quota", "only a deployer has a quota"));
+        problems.AddRange(QuotaResource.Check(spec.Quota));
         foreach (var constraint in spec.Constraints ?? [])
         {
             if (PlacementConstraint.Parse(constraint, out var problem) is null)

@@ -38,6 +38,7 @@ internal sealed class ContainerTaskExecutor(
 
     internal required string NodeHostname { get; init; }
     internal CsiMounts? ClusterVolumes { get; init; }
+    internal DiskQuotaExchange? DiskQuotas { get; init; }
 
     /// <summary>Lets a task be created and started on a full disk.</summary>
     internal RecordReserve? Reserve { get; init; }
@@ -172,6 +173,8 @@ internal sealed class ContainerTaskExecutor(
         string? cleanStart = null;
         if (!earlier)
         {
+            if (DiskQuotas?.FindRefusal(found.Container) is { } refusal)
+                throw new TaskFailedException(refusal);
             await RestoreFilesAsync(task, stop);
             using var loan = Reserve?.Lend();
             cleanStart = await ReplicaFiles.InheritAsync(containers, task, found, stop);

@@ -1,7 +1,10 @@
+using System.Collections.Concurrent;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Context;
+using Orchestrator.Worker.Images.Build.Steps;
 using Orchestrator.Worker.Images.BuildKit;
 
 namespace Orchestrator.Worker.Engine.Api;
@@ -11,6 +14,9 @@ namespace Orchestrator.Worker.Engine.Api;
 /// </summary>
 internal sealed class BuildApi(EngineDependencies parts)
 {
+    /// <summary>By the id of a user with a quota.</summary>
+    private readonly ConcurrentDictionary<string, AsyncLock> turns = new(StringComparer.Ordinal);
+
     internal void Map(ApiRouter router)
     {
         var buildKit = new BuildKitApi(new()
@@ -29,7 +35,7 @@ internal sealed class BuildApi(EngineDependencies parts)
             var request = DeployerBuilds.Confine(r, BuildQuery.Read(r, parts.BuildRunner.Check));
             return BuildQuery.HasSession(r)
                 ? buildKit.Builds.RunAsync(r, request)
-                : JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
+                : JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, RunnerFor(r), progress, r.Stop));
         });
         router.MapCancellable("POST", "/orch/build", Permission.Build, async r =>
         {
@@ -37,7 +43,7 @@ internal sealed class BuildApi(EngineDependencies parts)
                 ?? throw new ApiException(404, "the daemon does not have these files: send them with POST /build");
             var request = DeployerBuilds.Confine(r, BuildQuery.Read(r, parts.BuildRunner.Check));
             request = request with { Client = new UploadBuildClient(request, kept) };
-            await JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
+            await JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, RunnerFor(r), progress, r.Stop));
         });
         router.Map("POST", "/build/prune", Permission.Admin, async r =>
         {
@@ -68,6 +74,11 @@ internal sealed class BuildApi(EngineDependencies parts)
             await r.ReplyAsync(204);
         });
     }
+
+    private IBuildRunner RunnerFor(ApiRequest request) =>
+        request.Deployer is { Spec.Quota: ({ MemoryBytes: not null } or { NanoCpus: not null }) and var quota } deployer
+            ? new QuotaBuildRunner(parts.BuildRunner, quota, turns.GetOrAdd(deployer.User.Id, _ => new()))
+            : parts.BuildRunner;
 
     private static long Bytes(ApiRequest request, string name) => (long)Math.Min(request.OptionalNumber(name) ?? 0, long.MaxValue);
 }

@@ -214,6 +214,10 @@ public sealed class ContainerHost : IAsyncDisposable
 
     internal Task ResumeForDiskAsync(string id, CancellationToken stop) => index.Find(id).ResumeForDiskAsync(stop);
 
+    internal Task PauseForQuotaAsync(string id, CancellationToken stop) => index.Find(id).PauseForQuotaAsync(stop);
+
+    internal Task ResumeForQuotaAsync(string id, CancellationToken stop) => index.Find(id).ResumeForQuotaAsync(stop);
+
     /// <summary>Changes the limits or the restart policy. Returns a warning for each limit that this host cannot enforce.</summary>
     /// <exception cref="InvalidContainerException">The limits are invalid; the exception lists all problems.</exception>
     internal Task<IReadOnlyList<string>> UpdateAsync(string reference, ContainerUpdateRequest request, CancellationToken stop) =>

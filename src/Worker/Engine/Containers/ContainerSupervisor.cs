@@ -187,6 +187,11 @@ internal sealed partial class ContainerSupervisor
     internal Task ResumeForDiskAsync(CancellationToken stop) =>
         inbox.InvokeAsync("resume for the disk", processes.ResumeForDiskAsync, stop);
 
+    internal Task PauseForQuotaAsync(CancellationToken stop) => inbox.InvokeAsync("pause for a quota", processes.PauseForQuotaAsync, stop);
+
+    internal Task ResumeForQuotaAsync(CancellationToken stop) =>
+        inbox.InvokeAsync("resume for a quota", processes.ResumeForQuotaAsync, stop);
+
     /// <summary>Changes the limits, also for later starts. Returns a warning for each limit that this host cannot enforce.</summary>
     internal Task<IReadOnlyList<string>> UpdateAsync(ContainerUpdateRequest request, CancellationToken stop) =>
         inbox.InvokeAsync("update", () => processes.UpdateAsync(request), stop);

@@ -114,6 +114,9 @@ public sealed record StoredState
     /// </summary>
     public bool PausedForDisk { get; init; }
 
+    /// <summary>The node has paused the container for its deployer's disk quota, and resumes it when the stacks fit again.</summary>
+    public bool PausedForQuota { get; init; }
+
     public int Pid { get; init; }
     public int ExitCode { get; init; }
     public string Error { get => field ?? ""; init; } = "";

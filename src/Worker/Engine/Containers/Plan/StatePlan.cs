@@ -20,6 +20,7 @@ internal static class StatePlan
         Status = ContainerStatus.Running,
         Paused = false,
         PausedForDisk = false,
+        PausedForQuota = false,
         Pid = run.Process.Pid,
         ExitCode = 0,
         Error = "",

@@ -28,9 +28,9 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         await ResumeForSignalAsync(signal);
     }
 
-    internal Task PauseAsync() => PauseAsync(recorded.State with { PausedForDisk = false });
+    internal Task PauseAsync() => PauseAsync(recorded.State with { PausedForDisk = false, PausedForQuota = false });
 
-    internal Task PauseForDiskAsync() => PauseAsync(recorded.State with { PausedForDisk = true });
+    internal Task PauseForDiskAsync() => PauseAsync(recorded.State with { PausedForDisk = true, PausedForQuota = false });
 
     /// <summary>A pause by a person stays.</summary>
     internal async Task ResumeForDiskAsync()
@@ -40,6 +40,18 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         if (recorded.State.Paused)
             await UnpauseAsync();
         recorded.Keep(recorded.State with { PausedForDisk = false });
+    }
+
+    internal Task PauseForQuotaAsync() => PauseAsync(recorded.State with { PausedForDisk = false, PausedForQuota = true });
+
+    /// <summary>A pause by a person stays.</summary>
+    internal async Task ResumeForQuotaAsync()
+    {
+        if (!recorded.State.PausedForQuota)
+            return;
+        if (recorded.State.Paused)
+            await UnpauseAsync();
+        recorded.Keep(recorded.State with { PausedForQuota = false });
     }
 
     internal async Task UnpauseAsync()
@@ -80,7 +92,7 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         RefuseUnlessRunning();
         if (recorded.State.Paused)
             throw new ContainerConflictException($"container {recorded.Id} is already paused");
-        if (marked.PausedForDisk != recorded.State.PausedForDisk)
+        if ((marked.PausedForDisk, marked.PausedForQuota) != (recorded.State.PausedForDisk, recorded.State.PausedForQuota))
             recorded.Keep(marked);
         await health.EndAsync(); // a probe would be paused, too, and time out
         await OnRuntimeAsync(() => services.Runtime.PauseAsync(recorded.Id, CancellationToken.None));

@@ -1,0 +1,97 @@
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Worker.Quotas;
+
+/// <summary>A volume of a stack under a disk quota.</summary>
+internal sealed record QuotaVolume(string Name, string Stack, long Bytes);
+
+/// <summary>A running container of a stack under a disk quota.</summary>
+/// <param name="Bytes">The size of its writable layer.</param>
+/// <param name="Volumes">The names of the volumes that it can write to.</param>
+internal sealed record QuotaContainer(string Id, string Service, string Stack, long Bytes, IReadOnlyList<string> Volumes)
+{
+    internal bool IsPaused { get; init; }
+    internal bool IsPausedForQuota { get; init; }
+}
+
+/// <summary>The result of one measurement.</summary>
+internal sealed record DiskQuotaStep
+{
+    /// <summary>The sizes from which growth counts, by the ids of containers and the names of volumes. The next plan takes them.</summary>
+    internal required IReadOnlyDictionary<string, long> Baselines { get; init; }
+
+    /// <summary>The containers that have to be paused, also those that are already. All others run.</summary>
+    internal required IReadOnlyList<QuotaContainer> Paused { get; init; }
+
+    /// <inheritdoc cref="Agent.DiskQuotaExchange.Refusals"/>
+    internal required IReadOnlyDictionary<string, string> Refusals { get; init; }
+
+    /// <summary>The node's conditions, by user. They have no size that moves, because each new text is an entry in the log.</summary>
+    internal required IReadOnlyList<(string User, string Message)> Conditions { get; init; }
+
+    internal required IReadOnlyList<StackDisk> Report { get; init; }
+
+    /// <summary>The disk has to change by this much before a quota can be exceeded, or a container has grown.</summary>
+    internal required long Headroom { get; init; }
+}
+
+/// <summary>
+/// Decides which containers are paused for a disk quota: those that grow while it is exceeded. Data that was there before pauses nothing,
+/// so a new quota stops no program that does not write, and a command can delete files.
+/// </summary>
+internal static class DiskQuotaPlan
+{
+    /// <summary>Growth up to this does not count: a start writes a few files, and a database some pages.</summary>
+    internal const long Tolerance = 1 << 20;
+
+    internal static DiskQuotaStep Plan(
+        IReadOnlyList<DiskQuota> quotas, IReadOnlyList<QuotaVolume> volumes, IReadOnlyList<QuotaContainer> containers,
+        IReadOnlyDictionary<string, long> baselines)
+    {
+        var sizes = volumes.Select(one => (one.Stack, one.Bytes)).Concat(containers.Select(one => (one.Stack, one.Bytes)))
+            .ToLookup(one => one.Stack, one => one.Bytes, StringComparer.Ordinal);
+        long Free(DiskQuota quota) => quota.Bytes - quota.OtherBytes - quota.Stacks.Sum(stack => sizes[stack.Name].Sum());
+        var exceeded = quotas.Where(quota => Free(quota) < 0).SelectMany(quota => quota.Stacks, (quota, stack) => (stack.Name, quota))
+            .DistinctBy(one => one.Name, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
+        var byName = volumes.ToDictionary(one => one.Name, one => one.Bytes, StringComparer.Ordinal);
+        var next = new Dictionary<string, long>(StringComparer.Ordinal);
+
+        // A thing that is new may have come with its data, by a move or a restore, so its first size is no growth.
+        bool HasGrown(string key, long size, bool counts) =>
+            size - (next[key] = counts ? Math.Min(size, baselines.GetValueOrDefault(key, size)) : size) > Tolerance;
+        var paused = containers.Where(one =>
+            HasGrown(one.Id, one.Bytes + one.Volumes.Sum(byName.GetValueOrDefault), exceeded.ContainsKey(one.Stack) && !one.IsPaused)
+            || (one is { IsPaused: true, IsPausedForQuota: true } && exceeded.ContainsKey(one.Stack))).ToList();
+        var grown = volumes.Where(one => HasGrown(one.Name, one.Bytes, exceeded.ContainsKey(one.Stack))).ToList();
+        var causes = paused.Select(one => one.Stack).Concat(grown.Select(one => one.Stack)).Select(stack => exceeded[stack]).Distinct();
+        return new()
+        {
+            Baselines = next, Paused = paused,
+            Refusals = grown.ToDictionary(one => one.Name, one => Refuse(one, exceeded[one.Stack]), StringComparer.Ordinal),
+            Conditions = [.. causes.Select(quota => (quota.User, Explain(quota)))],
+            Report = [.. sizes.OrderBy(stack => stack.Key, StringComparer.Ordinal).Select(Report)],
+            Headroom = Math.Max(Tolerance, quotas.Select(Free).DefaultIfEmpty().Min()),
+        };
+
+        // Each new figure is an entry in the log, so it is rounded down. But the managers must see an excess that this node acts on.
+        StackDisk Report(IGrouping<string, long> stack) =>
+            new(stack.Key, stack.Sum() - (exceeded.ContainsKey(stack.Key) ? 0 : stack.Sum() % Tolerance))
+            {
+                Paused = [.. paused.Where(one => one.Stack == stack.Key).Select(one => one.Service).Distinct(StringComparer.Ordinal)],
+            };
+    }
+
+    private static string Refuse(QuotaVolume volume, DiskQuota quota) =>
+        $"volume {volume.Name} has grown beyond the disk quota of user {quota.User}, {HumanSize.FormatBinary(quota.Bytes)}. "
+        + Advise(quota);
+
+    /// <summary>Every deployer sees a node's conditions, so the text names no stack.</summary>
+    private static string Explain(DiskQuota quota) =>
+        $"the stacks of user {quota.User} take more than their disk quota of {HumanSize.FormatBinary(quota.Bytes)}. The containers that "
+        + "went on writing are paused until the stacks fit again: \"orch user whoami\" and \"orch user ls\" name their services. "
+        + $"\"orch service update --force SERVICE\" drops the files outside volumes. {Advise(quota)}";
+
+    private static string Advise(DiskQuota quota) => "\"orch service run SERVICE -- rm FILE\" deletes files in a volume, "
+        + $"and an admin can run \"orch user update {quota.User} --quota disk=SIZE\"";
+}
