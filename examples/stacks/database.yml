@@ -1,8 +1,9 @@
 # A service whose data moves with it, has a standby copy, and is backed up. It writes a line each second, in place of a database.
-# It needs two nodes, such as those of "orch lab up 3", and restic on them.
+# It needs three nodes, such as those of "orch lab up 3", and restic on them. BACKUP_TO names another place for the backups.
 #   BACKUP_PASSWORD=choose-one orch stack deploy -c examples/stacks/database.yml db
 #   orch volume ls
-# A move, which loses nothing. A drain of the node does the same:
+# Moves, which lose nothing. The task may have started on either node. A drain of its node does the same:
+#   orch volume move db_data host2
 #   orch volume move db_data host3
 #   orch service logs db_log
 # A power cut of that node. The task goes on from the standby copy, and the warning says which writes are missing:

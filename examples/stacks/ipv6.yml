@@ -1,4 +1,5 @@
 # One service with both address families, and one with IPv6 alone. docs/reference/networking.md#ipv6 explains the keys.
+# NODE is a node's IPv6 address. The nodes of a lab have one after "orch lab up 3 --ipv6 dual".
 #   orch stack deploy -c examples/stacks/ipv6.yml site
 #   curl 'http://[NODE]:8096/cgi-bin/who'      # a task of web, and the client's own address; also over IPv4
 #   curl 'http://[NODE]:8097/cgi-bin/who'      # a task of six; a client with IPv4 is relayed, so the task sees the node

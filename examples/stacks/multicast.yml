@@ -1,5 +1,5 @@
 # Four tasks that hear each other's broadcasts, on whichever nodes they run.
-#   orch stack deploy -c multicast.yml multicast
+#   orch stack deploy -c examples/stacks/multicast.yml multicast
 #   orch service logs multicast_peer             # each task counts the four that answer
 services:
   peer:

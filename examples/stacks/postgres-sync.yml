@@ -1,5 +1,6 @@
 # PostgreSQL that loses no committed write with its server: a commit returns only when a second server has it.
 # The price: commits wait while the standby is away, and a person decides on a failover.
+# It needs three nodes. A lab has no registry: run examples/images/postgres/make, and set POSTGRES_IMAGE=demo-postgres:15.
 #   orch node update --label-add pg=primary host2
 #   orch node update --label-add pg=standby host3
 #   orch stack env set --generate pg DB_PASSWORD

@@ -1,10 +1,9 @@
 # Two services behind one name, without a published port or a shared network. docs/reference/routes.md explains the keys.
-#   USERS="$(htpasswd -nB admin)" orch stack deploy -c examples/stacks/routes.yml shop
+#   USERS="$(htpasswd -nbB admin choose-one)" orch stack deploy -c examples/stacks/routes.yml shop
 #   orch route ca >ca.pem
 #   curl --cacert ca.pem https://shop.localhost/      # on a node; in a lab after: orch lab exec host1 --
-#   curl --cacert ca.pem -u admin https://shop.localhost/admin/
-# For a public name, point it to the nodes, set DOMAIN, and name an authority once:
-#   orch swarm update --acme-directory letsencrypt
+#   curl --cacert ca.pem -u admin:choose-one https://shop.localhost/admin/
+# For a public name, point it to the nodes, set DOMAIN, and name an authority once: "orch swarm update --acme-directory letsencrypt".
 services:
   web:
     build: ../images/hello

@@ -1,6 +1,6 @@
 # A secret, and a config that is filled in for each task. Both are files in memory, and never on the disk of the task's node.
-#   echo -n hunter2 >/tmp/password
-#   PASSWORD_FILE=/tmp/password orch stack deploy -c examples/stacks/secrets.yml secrets
+#   echo -n hunter2 >password.txt
+#   PASSWORD_FILE=$PWD/password.txt orch stack deploy -c examples/stacks/secrets.yml secrets
 #   orch service logs secrets_show
 # To change the password, change the file and deploy again: the task is replaced.
 services:

@@ -52,6 +52,13 @@ public sealed class SampleTests
             .Select(users => $"{string.Join(" and ", users)} publish {users.Key}"));
     }
 
+    [Fact]
+    public void The_readme_of_the_example_stacks_has_one_line_for_each_file() => Assert.Equal(
+        new DirectoryInfo(Checkout.At("examples/stacks")).EnumerateFileSystemInfos().Select(entry => entry.Name)
+            .Where(name => name != "README.md").Order(StringComparer.Ordinal),
+        File.ReadLines(Checkout.At("examples/stacks/README.md")).Where(line => line.StartsWith("| [", StringComparison.Ordinal))
+            .Select(line => line.Split('(', ')')[1]).Order(StringComparer.Ordinal));
+
     /// <summary>Every file that the stack names exists.</summary>
     private static ComposeResult Read(string yaml) => ComposeReader.Read(new ComposeInputs
     {
