@@ -2,6 +2,7 @@ using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Agent.Tasks;
 using Orchestrator.Worker.Engine;
@@ -17,6 +18,8 @@ public sealed partial class WorkerHost
     public IReadOnlyDictionary<TaskId, TaskCounters> ReadTaskCounters() => Containers.Usage.ReadTaskCounters(static _ => true);
 
     public TaskIncidents Incidents { get; } = new();
+
+    internal DiskQuotaExchange DiskQuotas { get; } = new();
 
     /// <summary>Writes the metrics of this host's engine.</summary>
     public async Task WriteMetricsAsync(MetricList to, CancellationToken stop)

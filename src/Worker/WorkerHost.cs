@@ -165,8 +165,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
     public string InstanceGroup => HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot));
 
-    internal DiskQuotaExchange DiskQuotas { get; } = new();
-
     /// <summary>The faults of this host that its operator has to see.</summary>
     public NodeConditions Conditions { get; }
 

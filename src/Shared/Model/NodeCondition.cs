@@ -96,7 +96,7 @@ public static class ConditionTypes
     /// <summary>A container's own files have brought a disk below its floor, or a preview is paused there.</summary>
     public const string ContainerFillsDisk = "ContainerFillsDisk";
 
-    /// <summary>The node has stopped the writers of a deployer that is above its disk quota. The subject is the user's name.</summary>
+    /// <summary>The node has stopped the writers of a deployer that is above its disk quota.</summary>
     public const string DiskQuotaExceeded = "DiskQuotaExceeded";
 
     /// <summary>A layer of an image is damaged, and its repair fails. The subject is the image's name.</summary>

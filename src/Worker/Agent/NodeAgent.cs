@@ -239,6 +239,8 @@ internal sealed class NodeAgent(
 
         if (options.Volumes?.Agent.Apply(options.Node, assignments) == true)
             heartbeats.SendNow();
+        if (options.DiskQuotas is { Quotas.Count: > 0 } && assignments.Tasks.Any(task => !runners.ContainsKey(task.Task.Id)))
+            heartbeats.SendNow(); // the reply says whether a new service is under a quota
         executor.UsePayloads(payloads);
         options.ClusterVolumes?.Use(assignments);
         load.Follow(assignments);

@@ -17,10 +17,12 @@ public sealed class DiskQuotaLoop(WorkerHost host, string dataRoot, TimeProvider
     /// <summary>The pauses after a measurement, as multiples of its duration: while the disk changes, and otherwise.</summary>
     private const int BusyPause = 5, IdlePause = 20;
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100), Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100), FillingInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private IReadOnlyDictionary<string, long> baselines = FrozenDictionary<string, long>.Empty;
-    private long headroom;
+    private long headroom, lastFree;
+    private bool isFilling;
 
     /// <summary>False until the containers that an earlier daemon or a former quota has paused are resumed.</summary>
     private bool isIdle;
@@ -51,12 +53,14 @@ public sealed class DiskQuotaLoop(WorkerHost host, string dataRoot, TimeProvider
 
         do
         {
-            await Task.Delay(PollInterval, time, stop);
+            await Task.Delay(isFilling ? FillingInterval : PollInterval, time, stop);
+            var now = ReadFreeBytes();
+            (isFilling, lastFree) = (lastFree - now > DiskQuotaPlan.Tolerance, now);
         }
         while (!IsDue(time.GetElapsedTime(began)));
 
         bool IsDue(TimeSpan passed) => (passed >= Interval && passed >= duration * IdlePause)
-            || (passed >= duration * BusyPause && Math.Abs(ReadFreeBytes() - free) > headroom);
+            || (passed >= duration * BusyPause && Math.Abs(lastFree - free) > headroom);
     }
 
     private async Task ApplyAsync(DiskQuotaStep step, CancellationToken stop)
@@ -75,7 +79,7 @@ public sealed class DiskQuotaLoop(WorkerHost host, string dataRoot, TimeProvider
                 log.ResumedForQuota(id);
         }
 
-        host.Conditions.SetAll(ConditionTypes.DiskQuotaExceeded, step.Conditions);
+        host.Conditions.Set(ConditionTypes.DiskQuotaExceeded, "", step.Condition);
         if (host.DiskQuotas is { Report: not null } or { Quotas.Count: > 0 })
             host.DiskQuotas.Report = step.Report;
     }

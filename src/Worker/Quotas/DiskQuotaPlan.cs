@@ -27,8 +27,8 @@ internal sealed record DiskQuotaStep
     /// <inheritdoc cref="Agent.DiskQuotaExchange.Refusals"/>
     internal required IReadOnlyDictionary<string, string> Refusals { get; init; }
 
-    /// <summary>The node's conditions, by user. They have no size that moves, because each new text is an entry in the log.</summary>
-    internal required IReadOnlyList<(string User, string Message)> Conditions { get; init; }
+    /// <summary>The message of the node's condition; null if no writer is held back.</summary>
+    internal required string? Condition { get; init; }
 
     internal required IReadOnlyList<StackDisk> Report { get; init; }
 
@@ -64,12 +64,11 @@ internal static class DiskQuotaPlan
             HasGrown(one.Id, one.Bytes + one.Volumes.Sum(byName.GetValueOrDefault), exceeded.ContainsKey(one.Stack) && !one.IsPaused)
             || (one is { IsPaused: true, IsPausedForQuota: true } && exceeded.ContainsKey(one.Stack))).ToList();
         var grown = volumes.Where(one => HasGrown(one.Name, one.Bytes, exceeded.ContainsKey(one.Stack))).ToList();
-        var causes = paused.Select(one => one.Stack).Concat(grown.Select(one => one.Stack)).Select(stack => exceeded[stack]).Distinct();
         return new()
         {
             Baselines = next, Paused = paused,
             Refusals = grown.ToDictionary(one => one.Name, one => Refuse(one, exceeded[one.Stack]), StringComparer.Ordinal),
-            Conditions = [.. causes.Select(quota => (quota.User, Explain(quota)))],
+            Condition = paused.Count + grown.Count > 0 ? Explain() : null,
             Report = [.. sizes.OrderBy(stack => stack.Key, StringComparer.Ordinal).Select(Report)],
             Headroom = Math.Max(Tolerance, quotas.Select(Free).DefaultIfEmpty().Min()),
         };
@@ -84,14 +83,14 @@ internal static class DiskQuotaPlan
 
     private static string Refuse(QuotaVolume volume, DiskQuota quota) =>
         $"volume {volume.Name} has grown beyond the disk quota of user {quota.User}, {HumanSize.FormatBinary(quota.Bytes)}. "
-        + Advise(quota);
+        + Advise(quota.User);
 
-    /// <summary>Every deployer sees a node's conditions, so the text names no stack.</summary>
-    private static string Explain(DiskQuota quota) =>
-        $"the stacks of user {quota.User} take more than their disk quota of {HumanSize.FormatBinary(quota.Bytes)}. The containers that "
-        + "went on writing are paused until the stacks fit again: \"orch user whoami\" and \"orch user ls\" name their services. "
-        + $"\"orch service update --force SERVICE\" drops the files outside volumes. {Advise(quota)}";
+    /// <summary>Every deployer sees this text, so it names no user and no stack.</summary>
+    private static string Explain() =>
+        "a deployer's stacks take more than its disk quota, so the containers that went on writing are paused until the stacks fit again. "
+        + "\"orch user ls\" and that deployer's \"orch user whoami\" name the services. "
+        + $"\"orch service update --force SERVICE\" drops the files outside volumes. {Advise("USER")}";
 
-    private static string Advise(DiskQuota quota) => "\"orch service run SERVICE -- rm FILE\" deletes files in a volume, "
-        + $"and an admin can run \"orch user update {quota.User} --quota disk=SIZE\"";
+    private static string Advise(string user) => "\"orch service run SERVICE -- rm FILE\" deletes files in a volume, "
+        + $"and an admin can run \"orch user update {user} --quota disk=SIZE\"";
 }

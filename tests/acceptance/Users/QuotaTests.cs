@@ -21,6 +21,9 @@ public sealed class QuotaTests
         await MemoryAndCpuHoldAsync(ann);
         await CommandsCountWhileTheyRunAsync(ann);
         await WriterIsPausedUntilTheStacksFitAsync(lab, ann);
+        await NextTaskOfAGrownVolumeIsRefusedAsync(ann);
+        await admin.RunAsync("user update ann --quota none");
+        await ann.RunAsync("service scale -d shop_web=5");
     }
 
     private static string Stack(string limits) => $$$"""
@@ -59,12 +62,12 @@ public sealed class QuotaTests
         await admin.EventuallyAsync("user ls", "disk 25MiB/40MiB");
         await ann.RunAsync("exec -d shop_db sh -c 'for i in $(seq 38); do head -c 1m /dev/zero >>/data/dump; sleep 0.4; done'");
         await ann.EventuallyAsync("user whoami", "paused: shop_db$");
-        await Wait.UntilAsync(async () => Assert.Contains("disk quota", (await ann.TryAsync("problems")).Output, StringComparison.Ordinal));
+        await Wait.UntilAsync(async () => Assert.Contains("rm FILE", (await ann.TryAsync("problems")).Output, StringComparison.Ordinal));
         await ann.RunAsync("exec shop_web true");
         await ann.RefusedAsync("service scale shop_web=2", "disk quota of user ann is exceeded");
 
         await lab.CrashDaemonsAsync("host1");
-        await admin.EventuallyAsync("node inspect --pretty host1", "the stacks of user ann take more than their disk quota of 40MiB");
+        await admin.EventuallyAsync("node inspect --pretty host1", "take more than its disk quota");
         await admin.ShowsAsync(Paused, @"^shop_db\S+$");
         await ann.RunAsync("service run shop_db -- rm /data/dump");
         await admin.EventuallyAsync(Paused, "^$");
@@ -74,7 +77,16 @@ public sealed class QuotaTests
         await ann.RunAsync("service update --force shop_web");
         await ann.EventuallyAsync("user whoami", "/40MiB$");
         await admin.EventuallyAsync("problems", "No problems");
-        await admin.RunAsync("user update ann --quota none");
-        await ann.RunAsync("service scale -d shop_web=5");
+    }
+
+    /// <summary>The first run may end or be paused, so nothing waits for it. Its successor must not start.</summary>
+    private static async Task NextTaskOfAGrownVolumeIsRefusedAsync(CommandRunner ann)
+    {
+        await ann.RunAsync("service create -d --name shop_dump --label com.docker.stack.namespace=shop --limit-memory 32m --limit-cpu 0.25 "
+            + "--constraint node.hostname==host1 --mount source=shop_data,target=/data --restart-delay 1s busybox "
+            + "sh -c 'fallocate -l 50m /data/$HOSTNAME'");
+        await ann.EventuallyAsync("user whoami", @"disk [5-9]\d[.\d]*MiB/40MiB");
+        await ann.RunAsync("service update -d --force shop_dump");
+        await ann.EventuallyAsync("service ps --no-trunc shop_dump", "volume shop_data has grown beyond the disk quota of user ann");
     }
 }

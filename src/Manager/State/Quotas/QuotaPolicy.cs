@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Quotas;
 
@@ -27,8 +26,7 @@ internal static class QuotaPolicy
         return
         [
             .. unlimited.Where(one => one.Missing.Count > 0).Select(one => DescribeUnlimited(name, one.Service, one.Missing)),
-            .. QuotaResource.ListLimits(quota).Select(one => CheckLimit(user, one.Resource, one.Limit, used, wanted, command))
-                .OfType<Problem>(),
+            .. QuotaResource.ListLimits(quota).Select(one => CheckLimit(name, one, used, wanted, command)).OfType<Problem>(),
         ];
     }
 
@@ -65,9 +63,10 @@ internal static class QuotaPolicy
     }
 
     private static Problem? CheckLimit(
-        StoredUser user, QuotaResource resource, long limit, QuotaUse used, QuotaAmounts wanted, Command command)
+        string name, (QuotaResource Resource, long Limit) quota, QuotaUse used, QuotaAmounts wanted, Command command)
     {
-        var (name, present, total) = (user.User.Spec.Name, resource.In(used.Total), resource.In(wanted));
+        var (resource, limit) = quota;
+        var (present, total) = (resource.In(used.Total), resource.In(wanted));
         if (total <= limit)
             return null;
         var stacks = used.Stacks.Where(stack => resource.In(stack.Use) > 0).OrderByDescending(stack => resource.In(stack.Use))

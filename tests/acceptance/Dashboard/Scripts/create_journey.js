@@ -155,11 +155,14 @@ step('an admin creates a user, changes it, replaces its token and removes it', a
     await confirm('Create');
     await shoot('token');
     const first = await takeToken();
+    await orch('user', 'update', 'ci', '--quota', 'memory=1g,cpus=0.5');
+    await see('cpus 0 of 0.5');
     await button('Change: ci').click();
     await dialog.getByLabel('Stacks', { exact: true }).fill('news');
     await dialog.getByText('orch user update --role deployer --stack-add news --stack-rm blog ci').waitFor();
     await confirm('Change');
     assert.equal(await whoami(first), 'deployer news');
+    assert.match(await orch('user', 'ls'), /memory 0B\/1GiB/);
     await shoot('users');
     await button('New token: ci').click();
     await confirm('Replace');

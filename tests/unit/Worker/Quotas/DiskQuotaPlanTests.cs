@@ -19,7 +19,8 @@ public sealed class DiskQuotaPlanTests
         Assert.Equal(("", 10L << 20), (Measure(data: 30, layer: 60), last!.Headroom));
         Assert.Equal("db", Measure(data: 45, layer: 60));
         Assert.Equal(("shop", 105L << 20, "db"), (last.Report[0].Stack, last.Report[0].Bytes, last.Report[0].Paused.Single()));
-        Assert.Equal(("data", "ann"), (last.Refusals.Keys.Single(), last.Conditions.Single().User));
+        Assert.Equal("data", last.Refusals.Keys.Single());
+        Assert.NotNull(last.Condition);
     }
 
     [Fact]
@@ -27,7 +28,7 @@ public sealed class DiskQuotaPlanTests
     {
         Assert.Equal("", Measure(data: 500, layer: 60));
         Assert.Equal("", Measure(data: 500, layer: 61));
-        Assert.Empty(last!.Conditions);
+        Assert.Null(last!.Condition);
         Assert.Equal("web", Measure(data: 500, layer: 62));
         Assert.Empty(last.Refusals);
     }
