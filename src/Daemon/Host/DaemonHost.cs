@@ -28,11 +28,9 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker;
 using Orchestrator.Worker.Cleanup;
-using Orchestrator.Worker.Eviction.Disks;
 using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Quotas;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Daemon.Host;
@@ -228,8 +226,7 @@ public sealed class DaemonHost
         StartBackups(membership);
         StartExport(new(worker, proxy, membership, router.Requests), worker.Conditions);
         StartLoop("clean-up", new CleanupLoop(worker, options.DataRoot, new ClusterImageSource(membership, log).AskAsync, time, log).RunAsync);
-        StartLoop("disk writers", new PauseLoop(worker, options.DataRoot, time, log).RunAsync);
-        StartLoop("disk quotas", new DiskQuotaLoop(worker, options.DataRoot, time, log).RunAsync);
+        DiskWriterLoops.Start(StartLoop, worker, options.DataRoot, time, log);
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
         foreach (var disk in DiskProbe.List(options.DataRoot))
             StartLoop($"disk of {disk.Folder}", DiskMonitor.For(disk, worker, new(time, log)).RunAsync);
