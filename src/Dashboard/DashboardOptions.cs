@@ -31,6 +31,9 @@ public sealed record DashboardOptions
     /// <summary>Set with <see cref="SessionKey"/>.</summary>
     public SharedLogouts? Logouts { get; init; }
 
+    /// <summary>Set with <see cref="SessionKey"/>. Returns the certificate of the private CA as PEM.</summary>
+    public Func<CancellationToken, Task<string>>? ReadPrivateCa { get; init; }
+
     /// <summary>Browsers reach it by HTTPS.</summary>
     public bool IsSecure => Certificate is not null || SessionKey is not null;
 

@@ -95,6 +95,7 @@ public sealed class DashboardServer : IAsyncDisposable
         routes.Map("GET /own/session", SessionAsync);
         more(routes, router);
         routes.MapPublic("GET /web/{file*}", request => PageFiles.SendAsync(request.Http, request.Argument("file")));
+        routes.MapPublic("GET /orch-ca.crt", new PrivateCaRoute(options, daemon).ServeAsync);
         routes.MapPublic("POST /login", LogInAsync);
         routes.MapPublic("POST /logout", LogOutAsync);
         routes.MapPublic("GET /", PageAsync);

@@ -49,6 +49,10 @@ public sealed class ProxyClient(string directory, TimeProvider time)
             await Task.Delay(DrainPollInterval, time, stop);
     }
 
+    /// <inheritdoc cref="ControlCall.CloseConnections"/>
+    public Task CloseConnectionsAsync(string address, CancellationToken stop) =>
+        CallAsync(new(ControlCall.CloseConnections) { Address = address }, [], stop);
+
     /// <summary>The requests of autoscaled services since the last call. A service may be listed twice after a handover.</summary>
     public async Task<IReadOnlyList<RequestCount>> TakeRequestCountsAsync(CancellationToken stop) =>
         (await CallAsync(new(ControlCall.RequestCounts), [], stop)).RequestCounts;

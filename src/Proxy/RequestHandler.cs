@@ -197,6 +197,6 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         var (port, usual) = scheme == "https" ? (table.Settings.HttpsPort, 443) : (table.Settings.HttpPort, 80);
         var suffix = port == usual || exchange.IsTrusted || exchange.Connection.HasProxyHeader ? "" : $":{port}";
         var target = exchange.Route!.Spec.RawPath ? RequestTarget.ParseVerbatim(exchange.RawTarget)!.Value : exchange.Target;
-        return $"{scheme}://{host}{suffix}{target.Path}{target.Query}";
+        return $"{scheme}://{(host == exchange.Host ? HostNames.InUrl(host) : host)}{suffix}{target.Path}{target.Query}";
     }
 }

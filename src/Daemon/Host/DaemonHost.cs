@@ -5,6 +5,7 @@ using Orchestrator.Daemon.Api;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Conditions;
+using Orchestrator.Daemon.Floating;
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Metrics.Otlp;
@@ -50,6 +51,7 @@ public sealed class DaemonHost
     private readonly DaemonLoggers logs;
     private readonly ILogger log;
     private readonly StartedParts parts;
+    private FloatingSupervisor? floating;
     private CancellationToken shutdown; // cancels the API's changes that are still in progress when its listeners have stopped
 
     private DaemonHost(DaemonStartup startup, LoadedSettings settings, TimeProvider time, LogFilter filter, DaemonLoggers logs)
@@ -135,6 +137,8 @@ public sealed class DaemonHost
             StartWatchdog();
             await Task.WhenAny(failed, signals.ShutdownRequested, Task.Delay(Timeout.InfiniteTimeSpan, time, stop));
             var shutsDown = signals.ShutdownRequested.IsCompleted;
+            if (shutsDown)
+                await floating!.WithdrawAsync();
             if (membership.Node is not null && !failed.IsCompleted)
                 await (shutsDown ? NodeShutdown.RunAsync(worker, Notify, new(time, log), stop) : worker.Stop.PrepareDaemonStopAsync());
             Notify("STOPPING=1");
@@ -208,6 +212,8 @@ public sealed class DaemonHost
             new(time, logs.CreateLogger<ProxySupervisor>()));
         parts.Add("proxy", proxy.DisposeAsync);
         proxy.Resume();
+        floating = new(options, worker, proxy, new(time, logs.CreateLogger<FloatingSupervisor>()));
+        parts.Add("floating address", floating);
 
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
@@ -327,6 +333,8 @@ public sealed class DaemonHost
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
         ImageLookupApi.MapNode(router, worker.Images);
+        var probes = new FloatingProbeApi(() => membership.Engines, time);
+        probes.MapNode(router);
         var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log)
         {
             ListImageNames = worker.Images.ListNames,
@@ -337,7 +345,7 @@ public sealed class DaemonHost
                 Worker = worker,
                 Local = local,
                 ApiForwardingServer = new ApiForwardingServer(router, new SharedImages(worker.Images), time, log),
-                RouteProxy = proxy,
+                RouteProxy = proxy, Floating = floating!,
                 ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, time, logs)
                     .Before(users.ServeUserAsync),
                 Options = options,
@@ -348,7 +356,7 @@ public sealed class DaemonHost
         var paths = new StackPathApi(node, () => membership.Engines, worker.Images.Files, time);
         var host = new ClusterApiHost(networks, worker.Images.PinAsync)
         {
-            AskNodes = paths.AskNodesAsync, LookUpDigest = worker.Images.LookUpDigestAsync,
+            AskNodes = paths.AskNodesAsync, LookUpDigest = worker.Images.LookUpDigestAsync, ProbeFloatingAddress = probes.AskNodesAsync,
             ListSnapshots = new SnapshotApi(membership, worker.OwnedVolumes.Restic).ListOnNodeAsync,
         };
         ClusterApi.Map(router, node, host, time, logs);

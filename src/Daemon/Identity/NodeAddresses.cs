@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Daemon.Identity;
@@ -14,11 +13,11 @@ internal static class NodeAddresses
 
     /// <summary>
     /// The best default comes first: IPv4 before IPv6, and an interface with a gateway before the others. Bridges of containers and guests
-    /// come last. Temporary and link-local IPv6 addresses are left out.
+    /// come last. Floating addresses, and temporary and link-local IPv6 addresses are left out.
     /// </summary>
     internal static IReadOnlyList<(string Interface, IPAddress Address)> Read()
     {
-        var stable = StableIpv6();
+        var stable = ListStable();
         return
         [
             .. from link in NetworkInterface.GetAllNetworkInterfaces()
@@ -27,7 +26,7 @@ internal static class NodeAddresses
                let gateways = properties.GatewayAddresses.Count
                from address in properties.UnicastAddresses.Select(own => own.Address)
                let isIpv6 = address.AddressFamily == AddressFamily.InterNetworkV6
-               where isIpv6 ? stable.Contains(address) : !Reserved.Contains(address)
+               where stable.Contains(address) && !Reserved.Contains(address)
                orderby gateways == 0 && Directory.Exists($"/sys/class/net/{link.Name}/bridge"), isIpv6, gateways descending
                select (link.Name, address),
         ];
@@ -53,14 +52,12 @@ internal static class NodeAddresses
             .Any(link => link.GetIPProperties().UnicastAddresses.Any(a => a.Address.Equals(address)));
     }
 
-    private static HashSet<IPAddress> StableIpv6()
+    private static HashSet<IPAddress> ListStable()
     {
-        if (!NetSysctl.HasIpv6)
-            return [];
         using var route = NetlinkSocket.Open(NetlinkFamily.Route);
         return
         [
-            .. route.List(batch => batch.DumpAddresses(AddressFamily.InterNetworkV6), RouteParsers.Address)
+            .. route.List(batch => batch.DumpAddresses(AddressFamily.Unspecified), RouteParsers.Address)
                 .Where(found => found.IsStable && !found.Address.IsIPv6LinkLocal).Select(found => found.Address),
         ];
     }

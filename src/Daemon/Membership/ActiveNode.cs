@@ -136,6 +136,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("floating address", parts.Floating.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);
         if (Manager.Host is { } manager)
             Follow(manager);
@@ -240,6 +241,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         if (message.Overlay is { } overlay)
             Encryption = WireGuardProgress.Describe(overlay.WireGuard?.Status);
         removed.Apply(message);
+        parts.Floating.Observe(message);
         roles.Observe(message);
         heard.TrySetResult();
     }

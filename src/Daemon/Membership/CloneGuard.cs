@@ -61,6 +61,7 @@ internal sealed class CloneGuard(SwarmParts parts, NodeFiles files, NodeMembersh
         membership.Damage = clone.Reason;
         parts.Worker.Conditions.Set(ConditionTypes.NodeCloned, "", clone.Reason);
         await member.DisposeAsync();
+        await parts.Floating.RemoveAsync();
         membership.Node = null;
     }
 }

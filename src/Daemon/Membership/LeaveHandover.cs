@@ -1,3 +1,4 @@
+using Orchestrator.Daemon.Floating;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Agent.Stopping;
 
@@ -7,10 +8,12 @@ namespace Orchestrator.Daemon.Membership;
 internal static class LeaveHandover
 {
     /// <exception cref="ApiException">A volume has not reached its standby. The node stays a member.</exception>
-    internal static async Task RunAsync(ActiveNode member, StopSequence sequence, bool force, CancellationToken stop)
+    internal static async Task RunAsync(
+        ActiveNode member, StopSequence sequence, FloatingSupervisor floating, bool force, CancellationToken stop)
     {
         try
         {
+            await floating.WithdrawAsync();
             if (member.Managers.Others.Count > 0) // else the cluster ends here
                 await sequence.HandOverAsync(stop);
             if (!force && sequence.RemainingVolumes is [_, ..] names)
@@ -28,6 +31,7 @@ internal static class LeaveHandover
         finally
         {
             sequence.End();
+            floating.Resume(); // without effect if the loops have stopped
         }
     }
 }

@@ -70,7 +70,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             if (files.Identity.Read() is not { } found)
             {
                 // Init and join write the identity last. Without it the other files belong to a node that never became a member.
-                await parts.RouteProxy.RemoveAsync();
+                await parts.RemoveFrontendsAsync();
                 files.Forget();
                 return;
             }
@@ -200,7 +200,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         {
             await member.LeaveAsync();
             await EndAsync(member);
-            await parts.RouteProxy.RemoveAsync();
+            await parts.RemoveFrontendsAsync();
             files.Forget();
             throw;
         }
@@ -260,7 +260,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             if (!force)
                 throw new ApiException(503, damage);
             await Clones.ForgetAsync();
-            await parts.RouteProxy.RemoveAsync();
+            await parts.RemoveFrontendsAsync();
             await parts.Worker.RemoveTasksAsync(CancellationToken.None);
             await parts.Worker.Images.ForgetRegistryAsync();
             files.Forget();
@@ -277,12 +277,12 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         if (!force)
             await new OnlyCopyClient(membership).CheckLeaveAsync(parts.Worker.Volumes.UsedByServices, stop);
 
-        await LeaveHandover.RunAsync(member, parts.Worker.Stop, force, stop);
+        await LeaveHandover.RunAsync(member, parts.Worker.Stop, parts.Floating, force, stop);
 
         // The caller can no longer cancel: a node that has left only half would be worse than one that has left or stayed.
         await member.LeaveAsync();
         await EndAsync(member);
-        await parts.RouteProxy.RemoveAsync();
+        await parts.RemoveFrontendsAsync();
         await parts.Worker.RemoveTasksAsync(CancellationToken.None);
         await parts.Worker.Images.ForgetRegistryAsync();
         files.Forget();

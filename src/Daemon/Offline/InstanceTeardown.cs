@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Daemon.Floating;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
@@ -52,6 +53,7 @@ public sealed class InstanceTeardown(InstanceRoots roots, TeardownExtent extent)
         var everything = extent == TeardownExtent.Everything;
         using (roots.Claim())
         {
+            await StopKeepalivedAsync();
             if (!everything)
                 await DrainProxyAsync(stop);
             var failed = everything
@@ -86,6 +88,16 @@ public sealed class InstanceTeardown(InstanceRoots roots, TeardownExtent extent)
             return;
         while (!PidFd.HasEnded(process))
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, stop);
+    }
+
+    /// <summary>Killed with the instance's cgroups, it would leave its floating address on the host.</summary>
+    private async Task StopKeepalivedAsync()
+    {
+        foreach (var family in Linux.Netlink.IpFamilies.Both)
+        {
+            using var process = new KeepalivedProcess(roots.Exec, HostTeardown.FindGroup(roots.Data), family, TimeProvider.System);
+            await process.StopAsync();
+        }
     }
 
     /// <summary>The proxy closes its ports and finishes its requests while the tunnels still exist. It keeps its table.</summary>

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Daemon.Floating;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Protocol;
@@ -26,6 +27,8 @@ internal sealed record SwarmParts
     /// <summary>Runs the process that serves the cluster's routes on this host.</summary>
     public required ProxySupervisor RouteProxy { get; init; }
 
+    public required FloatingSupervisor Floating { get; init; }
+
     /// <summary>Serves a call at the port for users.</summary>
     public required RequestDelegate ServeUser { get; init; }
 
@@ -34,6 +37,13 @@ internal sealed record SwarmParts
     public required ILoggerFactory Logs { get; init; }
 
     internal ILogger Log => Logs.CreateLogger("Orchestrator.Cli.Daemon");
+
+    /// <summary>Stops serving the cluster's clients, on a host that is no longer a member.</summary>
+    internal async Task RemoveFrontendsAsync()
+    {
+        await Floating.RemoveAsync();
+        await RouteProxy.RemoveAsync();
+    }
 
     /// <summary>A random number in [0, 1).</summary>
     internal static double Jitter() => RandomNumberGenerator.GetInt32(1 << 30) / (double)(1 << 30);

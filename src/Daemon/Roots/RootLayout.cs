@@ -47,7 +47,7 @@ internal sealed record RootLayout
         [
             "bridges", "build", "containers", "csi", "files", "forwarding", "netns", "plugins", "userns", "tunnel.key", "cluster.sock",
             "orch.sock", "registry.sock", "shim.sock", "shim.log", "shim.lock", "orch.pid", "proxy.log", "proxy.build", "wireguard",
-            "unfenced", "private.sock", "proxy.launch", BootIdName,
+            "unfenced", "private.sock", "proxy.launch", "floating", BootIdName,
         ],
         LegacyMarkers = ["shim.lock", "orch.pid"],
         LegacyFirstFiles = ["shim.log", "orch.sock"],

@@ -51,6 +51,13 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     /// <summary>Null if no proxy responds soon. The loop finds such a failure too, and raises it as a condition.</summary>
     internal Task<ProxyStatus?> TryStatusAsync(CancellationToken stop) => TryAsync(Client.StatusAsync, stop);
 
+    /// <summary>See <see cref="ProxyClient.CloseConnectionsAsync"/>. A proxy that does not respond soon keeps its connections.</summary>
+    internal Task CloseConnectionsAsync(string address, CancellationToken stop) => TryAsync<string>(async limit =>
+    {
+        await Client.CloseConnectionsAsync(address, limit);
+        return address;
+    }, stop);
+
     public Task<IReadOnlyList<RequestCount>?> TakeRequestCountsAsync(CancellationToken stop) =>
         TryAsync<IReadOnlyList<RequestCount>>(async limit => await Client.TakeRequestCountsAsync(limit), stop);
 

@@ -12,7 +12,8 @@ namespace Orchestrator.Daemon.Settings;
 /// Makes the handler of the dashboard's requests. It reads stack files as the command line does, which the daemon does not know.
 /// </summary>
 /// <param name="socket">The path of the daemon's own socket.</param>
-public delegate RequestDelegate DashboardFactory(string socket, Func<byte[]> sessionKey, SharedLogouts logouts, ILoggerFactory logs);
+public delegate RequestDelegate DashboardFactory(
+    string socket, Func<byte[]> sessionKey, SharedLogouts logouts, Func<CancellationToken, Task<string>> readCa, ILoggerFactory logs);
 
 /// <summary>The command line of <c>orch daemon</c>: its flags, and the configuration file, which is read again at SIGHUP.</summary>
 public sealed record DaemonStartup

@@ -33,6 +33,7 @@ internal sealed class DashboardDispatcher(
     {
         var logouts = new UserLogouts(requireCluster, time);
         return factory(
-            socket, () => UserIssuer.DeriveSessionKey(requireCluster().Current), new(logouts.ContainsAsync, logouts.AddAsync), logs);
+            socket, () => UserIssuer.DeriveSessionKey(requireCluster().Current), new(logouts.ContainsAsync, logouts.AddAsync),
+            new PrivateCaReader(requireCluster, time).ReadAsync, logs);
     }
 }

@@ -28,6 +28,18 @@ public readonly partial struct NftExpressions
 
     public void DestinationIn(IPNetwork network) => AddressIn(Equal, network, isSource: false);
 
+    /// <summary>In a table that sees both families, the rule first checks that of the packet.</summary>
+    public void ToAddress(IPAddress address, NftFamily table)
+    {
+        if (table == NftFamily.Inet)
+        {
+            Meta(15, Register);
+            Compare(Equal, [(byte)address.AddressFamily.ToNft()]);
+        }
+
+        DestinationIn(new IPNetwork(address, address.AddressFamily.Bits()));
+    }
+
     /// <summary>The source is not in the set of addresses.</summary>
     public void SourceNotIn(string set)
     {

@@ -8,7 +8,10 @@ namespace Orchestrator.Linux.Netlink;
 /// <summary>An address on a link.</summary>
 public sealed record AddressInfo(int Link, IPAddress Address, int PrefixLength)
 {
-    /// <summary>False for an IPv6 address that is temporary, deprecated or a duplicate.</summary>
+    /// <summary>
+    /// False for an IPv6 address that is temporary, deprecated or a duplicate, and for a cluster's floating address. In IPv6 that is a
+    /// deprecated one. In IPv4 it is marked as <c>/32 brd 255.255.255.255 noprefixroute</c>, which has no effect on routing.
+    /// </summary>
     public bool IsStable { get; init; } = true;
 }
 
@@ -57,9 +60,15 @@ public static class RouteParsers
         var address = NetlinkReader.Address(NetlinkReader.Find(attributes, 2)) ?? NetlinkReader.Address(NetlinkReader.Find(attributes, 1));
         return address is null ? null : new AddressInfo(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), address, message.Body[1])
         {
-            IsStable = family == AddressFamily.InterNetwork || (message.Body[2] & TemporaryDuplicateOrDeprecated) == 0,
+            IsStable = family == AddressFamily.InterNetwork
+                ? message.Body[1] != 32 || !HasFloatingMarks(attributes)
+                : (message.Body[2] & TemporaryDuplicateOrDeprecated) == 0,
         };
     }
+
+    // IFA_BROADCAST, and IFA_F_NOPREFIXROUTE in IFA_FLAGS
+    private static bool HasFloatingMarks(ReadOnlySpan<byte> attributes) =>
+        NetlinkReader.Find(attributes, 4) is [255, 255, 255, 255] && (NetlinkReader.Number(NetlinkReader.Find(attributes, 8)) & 0x200) != 0;
 
     /// <summary>Reads a route of the main table.</summary>
     public static RouteInfo? Route(NetlinkReader.Message message) =>

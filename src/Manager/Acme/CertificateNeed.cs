@@ -24,9 +24,10 @@ internal sealed record CertificateNeed(CertificateSource Source, HttpRoute Route
         var routes = state.RouteIndex.OfHost(host).Where(route => route.Schemes != RouteSchemes.Http).ToList();
         if (isWildcard && state.RouteIndex.IsRequested(host))
             routes.Add(new() { Host = host });
-        if (!HostNames.AllowsTls(host) || routes.MaxBy(route => route.Certificate is not null) is not { } first)
+        var allowsTls = HostNames.AllowsTls(host) || host == state.RouteIndex.Config.Dashboard;
+        if (!allowsTls || routes.MaxBy(route => route.Certificate is not null) is not { } first)
             return null;
-        if (first.Certificate is not null || HostNames.IsPrivate(host))
+        if (first.Certificate is not null || HostNames.UsesPrivateCa(host))
             return new(first.Certificate is null ? CertificateSource.Private : CertificateSource.Secret, first);
         var challenge = (ChallengeChoice)routes.Max(route => (int)route.Challenge);
         return new(CertificateSource.Acme, first)

@@ -45,7 +45,7 @@ internal static class CertificatePlan
     internal static DateTimeOffset NextOrder(ClusterState state, SiteCertificate record, DateTimeOffset now)
     {
         var retryAt = RetryPlan.RetryAt(state, record.Failure, record.Host, now);
-        var issuer = HostNames.IsPrivate(record.Host) ? state.PrivateCa?.Id : state.Swarm?.Spec.Acme?.Directory;
+        var issuer = HostNames.UsesPrivateCa(record.Host) ? state.PrivateCa?.Id : state.Swarm?.Spec.Acme?.Directory;
         return record is { Order: null, Issued: { } issued } && issued.Issuer == issuer
             ? Decision.Later(
                 retryAt, Decision.Later(issued.RenewAt, RateBudget.Duplicates(issued.Lifetime).AvailableAt(record.BudgetFullAt, now)))
@@ -59,7 +59,7 @@ internal static class CertificatePlan
     /// <summary>The certificate of a former authority stays in use until the next one has issued its own.</summary>
     private static SiteCertificate DropObsolete(ClusterState state, SiteCertificate record)
     {
-        var directory = HostNames.IsPrivate(record.Host) ? "" : state.Swarm?.Spec.Acme?.Directory;
+        var directory = HostNames.UsesPrivateCa(record.Host) ? "" : state.Swarm?.Spec.Acme?.Directory;
         return record with
         {
             Order = record.Order?.Directory == directory ? record.Order : null,
@@ -72,7 +72,7 @@ internal static class CertificatePlan
     {
         if (need is { Source: not CertificateSource.Secret, Wildcard: null })
             return record with { UnusedSince = null };
-        var isWorthless = record is { Issued: null, Order: null, Failure: null } || HostNames.IsPrivate(record.Host);
+        var isWorthless = record is { Issued: null, Order: null, Failure: null } || HostNames.UsesPrivateCa(record.Host);
         return isWorthless || record.UnusedSince + Retention <= now
             ? new() { Host = record.Host, Revision = record.Revision, Challenge = record.Challenge }
             : record with { UnusedSince = record.UnusedSince ?? now };

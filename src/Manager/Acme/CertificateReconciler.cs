@@ -92,7 +92,7 @@ internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset si
             (var record, schedules[host]) = result;
             if (result.Failure is { } failure)
             {
-                record = RetryPlan.Fail(record, failure, HostNames.IsPrivate(host) ? "" : account!.Directory, step.Index, now);
+                record = RetryPlan.Fail(record, failure, HostNames.UsesPrivateCa(host) ? "" : account!.Directory, step.Index, now);
                 log.OrderFailed(host, record.Failure!.RetryAt, failure.Message);
             }
             else if (record.Issued is { } issued && issued.Chain != step.Before.Issued?.Chain)

@@ -32,6 +32,9 @@ public sealed record ClusterApiHost(IHostNetworks Networks, PinImage Pin)
 
     /// <summary>Null: no deploy can fill volumes.</summary>
     public ListSnapshots? ListSnapshots { get; init; }
+
+    /// <summary>Null: a floating address is not looked for on the LAN.</summary>
+    public ProbeFloatingAddress? ProbeFloatingAddress { get; init; }
 }
 
 /// <summary>The Engine API's routes for the cluster, as opposed to those for one host.</summary>
@@ -43,7 +46,7 @@ public static class ClusterApi
         var (host, pin) = at;
         var access = new ClusterAccess(node, time) { AskNodes = at.AskNodes, ListSnapshots = at.ListSnapshots };
         router.MapFault(access.Translate);
-        new SwarmApi(node, access).Map(router);
+        new SwarmApi(node, access) { Probe = at.ProbeFloatingAddress }.Map(router);
         new BackupApi(node, access).Map(router);
         new HealthApi(node, access).Map(router);
         var routes = new ClusterRoutes(router, access);

@@ -71,6 +71,7 @@ internal static class RouteOverviews
     internal static string Url(ProxyConfig config, HttpRoute route)
     {
         var (scheme, port, usual) = route.Schemes == RouteSchemes.Http ? ("http", config.HttpPort, 80) : ("https", config.HttpsPort, 443);
-        return FormattableString.Invariant($"{scheme}://{route.Host}{(port is null || port == usual ? "" : $":{port}")}{route.Path}");
+        var host = HostNames.InUrl(route.Host);
+        return FormattableString.Invariant($"{scheme}://{host}{(port is null || port == usual ? "" : $":{port}")}{route.Path}");
     }
 }

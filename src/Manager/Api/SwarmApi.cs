@@ -14,6 +14,8 @@ namespace Orchestrator.Manager.Api;
 /// <summary><c>/swarm</c>: this node's cluster.</summary>
 internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
 {
+    internal ProbeFloatingAddress? Probe { get; init; }
+
     internal void Map(ApiRouter router)
     {
         router.Map("GET", "/swarm", Permission.Basic, InspectAsync);
@@ -76,6 +78,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         var state = access.State;
         var before = state.Swarm?.Spec ?? throw new ApiException(503, ClusterAccess.NoManager);
         await CheckDnsProviderAsync(before.Acme, spec.Acme, request.Stop);
+        var warnings = await CheckFloatingAsync(state, spec, request.Stop);
         var requested = new SecurityRequest(spec)
         {
             WorkerToken = request.Flag("rotateWorkerToken"),
@@ -93,9 +96,20 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         };
         await access.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = access.Now, Security = change }, request);
         if (FindLoginWarning(before.Acme, access.State) is { } warning)
-            await request.ReplyAsync(new ServiceUpdateReply { Warnings = [warning] });
-        else
-            await request.ReplyAsync(200);
+            warnings.Add(warning);
+        await (warnings.Count > 0 ? request.ReplyAsync(new ServiceUpdateReply { Warnings = warnings }) : request.ReplyAsync(200));
+    }
+
+    /// <summary>Returns the warnings about nodes that cannot hold a new floating address.</summary>
+    /// <exception cref="ApiException">Such an address is in use, or no node can hold it.</exception>
+    private async Task<List<string>> CheckFloatingAsync(ClusterState state, SwarmSpec spec, CancellationToken stop)
+    {
+        var plans = await Task.WhenAll((Probe is null ? [] : FloatingAdmissionPlan.ListNew(state, spec.Floating)).Select(async address =>
+            FloatingAdmissionPlan.Plan(state, address, await Probe!(state, FloatingAdmissionPlan.ListCandidates(state), address, stop))));
+        var refusals = plans.Select(plan => plan.Refusal).OfType<string>().ToList();
+        return refusals.Count == 0
+            ? [.. plans.SelectMany(plan => plan.Warnings)]
+            : throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. refusals.Select(text => new Problem("Floating", text))]));
     }
 
     /// <summary>A client knows an untested provider by its name. Only a manager can read the login of a tested one.</summary>

@@ -1,8 +1,10 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -13,6 +15,7 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private IReadOnlyList<ManagerPeer> managers = [];
     private NodeRole? role;
     private string? roots;
+    private IReadOnlyList<string> floating = [];
     private BTreeMap<NodeId, Revocation> revocations = BTreeMap<NodeId, Revocation>.Empty;
     private RegistrySetup? registry;
     private BTreeMap<string, StoredUser>? users;
@@ -36,9 +39,18 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
             RemovedNodes = [.. state.Revocations.ChangesSince(revocations)
                 .Where(change => change is { After.Removed: true, Before: not { Removed: true } }).Select(change => change.Key)],
             RegistryChanges = CompareRegistry(state),
+            Floating = CompareFloating(state),
         };
         (managers, role, roots, revocations) = (dispatch.Managers, present, dispatch.TrustedRoots, state.Revocations);
-        return next is { Managers: null, Role: null, TrustedRoots: null, RemovedNodes.Count: 0, RegistryChanges: null } ? null : next;
+        return next is { Managers: null, Role: null, TrustedRoots: null, RemovedNodes.Count: 0, RegistryChanges: null, Floating: null }
+            ? null
+            : next;
+    }
+
+    private FloatingConfig? CompareFloating(ClusterState state)
+    {
+        (var sent, floating) = (floating, FloatingNodes.ListAllowed(state, node));
+        return sent.SequenceEqual(floating, StringComparer.Ordinal) ? null : new() { Addresses = floating };
     }
 
     private RegistryChanges? CompareRegistry(ClusterState state)

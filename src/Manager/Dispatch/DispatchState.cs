@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.State.Users;
@@ -179,7 +180,7 @@ internal sealed class DispatchState
             Registry.Set(node.Id, node);
         FollowPatterns(before, state);
         if (!ReferenceEquals(managers, Managers) || roots != TrustedRoots || !ReferenceEquals(state.Registry, before.Registry)
-            || (state.Registry is not null && state.Users != before.Users)
+            || (state.Registry is not null && state.Users != before.Users) || FloatingNodes.HaveInputsChanged(before, state)
             || state.Revocations.ChangesSince(before.Revocations).Any(change => change.After is { Removed: true }))
             nodes.MarkAll(FeedParts.Cluster);
         if (state.Swarm?.DataPathPort != before.Swarm?.DataPathPort || state.Swarm?.WireGuard != before.Swarm?.WireGuard

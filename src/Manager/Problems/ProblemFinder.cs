@@ -102,6 +102,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
         List<ClusterProblem> found =
         [
             .. NodeProblems.List(state, managers(), now, unknown),
+            .. state.Swarm?.Spec.Floating is null ? [] : FloatingProblems.List(state, managers(), unknown),
             .. FindSharedPassword(state) is { } sharer
                 ? [ProblemTypes.BackupPasswordShared.On(new(ProblemSubject.Cluster, "", "backups"), ("user", sharer))]
                 : Array.Empty<ClusterProblem>(),

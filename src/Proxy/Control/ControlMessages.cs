@@ -33,6 +33,11 @@ internal enum ControlCall
 
     /// <summary>Waits until requests are held for services that scale to zero.</summary>
     Held = 10,
+
+    /// <summary>
+    /// Ends the connections to an address of this host after their next response. A second call also ends those that have stayed idle.
+    /// </summary>
+    CloseConnections = 11,
 }
 
 internal sealed record ControlRequest(ControlCall Call)

@@ -99,6 +99,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
             {
                 RequestCounts = [.. (await PassOnAsync(request))?.RequestCounts ?? [], .. parts.Table.Backends.TakeRequestCounts()],
             },
+            ControlCall.CloseConnections when IPAddress.TryParse(request.Address, out var own) => await CloseAsync(request, own),
             ControlCall.Stop => await EraseAsync(request),
             _ => new() { Error = $"the call is unknown to release {Release.Version}, or lacks its argument" },
         };
@@ -206,6 +207,13 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
             Ejections = [.. table.Backends.ListEjections(parts.Clock.Now).DistinctBy(ejection => ejection.ServiceId)],
         };
         return new() { Status = status, MissingPorts = ports.Missing };
+    }
+
+    private async Task<ControlReply> CloseAsync(ControlRequest request, IPAddress own)
+    {
+        parts.Connections.CloseAt(own);
+        await PassOnAsync(request);
+        return new();
     }
 
     private async Task<ControlReply> EraseAsync(ControlRequest request)

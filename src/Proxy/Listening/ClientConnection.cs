@@ -1,6 +1,7 @@
 using Orchestrator.Proxy.Forwarding;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Routing;
 
@@ -17,6 +18,7 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
 
     private int active;
     private int balance;
+    private volatile bool isClosing;
 
     /// <summary>The other end of the socket, or the client that its PROXY header names.</summary>
     internal IPAddress Peer { get; private set; } =
@@ -42,7 +44,7 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
     /// <summary>The reason why the proxy has closed the connection.</summary>
     internal string? AbortReason { get; private set; }
 
-    internal bool IsRetiring => table.IsRetiring;
+    internal bool IsRetiring => table.IsRetiring || isClosing;
 
     internal int Requests => Volatile.Read(ref active);
 
@@ -68,6 +70,16 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
             Interlocked.Decrement(ref balance);
         else if (isCancelled && Interlocked.Increment(ref balance) == MaxCancelled)
             Abort("the client cancels most of its requests");
+    }
+
+    /// <summary>To close a connection between two requests at the first call would fail the next request of a busy client.</summary>
+    internal void CloseIfAt(IPAddress own)
+    {
+        if (transport.LocalEndPoint is not IPEndPoint local || !AddressRanges.Unmap(local.Address).Equals(own))
+            return;
+        if (isClosing)
+            transport.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        isClosing = true;
     }
 
     internal void Abort(string reason) => transport.Abort(new ConnectionAbortedException(AbortReason ??= reason));

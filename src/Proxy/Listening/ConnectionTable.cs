@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Proxy.Guards;
 
 namespace Orchestrator.Proxy.Listening;
@@ -58,6 +59,16 @@ internal sealed class ConnectionTable(int maxConnections)
     {
         lock (guard)
             entry.List?.Remove(entry);
+    }
+
+    /// <inheritdoc cref="Control.ControlCall.CloseConnections"/>
+    internal void CloseAt(IPAddress own)
+    {
+        ClientConnection[] all;
+        lock (guard)
+            all = [.. connections];
+        foreach (var connection in all)
+            connection.CloseIfAt(own);
     }
 
     /// <summary>

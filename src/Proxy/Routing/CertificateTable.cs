@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
@@ -13,8 +14,12 @@ internal sealed class CertificateTable
     private readonly ConcurrentDictionary<string, PresentedCertificate> hosts = new(StringComparer.Ordinal);
     private PresentedCertificate? selfSigned;
 
-    internal PresentedCertificate? Find(string host) =>
-        hosts.GetValueOrDefault(host) ?? (HostNames.WildcardFor(host) is { } wildcard ? hosts.GetValueOrDefault(wildcard) : null);
+    /// <summary>The last IP address that has got a certificate. Only that of the dashboard does.</summary>
+    private volatile string address = "";
+
+    /// <param name="host">Empty for a client that connects to an address, and so names no host (RFC 6066, section 3).</param>
+    internal PresentedCertificate? Find(string host) => hosts.GetValueOrDefault(host.Length == 0 ? address : host)
+        ?? (HostNames.WildcardFor(host) is { } wildcard ? hosts.GetValueOrDefault(wildcard) : null);
 
     /// <summary>For a client that names no host with a certificate: the operator's, or else one that signs itself.</summary>
     internal PresentedCertificate FindDefault(DateTimeOffset now) => hosts.GetValueOrDefault(HostNames.Any) ?? (selfSigned ??= Sign(now));
@@ -25,6 +30,8 @@ internal sealed class CertificateTable
             hosts.TryRemove(change.Host, out _);
         else if (hosts.GetValueOrDefault(change.Host)?.Pem != change)
             hosts[change.Host] = new(change);
+        if (change.Chain is not null && AddressText.TryRead(change.Host, out _))
+            address = change.Host;
     }
 
     internal IEnumerable<string> FindProblems(DateTimeOffset now) => hosts.Select(host => host.Value.FindProblem(now)).OfType<string>();

@@ -17,6 +17,9 @@ public static class ShimPaths
     /// <summary>The cgroup above those of the wireguard-go processes, beside the shim's.</summary>
     public const string WireGuardGroupName = "wireguard";
 
+    /// <summary>The cgroup above those of the keepalived processes, beside the shim's.</summary>
+    public const string FloatingGroupName = "floating";
+
     /// <summary>The socket on which the shim of an exec root listens.</summary>
     public static string SocketPath(string execRoot) => Path.Combine(execRoot, "shim.sock");
 

@@ -87,6 +87,9 @@ public static class ConditionTypes
     /// <summary>The host's firewall drops traffic of the cluster or of containers.</summary>
     public const string FirewallBlocks = "FirewallBlocks";
 
+    /// <summary>The node is on the subnet of the floating address in the subject, and cannot hold it.</summary>
+    public const string FloatingAddressFailing = "FloatingAddressFailing";
+
     /// <summary>The advertised address is on none of the node's interfaces, and no other address can take its packets.</summary>
     public const string AddressNotLocal = "AddressNotLocal";
 

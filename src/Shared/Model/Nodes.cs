@@ -140,6 +140,9 @@ public sealed record NodeDescription
     /// <summary>Null while the cluster does not encrypt the traffic between its nodes. Not in Docker's API.</summary>
     public NodeWireGuard? WireGuard { get; init; }
 
+    /// <summary>Those that the node holds, or is a standby for. Not in Docker's API.</summary>
+    public IReadOnlyList<Networking.NodeFloatingAddress> FloatingAddresses { get; init => field = value ?? []; } = [];
+
     /// <summary>True if other nodes cannot connect to the node's address, as behind NAT; else null. Not in Docker's API.</summary>
     [JsonPropertyName("CallsOut")] public bool? IsBehindNat { get; init; }
 

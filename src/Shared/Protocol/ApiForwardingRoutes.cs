@@ -65,6 +65,7 @@ public static class ApiForwardingRoutes
         new("POST", OneOffOrder.Route), // only nodes of release 0.12.0 and later are asked
         new("POST", ForwardOrder.Route),
         new("POST", PathQuery.NodeRoute), // only nodes of release 0.13.0 and later are asked
+        new("GET", Model.Networking.FloatingProbe.NodeRoute), // only nodes of release 0.15.0 and later are asked
         new("GET", ImageLookup.NodeRoute), // nodes before release 0.14.0 respond with 404
         new("GET", "/orch/usage/history/node"), // nodes before release 0.13.0 respond with 404
         new("GET", "/orch/usage/node"), // nodes before release 0.11.0 respond with 404

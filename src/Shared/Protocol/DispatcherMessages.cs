@@ -108,6 +108,8 @@ public sealed record Assignments : IWritesEmpty
     /// not issued under the newest root.
     /// </summary>
     public string? TrustedRoots { get; init; }
+    /// <summary>The floating addresses that the node may hold; null: unchanged, or none in a complete message.</summary>
+    public Model.Networking.FloatingConfig? Floating { get; init; }
     /// <summary>The cluster's registry; null: unchanged. Release 0.1.0 does not read it.</summary>
     public RegistryTable? Registry { get; init; }
     /// <summary>All volumes in which the node has a role; null: unchanged. Releases before 0.11.0 do not read them.</summary>

@@ -127,7 +127,8 @@ internal sealed class ShimRecovery(string directory, Launcher launcher, CgroupPa
         var found = layout.Legacy.Select(h => h.MountPoint).Append(layout.Unified).OfType<string>().Select(mount => mount + root)
             .Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories).Select(d => $"{root}/{Path.GetFileName(d)}")
             .Except(
-                new[] { ShimPaths.GroupName, ShimPaths.ProxyGroupName, ShimPaths.WireGuardGroupName }.Select(name => $"{root}/{name}"),
+                new[] { ShimPaths.GroupName, ShimPaths.ProxyGroupName, ShimPaths.WireGuardGroupName, ShimPaths.FloatingGroupName }
+                    .Select(name => $"{root}/{name}"),
                 StringComparer.Ordinal).ToList();
         foreach (var path in found)
         {

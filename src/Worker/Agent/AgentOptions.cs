@@ -21,6 +21,9 @@ internal sealed record AgentOptions
     /// </summary>
     public Func<Task<IReadOnlyList<UsedRange>>>? UsedRanges { get; init; }
 
+    /// <summary>See <see cref="NodeDescription.FloatingAddresses"/>.</summary>
+    public Func<IReadOnlyList<Shared.Model.Networking.NodeFloatingAddress>>? FloatingAddresses { get; init; }
+
     /// <summary>The host's key for encrypted tunnels now. Null: that of the description (the simulation).</summary>
     public TunnelPublicKey? TunnelKey { get; init; }
 

@@ -31,6 +31,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                 known = known with { Volumes = volumes };
             if (options.Labels?.Invoke() is { } labels && !Same(labels, known.Engine.Labels))
                 known = known with { Engine = known.Engine with { Labels = labels } };
+            if (options.FloatingAddresses?.Invoke() is { } floating && !floating.SequenceEqual(known.FloatingAddresses))
+                known = known with { FloatingAddresses = floating };
             if (options.TunnelKey?.Value is { } key && key != known.TunnelKey)
                 known = known with { TunnelKey = key };
             if (options.WireGuard?.AddTo(known) is { } reported && !ReferenceEquals(reported, known))

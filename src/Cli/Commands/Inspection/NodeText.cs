@@ -31,6 +31,8 @@ internal static class NodeText
             Line($" Message:              \t{message}");
         Line($" Availability:         \t{Word(node.Spec.Availability)}");
         Line($" Address:\t\t{node.Status.Addr}");
+        foreach (var floating in Shared.Model.Networking.NodeFloatingAddress.ListOf(node))
+            Line($" Floating Address:\t{DisplayText.Clean(floating.Address)} ({(floating.IsHeld ? "holder" : "standby")})");
         if (description.IsBehindNat == true)
             Line(" Behind NAT:\t\tYes");
         if (description.WireGuard is { } encryption)

@@ -9,6 +9,7 @@ using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Cli.Commands.Nodes;
 
@@ -46,6 +47,8 @@ internal static class NodeCommands
                 n => n.ManagerStatus?.GossipStatus is { Release.Length: > 0 } seen
                     ? seen.Release
                     : n.Description?.Engine.EngineVersion ?? "") { BriefHeader = "VERSION" },
+            new("FloatingAddress", "FLOATING ADDRESS",
+                n => string.Join(',', NodeFloatingAddress.ListOf(n).Where(own => own.IsHeld).Select(own => own.Address))),
             new("Conditions", "CONDITIONS", n => string.Join(',', Conditions(n.Status)))
             {
                 Severity = _ => Severity.Bad,
@@ -78,6 +81,8 @@ internal static class NodeCommands
                 EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
             var self = call.Get(quiet) ? "" : (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId;
             var (listing, chosen) = (Listing(self), call.FormatOf("nodesFormat", format, quiet));
+            if (nodes.Any(n => NodeFloatingAddress.ListOf(n).Count > 0))
+                listing = listing.Showing("FloatingAddress", listing.Shown.Count);
             if (nodes.Any(n => Conditions(n.Status).Any()))
                 listing = listing.Showing("Conditions", listing.Shown.Count); // last: scripts count the columns before it
             await call.WriteAsync(listing, [.. nodes.OrderBy(n => n.Description?.Hostname, StringComparer.Ordinal)], chosen);

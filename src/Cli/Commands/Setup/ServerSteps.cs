@@ -33,6 +33,9 @@ internal sealed class ServerSteps(Shell shell, ServerLogins logins)
             .Where(changes => plan.StartsEncryption || (changes.Server.IsNew && plan.Spec.WireGuard is { Enabled: true }));
         await ForEachAsync([.. encrypting], _ => null, async changes =>
             await HostInstaller.ProvideWireGuardAsync(logins.HostOf(changes.Server), stop) ? "installed wireguard-go" : "");
+        await ForEachAsync(
+            [.. plan.Servers.Where(changes => changes.Server.IsNew && plan.Spec.Floating is not null)], _ => null,
+            changes => HostInstaller.ProvideKeepalivedAsync(logins.HostOf(changes.Server), stop));
         await ForEachAsync([.. plan.Servers.Where(changes => changes.Group is not null)], _ => null, async changes =>
         {
             await RunAsync(changes.Server, "usermod", [$"usermod -aG {ShellQuoting.Quote(changes.Group!)} \"$SUDO_USER\""], stop);

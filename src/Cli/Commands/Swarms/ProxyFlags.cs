@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Streams;
 
@@ -56,7 +57,7 @@ internal sealed class ProxyFlags
         HelpName = "bool",
     };
     private readonly Option<string?> dashboard = Flags.Text(
-        "--dashboard", $"Serve the web dashboard at this host name, or {Off}. Users log in with their tokens", "host");
+        "--dashboard", $"Serve the web dashboard at this host name or IP address, or {Off}. Users log in with their tokens", "host");
     private readonly TraefikFlags traefikFlags = new();
 
     internal IEnumerable<Option> All => [.. ForAcme, .. ForProxy];
@@ -140,8 +141,11 @@ internal sealed class ProxyFlags
         Traefik = traefikFlags.Read(call, old.Traefik),
         DefaultCertificate = call.Has(fallback) ? Change(call.Get(fallback) ?? ProxyConfig.SelfSigned) : null,
         AccessLog = ReadAccessLog(call),
-        Dashboard = call.Get(dashboard) is { } host and not Off ? HostNames.Normalize(host) ?? host : Change(call.Get(dashboard)),
+        Dashboard = call.Get(dashboard) is { } host and not Off ? NormalizeHost(host) : Change(call.Get(dashboard)),
     };
+
+    private static string NormalizeHost(string host) =>
+        HostNames.Normalize(host) ?? (AddressText.TryRead(host, out var address) ? address.ToString() : host);
 
     private AcmeConfig? Acme(Invocation call, AcmeConfig? old)
     {

@@ -14,6 +14,7 @@ internal static class SwarmUpdateCommand
         var more = new SwarmSpecFlags();
         var backups = new SwarmBackupFlags();
         var notify = new NotifyFlags();
+        var floating = new FloatingFlag();
         var locked = new Option<bool?>("--autolock")
         {
             Description = "Change manager autolocking setting (true|false)", Arity = ArgumentArity.ZeroOrOne,
@@ -28,7 +29,7 @@ internal static class SwarmUpdateCommand
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop);
             var before = swarm.Spec.EncryptionConfig.AutoLockManagers;
-            var spec = notify.Apply(call, backups.Apply(call, more.Apply(call, swarm.Spec)));
+            var spec = notify.Apply(call, backups.Apply(call, more.Apply(call, floating.Apply(call, swarm.Spec))));
             if (call.Has(locked))
                 spec = spec with { EncryptionConfig = new() { AutoLockManagers = call.Get(locked) ?? true } };
             if (FlagValues.Parse(call, expiry, Compose.Values.GoDurations.Parse) is { } validity)
@@ -46,10 +47,11 @@ internal static class SwarmUpdateCommand
             await call.WarnAsync(warnings);
             if (!before && spec.EncryptionConfig.AutoLockManagers)
                 await UnlockCommands.ExplainAsync(call, stop);
+            await floating.WaitAsync(call, stop);
             await more.VerifyAsync(call, stop);
             await backups.VerifyAsync(call, stop);
             await notify.VerifyAsync(call, stop);
             return 0;
-        }).With(more.All).With([more.Encrypt.Rotate]).With(backups.All).With(notify.All);
+        }).With(more.All).With([more.Encrypt.Rotate, floating.Option]).With(backups.All).With(notify.All);
     }
 }

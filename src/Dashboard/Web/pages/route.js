@@ -47,7 +47,8 @@ function certificate(rows) {
     const own = rows.find(row => row.Certificate)?.Certificate;
     return card('Certificate', null, !own ? h('p.empty', 'This host name is served without HTTPS.') : facts([
         ['Source', issuerOf(own.Source)], ['Expires', own.NotAfter ? time(own.NotAfter) : 'Not issued yet'],
-        ['Next renewal', own.NextOrder && due(own.NextOrder)], ['CA certificate', own.Source === 'private' && h('code', 'orch route ca')],
+        ['Next renewal', own.NextOrder && due(own.NextOrder)],
+        ['CA certificate', own.Source === 'private' && h('a', { href: '/orch-ca.crt', target: '_blank' }, 'orch-ca.crt')],
     ]));
 }
 

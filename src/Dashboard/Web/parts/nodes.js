@@ -23,6 +23,9 @@ export function nodeState({ Status: status, Spec: spec, ManagerStatus: manager }
 
 export const roleOf = ({ ManagerStatus: manager }) => !manager ? 'Worker' : manager.Leader ? 'Leader' : 'Manager';
 
+const heldAddresses = node => (node.Status.State === 'down' ? [] : node.Description?.FloatingAddresses ?? [])
+    .filter(own => own.IsHeld).map(own => `holds ${own.Address}`);
+
 /** '2 of 3 managers': those that are reachable. */
 export function managerCount() {
     const managers = [...live.nodes.values()].filter(node => node.ManagerStatus);
@@ -32,7 +35,7 @@ export function managerCount() {
 
 /** Keeps the order of the nodes. `more` are further columns. */
 export const nodeTable = (id, nodes, usage, more = []) => table(id, nodes, [
-    { name: 'Node', show: node => [nodeLink(node.ID, nodeName(node.ID)), h('span.role', roleOf(node))] },
+    { name: 'Node', show: node => [nodeLink(node.ID, nodeName(node.ID)), h('span.role', [roleOf(node), ...heldAddresses(node)].join(', '))] },
     { name: 'State', class: 'word', show: node => tag(nodeState(node)) },
     ...nodeUsageColumns(usage),
     ...more,

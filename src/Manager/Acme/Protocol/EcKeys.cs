@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Acme.Protocol;
 
@@ -24,7 +25,10 @@ internal static class EcKeys
     {
         var request = new CertificateRequest(new X500DistinguishedNameBuilder().Build(), key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName(host);
+        if (AddressText.TryRead(host, out var address))
+            names.AddIpAddress(address);
+        else
+            names.AddDnsName(host);
         request.CertificateExtensions.Add(names.Build(critical: true));
         return request;
     }

@@ -50,6 +50,8 @@ internal static class SwarmSteps
         command = command with { Spec = RouteSteps.KeepSettings(draft, command.Spec, swarm.Spec) };
         command = command with { Spec = WireGuardSteps.KeepSettings(draft, command.Spec, swarm.Spec) };
         command = command with { Spec = AlertSteps.ChangeReceivers(draft, command.Spec, swarm.Spec) };
+        var floating = draft.Has(ClusterCapabilities.FloatingAddresses) ? command.Spec.Floating ?? swarm.Spec.Floating : null;
+        command = command with { Spec = command.Spec with { Floating = floating is { Addresses.Count: > 0 } ? floating : null } };
         if (swarm.Version.Index != command.Version)
             draft.Refuse(
                 RefusalKind.OutOfSequence, $"update out of sequence: the swarm is at version {swarm.Version.Index}, not {command.Version}");

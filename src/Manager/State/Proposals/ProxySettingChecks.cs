@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Proposals;
 
@@ -21,6 +22,10 @@ internal static class ProxySettingChecks
             .. When(old?.Proxy is null && spec.Proxy is not null, ClusterCapabilities.Routes, "Proxy"),
             .. When(old?.Acme is null && spec.Acme is not null, ClusterCapabilities.Routes, "Acme"),
             .. When(spec.Proxy?.Dashboard is not null, ClusterCapabilities.HostedDashboard, "Proxy.Dashboard"),
+            .. When(
+                AddressText.TryRead(spec.Proxy?.Dashboard, out _) && spec.Proxy.Dashboard != old?.Proxy?.Dashboard,
+                ClusterCapabilities.DashboardAtAddress, "Proxy.Dashboard"),
+            .. When(spec.Floating is { Addresses.Count: > 0 }, ClusterCapabilities.FloatingAddresses, "Floating"),
             .. When(
                 spec.Acme is { DnsProvider: AcmeConfig.Rfc2136 } or { DnsImage.Length: > 0 } or { DnsRecords.Length: > 0 },
                 ClusterCapabilities.DnsRecords, "Acme"),

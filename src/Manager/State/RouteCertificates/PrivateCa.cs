@@ -3,7 +3,7 @@ namespace Orchestrator.Manager.State.RouteCertificates;
 /// <summary>The cluster's CA for private host names. It holds a key, so it is not watched.</summary>
 internal sealed record PrivateCa
 {
-    /// <summary>The fingerprint of its certificate.</summary>
+    /// <summary>The fingerprint of its first certificate.</summary>
     public required string Id { get; init; }
 
     /// <summary>PEM.</summary>

@@ -38,9 +38,10 @@ internal static class PublicAddresses
     /// <summary>Whether it is known that the node's proxy does not serve, or will not for long.</summary>
     internal static bool IsOut(ClusterState state, Node node) =>
         node.Status is { State: NodeState.Down } or { Stop.Stage: >= StopStage.Handover } or { DataRootFailedAt: not null }
-        || !ProxyNodes.Includes(state, node)
-        || node.Status.Conditions.Any(condition =>
-            condition is { Type: ConditionTypes.ProxyFailing, Subject: not (ProxySubjects.Routes or ProxySubjects.Upgrade) });
+        || !ProxyNodes.Includes(state, node) || HasFailingProxy(node);
+
+    internal static bool HasFailingProxy(Node node) => node.Status.Conditions.Any(condition =>
+        condition is { Type: ConditionTypes.ProxyFailing, Subject: not (ProxySubjects.Routes or ProxySubjects.Upgrade) });
 
     /// <summary>Whether a node in a planned stop waits for visitors to go to others. It then passes over all names.</summary>
     internal static bool DelayStop(ClusterState state, Node node, DateTimeOffset now)

@@ -198,6 +198,15 @@ public static partial class ClusterCapabilities
         StoredProperties = ["ForwardAuth.PreserveHost"],
     });
 
+    /// <summary>An older worker ignores the addresses, and never holds one.</summary>
+    public static ClusterCapability FloatingAddresses { get; } = Add(new("a floating address", Release15, Managers)
+    {
+        StoredProperties = ["Spec.Floating", "Description.FloatingAddresses"],
+    });
+
+    /// <summary>An older proxy presents no certificate to a client that names no host.</summary>
+    public static ClusterCapability DashboardAtAddress { get; } = Add(new("the dashboard at an IP address", Release15, AllNodes));
+
     public static ClusterCapability ConnectionResets { get; } = Add(new("a reset of connections to lost tasks", Release15, OneNode));
 
     /// <summary>An older primary needs free space for a move, and an older leader would cancel the move.</summary>

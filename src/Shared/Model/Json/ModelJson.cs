@@ -22,6 +22,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(IReadOnlyList<HistoryEntry>), typeof(PayloadData), typeof(IReadOnlyList<StackSummary>), typeof(ErrorReply),
     typeof(CreatedReply), typeof(IdReply), typeof(ServiceCreateReply), typeof(RegistryAuth),
     typeof(IReadOnlyDictionary<string, RegistryAuth>), typeof(RegistryLoginReply), typeof(DistributionReply), typeof(ImageLookup),
+    typeof(Networking.FloatingProbe),
     typeof(ContainerCreateRequest), typeof(ContainerInspect), typeof(ContainerSummary), typeof(IReadOnlyList<ContainerSummary>),
     typeof(ContainerTopReply), typeof(ContainerStats), typeof(ContainerUpdateRequest), typeof(ContainerUpdateReply),
     typeof(IReadOnlyList<FilesystemChange>), typeof(IReadOnlyList<InstalledPlugin>), typeof(IReadOnlyList<PluginPrivilege>),

@@ -68,6 +68,22 @@ public static partial class ProblemTypes
         Command = "orch registry enable --strict",
     });
 
+    public static ProblemType FloatingAddressUnheld { get; } = Add(new(
+        Critical, "no node holds the floating address {name}", "clients get no answer at that address")
+    {
+        Advice = "it needs a running node on its subnet that has keepalived[label? and the label {label}]. To remove the address, run "
+            + "\"orch swarm update --floating-address none\"",
+        Command = "orch node ls", Remedies = "nodes", Aspect = "floating-address", Delay = ElectionTime,
+    });
+
+    /// <summary>A holder that has lost its power counts until its node is down.</summary>
+    public static ProblemType FloatingAddressSplit { get; } = Add(new(
+        Warning, "several nodes hold the floating address {name}", "{nodes} do not receive each other's VRRP advertisements")
+    {
+        Advice = "let multicast and IP protocol 112 pass between these nodes", Command = "orch node ls", Remedies = "nodes",
+        Aspect = "floating-address", Delay = TimeSpan.FromMinutes(1),
+    });
+
     public static ProblemType TooManyProblems { get; } = Add(new(
         Critical, "the cluster has {count} problems", "only {limit} of them get an alert")
     {
@@ -174,6 +190,7 @@ public static partial class ProblemTypes
                 Remedies = "ports node", Breaks = Resources.Port, Needs = Resources.Port, ImpairsNode = true,
             },
             ConditionTypes.PortConflict),
+        Condition(ConditionTypes.FloatingAddressFailing, "cannot hold the floating address"),
         Condition(ConditionTypes.ProxyFailing, "has a failing proxy", "routes", breaks: Resources.Port, needs: Resources.Disk),
         Condition(ConditionTypes.RecordsUnreadable, "runs without records that it could not read"),
         Condition(ConditionTypes.RecoveryIncomplete, "has not fully recovered after a daemon restart"),

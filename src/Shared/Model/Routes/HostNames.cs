@@ -52,6 +52,12 @@ public static class HostNames
             name.EndsWith(domain, StringComparison.Ordinal) && (name.Length == domain.Length || name[^(domain.Length + 1)] == '.'));
     }
 
+    /// <summary>Whether the cluster's private CA signs for the host: a private name, or the address of the dashboard.</summary>
+    public static bool UsesPrivateCa(string host) => IsPrivate(host) || AddressText.TryRead(host, out _);
+
+    /// <summary>The host as a URL has it: an IPv6 address is in brackets.</summary>
+    public static string InUrl(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
+
     private static string ToPunycode(string label)
     {
         try

@@ -35,15 +35,18 @@ public static class ProxyValidation
         RouteValidation.Addresses(found, "Proxy.TrustedProxies", proxy.TrustedProxies);
         RouteValidation.Addresses(found, "Proxy.ProxyProtocolFrom", proxy.ProxyProtocolFrom);
         found.When(
-            proxy.Dashboard is { Length: > 0 } host
+            proxy.Dashboard is { Length: > 0 } host && !IsAddress(host)
                 && !(HostNames.IsValid(host) && HostNames.AllowsTls(host) && !HostNames.IsWildcard(host)),
-            "Proxy.Dashboard", $"'{proxy.Dashboard}' is not a host name in lower case, such as orch.shop.example");
+            "Proxy.Dashboard", $"'{proxy.Dashboard}' is not a host name in lower case, such as orch.shop.example, or an IP address");
         Secret(found, "Proxy.DefaultCertificate", proxy.DefaultCertificate);
         if (proxy.Traefik?.Options.Sum(option => (long)option.Key.Length + (option.Value?.Length ?? 0)) > MaxTraefikLength)
             found.Add("Proxy.Traefik", $"Traefik's options are longer than {MaxTraefikLength} characters");
         else if (proxy.Traefik is { } traefik)
             found.Add(traefik.Options.Keys.Where(key => !TraefikSetup.Reads(key)).Select(TraefikSetup.DescribeUnread));
     }
+
+    /// <summary>In the form that browsers send.</summary>
+    private static bool IsAddress(string host) => InetAddress.Parse(host) is { IsAny: false } address && address.ToString() == host;
 
     private static void Acme(ProblemCollector found, AcmeConfig acme)
     {

@@ -29,6 +29,7 @@ public static class SwarmValidation
         found.When(swarm.DataPathPort is < 1024 or > 49151, "DataPathPort",
             $"data path port {swarm.DataPathPort} is outside of 1024 to 49151");
         found.When(swarm.Spec.Backup is not null, "Spec.Backup", "backups need a secret, so set them with an update of the swarm");
+        found.When(swarm.Spec.Floating is not null, "Spec.Floating", "set a floating address with an update of the swarm");
         Spec(swarm.Spec, "Spec.", found);
         if (swarm.Spec.WireGuard is { Enabled: true } encryption)
             found.Add(CheckPorts(encryption, swarm.DataPathPort, "Spec.WireGuard.Port"));
@@ -44,6 +45,7 @@ public static class SwarmValidation
     {
         var found = new ProblemCollector();
         Spec(spec, "", found);
+        found.Add(spec.Floating?.Check("Floating") ?? []);
         if (spec.Backup is { } backup)
         {
             found.Add(BackupPolicyValidation.Check(backup).Select(problem => problem with { Where = $"Backup.{problem.Where}" }));

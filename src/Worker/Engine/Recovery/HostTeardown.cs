@@ -35,6 +35,9 @@ public static partial class HostTeardown
         return failed;
     }
 
+    /// <summary>The cgroup above all processes of the instance.</summary>
+    public static string FindGroup(string dataRoot) => InstanceRecord.CgroupRoot(dataRoot);
+
     /// <summary>Whether the shim of the exec root has containers of an instance with another data root.</summary>
     public static bool HasContainersOfOthers(string dataRoot, string execRoot)
     {

@@ -1,13 +1,14 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Net;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Worker.Network.Firewalls;
 
 /// <summary>A rule that accepts this instance's packets in another program's table.</summary>
-/// <param name="Field">The name of the input or output interface, or a port of the host.</param>
-/// <param name="Value">The port, a name, or a beginning of names and a plus sign.</param>
+/// <param name="Field">The name of the input or output interface, a port of the host, or a multicast group.</param>
+/// <param name="Value">The port, the group, a name, or a beginning of names and a plus sign.</param>
 /// <param name="Packet">A packet that the rule has to let pass.</param>
 internal sealed record Exemption(NftField Field, string Value, FirstPacket Packet);
 
@@ -24,7 +25,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
     /// <summary>The protocol of the rules for ports: UDP for decrypted datagrams, or TCP for the proxy. The other's rules stay.</summary>
     internal byte Protocol { get; init; } = NftExpressions.Udp;
 
-    /// <summary>The rules of the input hook name links, as those of the forward hook always do.</summary>
+    /// <summary>The rules of the input hook name links or groups instead of ports.</summary>
     internal bool NamesLinks { get; init; }
 
     /// <summary>Adds and moves the wanted rules of the hook, and deletes others. Returns the chains that got a rule.</summary>
@@ -67,9 +68,9 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         foreach (var (chain, before, key) in added)
         {
             if (before is not null || chain.Name == DockerChain)
-                batch.InsertRule(chain.Name, comment, rule => Write(rule, key, forIptables), before);
+                batch.InsertRule(chain.Name, comment, rule => Write(rule, key, forIptables, table.Family), before);
             else
-                batch.AppendRule(chain.Name, comment, rule => Write(rule, key, forIptables));
+                batch.AppendRule(chain.Name, comment, rule => Write(rule, key, forIptables, table.Family));
         }
 
         foreach (var rule in deleted)
@@ -77,7 +78,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         return batch.Finish();
     }
 
-    private void Write(NftExpressions rule, (NftField Field, string Value) key, bool forIptables)
+    private void Write(NftExpressions rule, (NftField Field, string Value) key, bool forIptables, NftFamily family)
     {
         switch (key.Field, key.Value)
         {
@@ -85,6 +86,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
             case (NftField.InputName, var name): rule.InputName(NftExpressions.Equal, name); break;
             case (NftField.OutputName, [.. var prefix, '+']): rule.OutputNamePrefix(NftExpressions.Equal, prefix); break;
             case (NftField.OutputName, var name): rule.OutputName(NftExpressions.Equal, name); break;
+            case (NftField.DestinationAddress, var group): rule.ToAddress(IPAddress.Parse(group), family); break;
             case (_, var port) when Protocol == NftExpressions.Tcp:
                 rule.ToTcpPort(int.Parse(port, CultureInfo.InvariantCulture), forIptables);
                 break;
@@ -124,8 +126,11 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         rule.Conditions.Any(c => c is { Field: NftField.Protocol, Ranges: [{ First: [var own] }] } && own != Protocol);
 
     private static (NftField Field, string Value) KeyOf(NftRuleInfo rule) =>
-        rule.Conditions.FirstOrDefault(c => c.Field is NftField.InputName or NftField.OutputName or NftField.DestinationPort) switch
+        rule.Conditions.FirstOrDefault(
+            c => c.Field is NftField.InputName or NftField.OutputName or NftField.DestinationPort or NftField.DestinationAddress) switch
         {
+            { Field: NftField.DestinationAddress, Ranges: [{ First: { Length: 4 or 16 } group }] } =>
+                (NftField.DestinationAddress, new IPAddress(group.AsSpan()).ToString()),
             { Field: NftField.DestinationPort, Ranges: [{ First: [_, _] port }] } =>
                 (NftField.DestinationPort, BinaryPrimitives.ReadUInt16BigEndian(port.AsSpan()).ToString(CultureInfo.InvariantCulture)),
             { Ranges: [{ First: var name }] } link => (link.Field, NetlinkReader.Text(name.AsSpan()) + (name.Contains(0) ? "" : "+")),

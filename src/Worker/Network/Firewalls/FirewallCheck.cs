@@ -130,6 +130,14 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
             .Select(flow => Dropped(flow, source: null, destination: null) is { } drop ? Report(flow, drop, "") : null)
             .OfType<BlockedTraffic>());
 
+    internal IEnumerable<BlockedTraffic> ToVrrpGroups(IEnumerable<VrrpGroup> groups) =>
+        from vrrp in groups
+        let drop = Sure(NftHook.Input, vrrp.Advertisement)
+        where drop is not null
+        select new BlockedTraffic(
+            $"{VrrpGroup.Protocol} {vrrp.Group}", $"VRRP packets to {vrrp.Group} (this node cannot hold the floating address without them)",
+            FirewallAdvice.Input(firewall, drop, VrrpGroup.Protocol, port: null));
+
     private static Flow ProxyFlow(int port, AddressFamily family) =>
         new("tcp", NftExpressions.Tcp, port, $"connections to port {port}/tcp", "routes need it") { Family = family };
 

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Shared.Hosting;
 using Tmds.DBus.Protocol;
 
@@ -19,6 +21,9 @@ internal sealed class Firewalld : IDisposable
 
     /// <summary>The beginning of the rules for the proxy's ports, which hold for IPv4 and IPv6.</summary>
     private const string ProxyRule = "rule priority=\"32047\" port ";
+
+    /// <summary>The beginning of the rules for the groups of floating addresses.</summary>
+    private const string GroupRule = "rule priority=\"32046\" family=";
 
     /// <summary>firewalld does not answer while it reloads.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -75,9 +80,19 @@ internal sealed class Firewalld : IDisposable
     /// <summary>Removes the rules of <see cref="OpenProxyPortAsync"/> for all other ports from all zones.</summary>
     internal Task CloseProxyPortsAsync(IEnumerable<int> kept) => RemoveRulesAsync(ProxyRule, [.. kept.Select(RuleOfProxy)]);
 
+    /// <param name="zone">Empty: the default zone.</param>
+    internal Task OpenGroupAsync(string zone, IPAddress group) => AddRuleAsync(zone, RuleOfGroup(group));
+
+    /// <summary>Removes the rules of <see cref="OpenGroupAsync"/> for all other groups from all zones.</summary>
+    internal Task CloseGroupsAsync(IEnumerable<IPAddress> kept) => RemoveRulesAsync(GroupRule, [.. kept.Select(RuleOfGroup)]);
+
     public void Dispose() => bus.Dispose();
 
     private static string RuleOfProxy(int port) => $"{ProxyRule}port=\"{port}\" protocol=\"tcp\" accept";
+
+    private static string RuleOfGroup(IPAddress group) =>
+        $"{GroupRule}\"{(group.AddressFamily == AddressFamily.InterNetwork ? "ipv4" : "ipv6")}\" destination address=\"{group}\" "
+        + $"protocol value=\"{VrrpGroup.Protocol}\" accept";
 
     private async Task AddRuleAsync(string zone, string rule)
     {

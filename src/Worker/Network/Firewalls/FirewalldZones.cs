@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
 
@@ -14,6 +15,7 @@ internal sealed class FirewalldZones(LinkNames names, string? bus, TimeProvider 
     private ImmutableHashSet<string> bridges = [];
     private bool wasEncrypted;
     private ImmutableHashSet<int> proxyPorts = [];
+    private ImmutableHashSet<IPAddress> vrrpGroups = [];
 
     /// <summary>Returns the reason if firewalld was needed and has failed.</summary>
     /// <param name="decrypted">Datagrams of encrypted tunnels that have to pass.</param>
@@ -61,6 +63,25 @@ internal sealed class FirewalldZones(LinkNames names, string? bus, TimeProvider 
         return failure;
     }
 
+    /// <summary>The same for the groups of floating addresses.</summary>
+    internal async Task<string?> ReconcileGroupsAsync(Firewall firewall, IReadOnlyList<VrrpGroup> wanted, CancellationToken stop)
+    {
+        var open = wanted.SelectMany(vrrp => Drops(firewall, NftHook.Input, vrrp.Advertisement).Where(drop => firewall.HasOwner(drop.Chain))
+            .Select(drop => (FirewallAdvice.ZoneOf(drop) ?? "", vrrp.Group))).ToList();
+        var groups = wanted.Select(vrrp => vrrp.Group).ToImmutableHashSet();
+        var failure = !IsPresent(firewall) || (open.Count == 0 && vrrpGroups.IsSubsetOf(groups)) ? null : await Firewalld.UseAsync(
+            bus,
+            async firewalld =>
+            {
+                foreach (var (zone, group) in open)
+                    await firewalld.OpenGroupAsync(zone, group);
+                await firewalld.CloseGroupsAsync(groups);
+            },
+            time, stop);
+        vrrpGroups = failure is null ? groups : vrrpGroups.Union(groups);
+        return failure;
+    }
+
     /// <summary>Undoes all changes, also those of earlier daemons. Returns the reason if that fails.</summary>
     internal async Task<string?> WithdrawAsync(Firewall firewall, HostLinks host, CancellationToken stop) =>
         !IsPresent(firewall) ? null : await Firewalld.UseAsync(
@@ -71,6 +92,7 @@ internal sealed class FirewalldZones(LinkNames names, string? bus, TimeProvider 
                     await firewalld.UnbindAsync(links);
                 await firewalld.CloseDecryptedAsync();
                 await firewalld.CloseProxyPortsAsync([]);
+                await firewalld.CloseGroupsAsync([]);
             },
             time, stop);
 

@@ -15,6 +15,7 @@ internal sealed record FirstPacket(string Input, string Output, byte Protocol)
     private const uint DestinationRewritten = 1 << 5;
     private const uint UnicastAddress = 1;
     private const uint LocalAddress = 2;
+    private const uint MulticastAddress = 5;
 
     internal AddressFamily Family { get; init; } = AddressFamily.InterNetwork;
 
@@ -48,6 +49,7 @@ internal sealed record FirstPacket(string Input, string Output, byte Protocol)
         NftField.Protocol => [Protocol],
         NftField.SourceAddress => Source?.GetAddressBytes(),
         NftField.DestinationAddress => Destination?.GetAddressBytes(),
+        NftField.DestinationType when Protocol == VrrpGroup.ProtocolNumber => BitConverter.GetBytes(MulticastAddress),
         NftField.DestinationType => BitConverter.GetBytes(Output.Length == 0 ? LocalAddress : UnicastAddress),
         NftField.DestinationPort when Port is { } port => [(byte)(port >> 8), (byte)port],
         NftField.ConnectionState => BitConverter.GetBytes(NewConnection),

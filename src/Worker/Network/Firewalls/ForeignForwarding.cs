@@ -81,7 +81,8 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
         foreach (var chain in chains.Where(chain => !Firewall.IsOwn(chain.Table)))
         {
             var ours = NftDump.Rules(netfilter, chain)
-                .Where(rule => (rule.Comment == names.Table || rule.Comment == names.WireGuardTable) && pick(rule)).ToList();
+                .Where(rule => rule.Comment == names.Table || rule.Comment == names.WireGuardTable || rule.Comment == names.FloatingTable)
+                .Where(rule => pick(rule)).ToList();
             if (ours.Count == 0)
                 continue;
             var batch = new NftBatch(chain.Table, chain.Family);

@@ -51,7 +51,7 @@ public sealed record HostLinks(IReadOnlyList<LinkInfo> Links, IReadOnlyList<Addr
     }
 
     /// <summary>A bridge without a port of another kind than veth has only containers behind it.</summary>
-    private bool IsExternal(LinkInfo link) => !LinkNames.IsOfAny(link.Name, link.Alias)
+    public bool IsExternal(LinkInfo link) => !LinkNames.IsOfAny(link.Name, link.Alias)
         && (link.Kind != "bridge" || Links.Any(port => port.Master == link.Index && port.Kind != "veth"));
 
     private LinkInfo? LinkTo(IPAddress address) =>

@@ -39,6 +39,8 @@ internal readonly record struct LinkNames(string InstanceId)
 
     internal string WireGuardTable => Table + "-wireguard";
 
+    internal string FloatingTable => Table + "-floating";
+
     internal string WireGuardPrefix => Prefix + "w";
 
     /// <summary>The WireGuard link on this UDP port.</summary>

@@ -31,10 +31,13 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     private ImmutableDictionary<string, long> droppedSince = ImmutableDictionary<string, long>.Empty;
     private volatile IPEndPoint? cluster;
     private volatile IReadOnlyList<int>? proxyPorts; // null: not known yet
+    private volatile IReadOnlyList<VrrpGroup>? vrrpGroups; // null: the node has had no floating address
     private TunnelTable tunnels = TunnelTable.None; // of the network thread
     private string? lastFailure;
 
     internal IPEndPoint? ClusterPort => cluster;
+
+    internal string FloatingTable => kernel.Names.FloatingTable;
 
     private FirewallSignal Changed => kernel.Bridges.Foreign.Changed;
 
@@ -50,6 +53,14 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         if (proxyPorts?.SequenceEqual(ports) == true)
             return;
         proxyPorts = ports;
+        Changed.Set();
+    }
+
+    internal void UseVrrpGroups(IReadOnlyList<VrrpGroup> groups)
+    {
+        if (vrrpGroups?.SequenceEqual(groups) == true)
+            return;
+        vrrpGroups = groups;
         Changed.Set();
     }
 
@@ -93,6 +104,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
                     .. check.FromPeers(host.Tunnels, cluster),
                     .. check.ToWireGuard(host.Tunnels),
                     .. check.ToProxy(proxyPorts ?? []),
+                    .. check.ToVrrpGroups(vrrpGroups ?? []),
                 ],
                 failure);
         }
@@ -138,6 +150,14 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
                 [.. clients.Select(packet => new Exemption(NftField.DestinationPort, $"{packet.Port}", packet with { Port = null }))],
                 (table, error) => failure = $"table {table}: {error.Message}");
             refusal ??= await zones.ReconcileProxyAsync(firewall, clients, stop);
+        }
+
+        if (vrrpGroups is { } groups)
+        {
+            new Exemptions(host.Netfilter, firewall, FloatingTable) { NamesLinks = true }.Reconcile(
+                NftHook.Input, [.. groups.Select(vrrp => new Exemption(NftField.DestinationAddress, $"{vrrp.Group}", vrrp.Advertisement))],
+                (table, error) => failure = $"table {table}: {error.Message}");
+            refusal ??= await zones.ReconcileGroupsAsync(firewall, groups, stop);
         }
 
         return refusal is null ? failure : $"firewalld: {refusal}";

@@ -37,6 +37,8 @@ internal static class NodeAddCommand
             await HostInstaller.CheckAsync(host, stop);
             if (swarm.Spec.WireGuard is { Enabled: true } && await HostInstaller.ProvideWireGuardAsync(host, stop))
                 await PrintAsync(shell, $"{host.Name}: installed wireguard-go");
+            if (swarm.Spec.Floating is not null && await HostInstaller.ProvideKeepalivedAsync(host, stop) is { Length: > 0 } outcome)
+                await PrintAsync(shell, $"{host.Name}: {outcome}");
             using var there = host.Connect();
             var id = await NodeJoin.JoinAsync(call, there, new(host.Name, call.Get(manager), call.Get(advertise)), stop);
             await NodeJoin.CompleteAsync(call, id, call.Get(manager), wanted, stop);

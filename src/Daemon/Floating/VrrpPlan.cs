@@ -1,0 +1,71 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Orchestrator.Daemon.Floating;
+
+/// <summary>
+/// Derives a node's part in the election (VRRP, RFC 9568) from the floating address and its own one. No list of peers is needed, so the
+/// election goes on without a quorum, and after DHCP has changed the nodes' addresses.
+/// </summary>
+internal static class VrrpPlan
+{
+    /// <summary>
+    /// Each floating address has a group or a router id of its own, and none has VRRP's usual group, so other clusters and routers take no
+    /// notice. IANA has not assigned 224.0.0.151 to 250, and switches flood that block whatever IGMP says (RFC 4541, section 2.1.2).
+    /// </summary>
+    internal static IPAddress Group(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork
+        ? new([224, 0, 0, (byte)(151 + (LastBits(address) / 255 % 100))])
+        : new([0xff, 0x12, .. address.GetAddressBytes()[2..]]);
+
+    internal static uint RouterId(IPAddress address) => 1 + (LastBits(address) % 255);
+
+    /// <summary>
+    /// A standby waits the longer the lower its priority is, so only one takes over. The factor is coprime to 254: the priorities in a /24
+    /// differ, and those of neighbouring addresses lie far apart.
+    /// </summary>
+    internal static uint Priority(IPAddress own) => 1 + (LastBits(own) % 254 * 97 % 254);
+
+    internal static uint LastBits(IPAddress address) => BinaryPrimitives.ReadUInt32BigEndian(address.GetAddressBytes().AsSpan(^4..));
+
+    /// <summary>The text of keepalived.conf(5). A standby takes over three to four intervals after the last advertisement.</summary>
+    /// <remarks>
+    /// The address has no subnet, so no route has it as its source, and it has the marks that <c>AddressInfo.IsStable</c> reads. Without
+    /// <c>nopreempt</c>, a node that returns would take it back and break the open connections.
+    /// </remarks>
+    internal static string Configure(FloatingSubnet subnet)
+    {
+        var (address, own) = (subnet.Address, subnet.Own.Address);
+        var (family, source, marks) = address.AddressFamily == AddressFamily.InterNetwork
+            ? (4, $"mcast_src_ip {own}", "32 brd 255.255.255.255")
+            : (6, "# the source is the link-local address", "128 preferred_lft 0");
+        return FormattableString.Invariant($$"""
+            global_defs {
+                vrrp_version 3
+                vrrp_mcast_group{{family}} {{Group(address)}}
+                vrrp_priority -20
+                vrrp_no_swap
+            }
+            vrrp_instance floating {
+                interface "{{subnet.Link.Name}}"
+                {{source}}
+                virtual_router_id {{RouterId(address)}}
+                priority {{Priority(own)}}
+                nopreempt
+                advert_int 0.75
+                higher_prio_send_advert true
+                garp_master_delay 1
+                garp_lower_prio_delay 1
+                garp_master_refresh 10
+                virtual_ipaddress {
+                    {{address}}/{{marks}} noprefixroute
+                }
+            }
+
+            """);
+    }
+
+    /// <summary>The floating address in a text of <see cref="Configure"/>.</summary>
+    internal static IPAddress ReadAddress(string configuration) =>
+        IPAddress.Parse(configuration.Split("virtual_ipaddress {")[1].Split('/')[0].Trim());
+}

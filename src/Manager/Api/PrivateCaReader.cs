@@ -1,0 +1,26 @@
+using Orchestrator.Manager.Acme;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Http;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>Gives the dashboard the certificate of the private CA, which is public, for a visitor who has not logged in.</summary>
+public sealed class PrivateCaReader(Func<ICluster> requireCluster, TimeProvider time)
+{
+    /// <summary>Returns PEM. The CA is made at its first use, as by <c>GET /orch/routes/ca</c>.</summary>
+    public async Task<string> ReadAsync(CancellationToken stop)
+    {
+        try
+        {
+            var cluster = requireCluster();
+            if (PrivateCaIssuer.CreateIfNeeded(cluster.Current, time.GetUtcNow()) is { } create
+                && (await cluster.ProposeAsync(create, stop)).Refusal is { } refusal)
+                throw ClusterAccess.Refused(refusal);
+            return (cluster.Current.PrivateCa ?? (await cluster.FreshAsync(stop)).PrivateCa!).Certificate;
+        }
+        catch (ClusterUnavailableException unavailable)
+        {
+            throw new ApiException(503, unavailable.Message, inner: unavailable);
+        }
+    }
+}
