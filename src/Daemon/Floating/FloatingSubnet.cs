@@ -37,6 +37,8 @@ internal sealed record FloatingSubnet(IPAddress Address, LinkInfo Link, AddressI
         if (Address.Equals(subnet.BaseAddress))
             return $"{Address} is the address of the subnet {subnet} itself";
         var hostMask = Address.AddressFamily == AddressFamily.InterNetwork ? uint.MaxValue >> subnet.PrefixLength : 0;
-        return hostMask > 1 && (VrrpPlan.LastBits(Address) & hostMask) == hostMask ? $"{Address} is the broadcast address of {subnet}" : null;
+        return hostMask > 1 && (VrrpPlan.LastBits(Address) & hostMask) == hostMask
+            ? $"{Address} is the broadcast address of {subnet}"
+            : null;
     }
 }

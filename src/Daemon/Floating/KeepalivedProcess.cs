@@ -53,8 +53,10 @@ internal sealed class KeepalivedProcess(string execRoot, string instanceGroup, A
     {
         var program = Find() ?? throw new IOException(Missing);
         Directory.CreateDirectory(Path.Combine(execRoot, FolderName));
-        foreach (var former in (string[])["log", "pid", "vrrp.pid"])
-            File.Delete(PathOf(former));
+        File.Delete(PathOf("pid"));
+        File.Delete(PathOf("vrrp.pid"));
+        if (File.Exists(LogPath))
+            File.Move(LogPath, PathOf("log.1"), overwrite: true);
         AtomicFile.ReplaceUnsynced(PathOf("conf"), System.Text.Encoding.UTF8.GetBytes(configuration));
         string[] arguments =
         [
@@ -77,7 +79,8 @@ internal sealed class KeepalivedProcess(string execRoot, string instanceGroup, A
     {
         if (Configuration is not { } configuration)
             return;
-        if (int.TryParse(KernelFile.ReadOrNull(PathOf("pid")), CultureInfo.InvariantCulture, out var pid) && Group.Processes().Contains(pid))
+        if (int.TryParse(KernelFile.ReadOrNull(PathOf("pid")), CultureInfo.InvariantCulture, out var pid)
+            && Group.Processes().Contains(pid))
         {
             PidFd.Kill(pid, Signals.Terminate);
             for (var began = time.GetTimestamp(); IsRunning && time.GetElapsedTime(began) < StopTimeout;)

@@ -31,14 +31,15 @@ internal static class VrrpPlan
     /// <summary>The text of keepalived.conf(5). A standby takes over three to four intervals after the last advertisement.</summary>
     /// <remarks>
     /// The address has no subnet, so no route has it as its source, and it has the marks that <c>AddressInfo.IsStable</c> reads. Without
-    /// <c>nopreempt</c>, a node that returns would take it back and break the open connections.
+    /// <c>nopreempt</c>, a node that returns would take it back and break the open connections. With <c>mcast_src_ip</c>, keepalived
+    /// would keep it after the node has lost its own address.
     /// </remarks>
     internal static string Configure(FloatingSubnet subnet)
     {
         var (address, own) = (subnet.Address, subnet.Own.Address);
-        var (family, source, marks) = address.AddressFamily == AddressFamily.InterNetwork
-            ? (4, $"mcast_src_ip {own}", "32 brd 255.255.255.255")
-            : (6, "# the source is the link-local address", "128 preferred_lft 0");
+        var (family, marks) = address.AddressFamily == AddressFamily.InterNetwork
+            ? (4, "32 brd 255.255.255.255")
+            : (6, "128 preferred_lft 0");
         return FormattableString.Invariant($$"""
             global_defs {
                 vrrp_version 3
@@ -48,7 +49,6 @@ internal static class VrrpPlan
             }
             vrrp_instance floating {
                 interface "{{subnet.Link.Name}}"
-                {{source}}
                 virtual_router_id {{RouterId(address)}}
                 priority {{Priority(own)}}
                 nopreempt

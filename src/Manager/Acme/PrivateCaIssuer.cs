@@ -91,7 +91,8 @@ internal static class PrivateCaIssuer
 
         // Trust stores confuse roots of the same name, and one machine may trust several clusters.
         subject.AddCommonName($"orch private CA {RandomNumberGenerator.GetHexString(8, lowercase: true)}");
-        using var root = RequestRoot(subject.Build(), key, address).CreateSelfSigned(now - CertificateAuthority.Backdate, now + RootValidity);
+        using var root = RequestRoot(subject.Build(), key, address)
+            .CreateSelfSigned(now - CertificateAuthority.Backdate, now + RootValidity);
         return new()
         {
             Id = root.GetCertHashString(HashAlgorithmName.SHA256),

@@ -33,6 +33,8 @@ internal static class NodeCases
             await VolumeCases.DeployAsync(lab, "copies: 1, failover: manual");
             lab.Raise("host2", ConditionTypes.DiskFull, "/data");
         }),
+        new(new(FloatingAddressUnheld, "--floating-address"), lab => SetFloatingAddressAsync(lab)),
+        Shows(FloatingAddressSplit, "host3 .*192.168.1.50", lab => SetFloatingAddressAsync(lab, "host2", "host3")),
         Ends(RegistryNotStrict, lab =>
         {
             lab.Apply(new SetRegistry(new()) { At = lab.Now }); // as a release before 0.12.0 enabled it
@@ -46,6 +48,16 @@ internal static class NodeCases
             await lab.RunAsync("swarm update --backup-to /swarm --backup-password same");
         }),
     ];
+
+    private static Task SetFloatingAddressAsync(AdviceLab lab, params string[] holders)
+    {
+        var swarm = lab.State.Swarm!;
+        var spec = swarm.Spec with { Floating = new() { Addresses = ["192.168.1.50"] } };
+        lab.Apply(new UpdateSwarm(swarm.Version.Index, spec) { At = lab.Now });
+        foreach (var host in holders)
+            lab.Describe(host, about => about with { FloatingAddresses = [new("192.168.1.50", IsHeld: true)] });
+        return Task.CompletedTask;
+    }
 
     private static async Task FailDiskAsync(AdviceLab lab)
     {

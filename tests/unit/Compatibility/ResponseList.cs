@@ -79,6 +79,7 @@ internal static class ResponseList
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
         ["GET /orch/usage"] = typeof(UsageReport),
+        ["GET /orch/floating-address/node"] = typeof(Orchestrator.Shared.Model.Networking.FloatingProbe),
         ["GET /orch/usage/node"] = typeof(UsageReport),
         ["GET /orch/usage/history"] = typeof(UsageHistory),
         ["GET /orch/usage/history/node"] = typeof(UsageHistory),

@@ -78,6 +78,7 @@ public sealed class AccessTableTests
                 "GET /containers/{id}/top",
                 "GET /exec/{id}/json",
                 "GET /orch/containers/{id}/files",
+                "GET /orch/floating-address/node",
                 "GET /orch/node/image",
                 "GET /orch/proxy/logs",
                 "GET /orch/proxy/traffic",

@@ -45,7 +45,7 @@ internal sealed class FloatingFlag
                 .FirstOrDefault(address => holders[address].Count() != (wanted.Contains(address) ? 1 : 0));
             if (open is null)
             {
-                await call.WarnAsync([.. wanted.Select(address => $"Node {holders[address].First()} holds the floating address {address}.")]);
+                await call.WarnAsync([.. wanted.Select(one => $"Node {holders[one].First()} holds the floating address {one}.")]);
                 return;
             }
 

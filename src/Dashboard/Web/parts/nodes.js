@@ -26,6 +26,8 @@ export const roleOf = ({ ManagerStatus: manager }) => !manager ? 'Worker' : mana
 const heldAddresses = node => (node.Status.State === 'down' ? [] : node.Description?.FloatingAddresses ?? [])
     .filter(own => own.IsHeld).map(own => `holds ${own.Address}`);
 
+const describeRole = node => [roleOf(node), ...heldAddresses(node)].join(', ');
+
 /** '2 of 3 managers': those that are reachable. */
 export function managerCount() {
     const managers = [...live.nodes.values()].filter(node => node.ManagerStatus);
@@ -35,7 +37,7 @@ export function managerCount() {
 
 /** Keeps the order of the nodes. `more` are further columns. */
 export const nodeTable = (id, nodes, usage, more = []) => table(id, nodes, [
-    { name: 'Node', show: node => [nodeLink(node.ID, nodeName(node.ID)), h('span.role', [roleOf(node), ...heldAddresses(node)].join(', '))] },
+    { name: 'Node', show: node => [nodeLink(node.ID, nodeName(node.ID)), h('span.role', describeRole(node))] },
     { name: 'State', class: 'word', show: node => tag(nodeState(node)) },
     ...nodeUsageColumns(usage),
     ...more,

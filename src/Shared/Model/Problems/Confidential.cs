@@ -89,7 +89,7 @@ public static class Confidential
     public static bool IsTextOf(NodeCondition condition) => condition.Type is not (ConditionTypes.DiskPressure or ConditionTypes.ClockSkew
         or ConditionTypes.TunnelDown or ConditionTypes.EncryptionFailing or ConditionTypes.BehindNat or ConditionTypes.FirewallBlocks
         or ConditionTypes.AddressNotLocal or ConditionTypes.ManagerUnreachable or ConditionTypes.AppArmorFailed
-        or ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid
+        or ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid or ConditionTypes.FloatingAddressFailing
         or ConditionTypes.CertificateStale or ConditionTypes.UserPortClosed or ConditionTypes.RecordsUnreadable
         or ConditionTypes.CdiSpecInvalid or ConditionTypes.NotificationFailing or ConditionTypes.DiskFull or ConditionTypes.DiskFailed);
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Manager.Api;
 
@@ -82,6 +83,28 @@ public sealed class PrivateCaTests : AppliedApiScene
         var successor = PrivateCaIssuer.CreateIfNeeded(State, first.Ca.NotAfter - PrivateCaIssuer.Validity)!;
         Scene.Do(successor);
         Assert.Equal([successor.Ca], State.PrivateCas.Values);
+    }
+
+    [Theory]
+    [InlineData("192.168.1.50")]
+    [InlineData("fd00:1::50")]
+    public async Task The_root_is_signed_again_for_the_dashboards_address_alone_and_the_former_root_stays_valid_for_names(string address)
+    {
+        var former = (await SucceedAsync("GET", "/orch/routes/ca")).Text;
+        var spec = $$$"""{"Proxy": {"Dashboard": "{{{address}}}"}}""";
+        await SucceedAsync("POST", $"/swarm/update?version={State.Swarm!.Version.Index}", spec);
+        var root = (await SucceedAsync("GET", "/orch/routes/ca")).Text;
+
+        Assert.Null(PrivateCaIssuer.CreateIfNeeded(State, Scene.Now));
+        Assert.Equal(CertificateSource.Private, CertificateNeed.Find(State, address)?.Source);
+        Assert.Equal(X509ChainStatusFlags.NoError, Verify(address, root));
+        Assert.Equal(X509ChainStatusFlags.NoError, Verify("shop.test", root));
+        Assert.Equal(X509ChainStatusFlags.NoError, Verify("shop.test", former));
+        foreach (var other in new[] { "192.168.1.1", "fd00:1::1", "bank.example" })
+            Assert.NotEqual(X509ChainStatusFlags.NoError, Verify(other, root));
+
+        X509ChainStatusFlags Verify(string host, string trusted) =>
+            Sites.Verify(PrivateCaIssuer.Issue(State.PrivateCa!, host, Scene.Now).Chain, trusted, Scene.Now);
     }
 
     private PrivateCa NewCa() => PrivateCaIssuer.CreateIfNeeded(State, Scene.Now)!.Ca;

@@ -90,6 +90,8 @@ internal static class Faults
             scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskPressure, Subject = "/data", Message = "the disk is full" });
             return () => scene.Register(2);
         }),
+        ["a floating address without a holder"] = OfFloatingAddress("FloatingAddressUnheld"),
+        ["a floating address with two holders"] = OfFloatingAddress("FloatingAddressSplit", 2, 3),
         ["stolen CPU"] = new(["CpuPressure host-2"], null, scene =>
         {
             scene.Register(2, new NodeCondition { Type = ConditionTypes.CpuPressure, Message = "the daemon is late" });
@@ -182,6 +184,24 @@ internal static class Faults
 
     internal static void Report(ProblemScene scene, Func<VolumeStatus, VolumeStatus> change) =>
         scene.Scene.Report(scene.Scene.State.Volumes["data"], change(scene.Scene.State.Volumes["data"].Status));
+
+    private static Fault OfFloatingAddress(string code, params int[] holders) => new([$"{code} 192.168.1.50"], null, scene =>
+    {
+        var swarm = scene.Scene.State.Swarm!;
+        var spec = swarm.Spec with { Floating = new() { Addresses = ["192.168.1.50"] } };
+        scene.Do(new UpdateSwarm(swarm.Version.Index, spec) { At = scene.Scene.Now });
+        Report(holders);
+        return () => Report([1]);
+
+        void Report(int[] held)
+        {
+            foreach (var node in Enumerable.Range(1, 3))
+            {
+                var about = Scene.NodeOf(node).Description! with { FloatingAddresses = [new("192.168.1.50", held.Contains(node))] };
+                scene.Do(new RegisterNode(new($"node-{node}"), about, "") { At = scene.Scene.Now });
+            }
+        }
+    });
 
     private static Fault OfTasks(ProblemType cause, TaskState state, string error) =>
         OfTasks(cause, new() { State = state, Err = error, Cause = cause.Code });
