@@ -161,11 +161,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>The proxy's ports on this host.</summary>
     public ProxyPortAccess ProxyPorts => new(networks);
-
-    public FloatingAddressAccess FloatingAccess => new(networks);
-
-    /// <summary>The agent reports them to the managers.</summary>
-    public IReadOnlyList<Shared.Model.Networking.NodeFloatingAddress> FloatingAddresses { get; set; } = [];
+    public FloatingAddressAccess Floating => field ??= new(networks);
 
     /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
     public string InstanceGroup => HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot));
@@ -267,8 +263,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
                 WireGuard = networks.WireGuard,
-                Labels = () => settings.LabelValues,
-                FloatingAddresses = () => FloatingAddresses,
+                Labels = () => settings.LabelValues, FloatingAddresses = () => Floating.Reported,
                 GenericResources = () => settings.Offered(Cdi),
                 VolumeDrivers = VolumeDriversAsync,
                 Volumes = (OwnedVolumes, peers), VolumeInventory = new(Volumes, Containers, options.Time),

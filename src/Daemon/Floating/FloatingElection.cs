@@ -6,7 +6,7 @@ using Orchestrator.Worker.Network.Firewalls;
 namespace Orchestrator.Daemon.Floating;
 
 /// <summary>This node's part in the election for the floating address of one family. One caller at a time uses it.</summary>
-internal sealed class FloatingElection(KeepalivedProcess process, ConnectionDrain drain, LoopServices loop)
+internal sealed class FloatingElection(KeepalivedProcess process, AddressDrain drain, LoopServices loop)
 {
     private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(10);
 

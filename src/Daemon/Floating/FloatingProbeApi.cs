@@ -52,7 +52,9 @@ internal sealed class FloatingProbeApi(Func<RemoteEngineClient?> engines, TimePr
         var (host, probe) = (HostLinks.Read(route), new FloatingProbe { Hostname = Environment.MachineName });
         if (host.Addresses.Any(own => own.Address.Equals(address)))
             return probe with { Conflict = $"{address} is an address of node {probe.Hostname}: choose a free one" };
-        return FloatingSubnet.Find(address, host) is not { } subnet ? probe : probe with
+        if (FloatingSubnet.Find(address, host) is not { } subnet)
+            return probe;
+        return probe with
         {
             IsOnSubnet = true,
             Conflict = subnet.Conflict ?? await FindUserAsync(route, subnet, stop),

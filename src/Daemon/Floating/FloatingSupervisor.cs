@@ -37,7 +37,7 @@ internal sealed class FloatingSupervisor : IDisposable
     {
         (this.worker, this.loop, work) = (worker, loop, new("floating address", loop.Time, loop.Log));
         path = Path.Combine(new NodeIdentityFile(options.DataRoot).Directory, "floating-addresses");
-        var drain = new ConnectionDrain(worker.FloatingAccess.Table, proxy, loop.Time);
+        var drain = new AddressDrain(worker.Floating.Table, proxy, loop.Time);
         elections =
         [
             .. IpFamilies.Both.Select(
@@ -98,7 +98,7 @@ internal sealed class FloatingSupervisor : IDisposable
         ReadHost();
         var subnets = texts.Select(text => AddressText.TryRead(text, out var address) ? FloatingSubnet.Find(address, host) : null)
             .OfType<FloatingSubnet>().ToList();
-        worker.FloatingAccess.Admit([.. subnets.Select(subnet => new VrrpGroup(subnet.Link.Name, VrrpPlan.Group(subnet.Address)))]);
+        worker.Floating.Admit([.. subnets.Select(subnet => new VrrpGroup(subnet.Link.Name, VrrpPlan.Group(subnet.Address)))]);
 
         // A node that does not hear the holder would become a second one.
         var isDeaf = worker.Conditions.Current.Any(condition =>
@@ -127,7 +127,7 @@ internal sealed class FloatingSupervisor : IDisposable
 
     private void Report(List<FloatingSubnet> subnets)
     {
-        worker.FloatingAddresses = [.. elections.Where(election => election.Report is not null).Select(election => election.Report!)];
+        worker.Floating.Reported = [.. elections.Where(election => election.Report is not null).Select(election => election.Report!)];
         worker.Conditions.SetAll(
             ConditionTypes.FloatingAddressFailing,
             from subnet in subnets

@@ -98,7 +98,7 @@ public sealed class DaemonHost
         // A turn, Apply and the dispatcher each hold a thread for tens of milliseconds in a large cluster, and requests must not wait for
         // them: the 99th percentile of small writes falls by a third. Threads are only made when they are needed.
         ThreadPool.SetMinThreads(Environment.ProcessorCount + 4, 1);
-        UseProxies(loaded.Options);
+        OutboundProxies.Use(loaded.Options);
         var levels = new LogFilter(loaded.Options.Level);
         LogLineFormat format = loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text;
         var isJournal = LogLine.IsJournal(Environment.GetEnvironmentVariable("JOURNAL_STREAM"), new FileInfo("/proc/self/fd/2").LinkTarget);
@@ -166,19 +166,6 @@ public sealed class DaemonHost
     }
 
     private string ClusterSocket => Path.Combine(options.ExecRoot, RootLayout.ClusterSocketName);
-
-    /// <summary>Sets the proxies for this process's calls to registries, and for builds, which read them from the environment.</summary>
-    private static void UseProxies(DaemonOptions options)
-    {
-        foreach (var (name, proxy) in new[] { ("HTTP_PROXY", options.HttpProxy), ("HTTPS_PROXY", options.HttpsProxy),
-            ("NO_PROXY", options.NoProxy) })
-        {
-            if (proxy is null)
-                continue;
-            Environment.SetEnvironmentVariable(name, proxy);
-            Environment.SetEnvironmentVariable(name.ToLowerInvariant(), proxy); // it would win otherwise
-        }
-    }
 
     private void Reload(SettingsReload reload)
     {

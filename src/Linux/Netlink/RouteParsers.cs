@@ -58,7 +58,9 @@ public static class RouteParsers
         // IPv6 has IFA_LOCAL only where IFA_ADDRESS is the peer's.
         var attributes = message.Body[8..];
         var address = NetlinkReader.Address(NetlinkReader.Find(attributes, 2)) ?? NetlinkReader.Address(NetlinkReader.Find(attributes, 1));
-        return address is null ? null : new AddressInfo(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), address, message.Body[1])
+        if (address is null)
+            return null;
+        return new(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), address, message.Body[1])
         {
             IsStable = family == AddressFamily.InterNetwork
                 ? message.Body[1] != 32 || !HasFloatingMarks(attributes)

@@ -2,6 +2,7 @@ using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Api;
 using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Daemon.Floating;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Tracing;
@@ -57,6 +58,7 @@ internal static class RouteList
         StackPathApi.MapNode(router, null!);
         new ImageLookupApi(null!, null!, null!, time).Map(router);
         ImageLookupApi.MapNode(router, null!);
+        new FloatingProbeApi(null!, time).MapNode(router);
         new SnapshotApi(null!, null!).Map(router);
         new SwarmSnapshotApi(null!, null!, null!, time).Map(router);
         new NetworkTraceApi(null!, null!, time).Map(router);

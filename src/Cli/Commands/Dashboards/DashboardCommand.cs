@@ -65,11 +65,10 @@ internal static class DashboardCommand
     }
 
     /// <summary>The same dashboard inside a manager's daemon, for as long as that runs.</summary>
+    /// <param name="call">Its client must be anonymous.</param>
     internal static RequestDelegate Host(
-        Invocation daemon, string socket, Func<byte[]> sessionKey, SharedLogouts logouts, Func<CancellationToken, Task<string>> readCa,
-        ILoggerFactory logs)
+        Invocation call, Func<byte[]> sessionKey, SharedLogouts logouts, Func<CancellationToken, Task<string>> readCa, ILoggerFactory logs)
     {
-        var call = daemon.Anonymous(socket);
         var options = new DashboardOptions { AsksForToken = true, SessionKey = sessionKey, Logouts = logouts, ReadPrivateCa = readCa };
         return DashboardServer.CreateHandler(options, CreateDaemonClient(call.Client), OwnRoutes(call), call.Shell.Time, logs);
     }

@@ -41,7 +41,9 @@ public sealed record NodeFloatingAddress(string Address, bool IsHeld)
     public static NodeFloatingAddress? Find(Node? node, string address) => ListOf(node).FirstOrDefault(own => own.Address == address);
 
     public static IReadOnlyList<NodeFloatingAddress> ListOf(Node? node) =>
-        node is { Status.State: not NodeState.Down, Description: { } about } ? about.FloatingAddresses : [];
+        node is { Status.State: not NodeState.Down, Description: { } about }
+            ? [.. about.FloatingAddresses.OfType<NodeFloatingAddress>()] // a node may send null entries
+            : [];
 }
 
 /// <summary>A node's observation of an address that is to become a floating one.</summary>

@@ -1,13 +1,17 @@
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Worker.Network.Firewalls;
 
 namespace Orchestrator.Worker.Network.Host;
 
-/// <summary>The packet rules of this host that concern floating addresses.</summary>
+/// <summary>The worker's part in floating addresses: its packet rules, and its report to the managers.</summary>
 public sealed class FloatingAddressAccess
 {
     private readonly HostNetworks networks;
 
     internal FloatingAddressAccess(HostNetworks networks) => this.networks = networks;
+
+    /// <summary>The agent sends them with the node's description.</summary>
+    public IReadOnlyList<NodeFloatingAddress> Reported { get; set; } = [];
 
     /// <summary>The name for an nf_tables table of this instance.</summary>
     public string Table => networks.Firewall.FloatingTable;

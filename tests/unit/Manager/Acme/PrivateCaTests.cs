@@ -94,8 +94,9 @@ public sealed class PrivateCaTests : AppliedApiScene
         var spec = $$$"""{"Proxy": {"Dashboard": "{{{address}}}"}}""";
         await SucceedAsync("POST", $"/swarm/update?version={State.Swarm!.Version.Index}", spec);
         var root = (await SucceedAsync("GET", "/orch/routes/ca")).Text;
+        var now = State.PrivateCa!.NotAfter.AddYears(-10);
 
-        Assert.Null(PrivateCaIssuer.CreateIfNeeded(State, Scene.Now));
+        Assert.Null(PrivateCaIssuer.CreateIfNeeded(State, now));
         Assert.Equal(CertificateSource.Private, CertificateNeed.Find(State, address)?.Source);
         Assert.Equal(X509ChainStatusFlags.NoError, Verify(address, root));
         Assert.Equal(X509ChainStatusFlags.NoError, Verify("shop.test", root));
@@ -104,7 +105,7 @@ public sealed class PrivateCaTests : AppliedApiScene
             Assert.NotEqual(X509ChainStatusFlags.NoError, Verify(other, root));
 
         X509ChainStatusFlags Verify(string host, string trusted) =>
-            Sites.Verify(PrivateCaIssuer.Issue(State.PrivateCa!, host, Scene.Now).Chain, trusted, Scene.Now);
+            Sites.Verify(PrivateCaIssuer.Issue(State.PrivateCa!, host, now).Chain, trusted, now);
     }
 
     private PrivateCa NewCa() => PrivateCaIssuer.CreateIfNeeded(State, Scene.Now)!.Ca;

@@ -9,7 +9,7 @@ namespace Orchestrator.Daemon.Floating;
 /// of a new connection is dropped. Its client sends it again, and so reaches the next holder.
 /// </summary>
 /// <param name="table">The name of the nf_tables table that exists during a drain.</param>
-internal sealed class ConnectionDrain(string table, ProxySupervisor proxy, TimeProvider time)
+internal sealed class AddressDrain(string table, ProxySupervisor proxy, TimeProvider time)
 {
     private const string Chain = "prerouting";
 
