@@ -199,8 +199,8 @@ public sealed class DaemonHost
             new(time, logs.CreateLogger<ProxySupervisor>()));
         parts.Add("proxy", proxy.DisposeAsync);
         proxy.Resume();
-        floating = new(options, worker, proxy, new(time, logs.CreateLogger<FloatingSupervisor>()));
-        parts.Add("floating address", floating);
+        var supervisor = new FloatingSupervisor(options, worker, proxy, new(time, logs.CreateLogger<FloatingSupervisor>()));
+        parts.Add("floating address", floating = supervisor);
 
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
