@@ -163,6 +163,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>The proxy's ports on this host.</summary>
     public ProxyPortAccess ProxyPorts => new(networks);
+    public FloatingAddressAccess Floating => field ??= new(networks);
 
     /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
     public string InstanceGroup => HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot));
@@ -265,7 +266,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
                 WireGuard = networks.WireGuard,
-                Labels = () => settings.LabelValues,
+                Labels = () => settings.LabelValues, FloatingAddresses = () => Floating.Reported,
                 GenericResources = () => settings.Offered(Cdi),
                 VolumeDrivers = VolumeDriversAsync, HasGlusterFs = () => GlusterFs.IsInstalled,
                 Volumes = (OwnedVolumes, peers), VolumeInventory = new(Volumes, Containers, options.Time),

@@ -5,6 +5,7 @@ using Orchestrator.Daemon.Api;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Conditions;
+using Orchestrator.Daemon.Floating;
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Metrics.Otlp;
@@ -49,6 +50,7 @@ public sealed class DaemonHost
     private readonly DaemonLoggers logs;
     private readonly ILogger log;
     private readonly StartedParts parts;
+    private FloatingSupervisor? floating;
     private CancellationToken shutdown; // cancels the API's changes that are still in progress when its listeners have stopped
 
     private DaemonHost(DaemonStartup startup, LoadedSettings settings, TimeProvider time, LogFilter filter, DaemonLoggers logs)
@@ -95,7 +97,7 @@ public sealed class DaemonHost
         // A turn, Apply and the dispatcher each hold a thread for tens of milliseconds in a large cluster, and requests must not wait for
         // them: the 99th percentile of small writes falls by a third. Threads are only made when they are needed.
         ThreadPool.SetMinThreads(Environment.ProcessorCount + 4, 1);
-        UseProxies(loaded.Options);
+        OutboundProxies.Use(loaded.Options);
         var levels = new LogFilter(loaded.Options.Level);
         LogLineFormat format = loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text;
         var isJournal = LogLine.IsJournal(Environment.GetEnvironmentVariable("JOURNAL_STREAM"), new FileInfo("/proc/self/fd/2").LinkTarget);
@@ -134,6 +136,8 @@ public sealed class DaemonHost
             StartWatchdog();
             await Task.WhenAny(failed, signals.ShutdownRequested, Task.Delay(Timeout.InfiniteTimeSpan, time, stop));
             var shutsDown = signals.ShutdownRequested.IsCompleted;
+            if (shutsDown)
+                await floating!.WithdrawAsync();
             if (membership.Node is not null && !failed.IsCompleted)
                 await (shutsDown ? NodeShutdown.RunAsync(worker, Notify, new(time, log), stop) : worker.Stop.PrepareDaemonStopAsync());
             Notify("STOPPING=1");
@@ -161,19 +165,6 @@ public sealed class DaemonHost
     }
 
     private string ClusterSocket => Path.Combine(options.ExecRoot, RootLayout.ClusterSocketName);
-
-    /// <summary>Sets the proxies for this process's calls to registries, and for builds, which read them from the environment.</summary>
-    private static void UseProxies(DaemonOptions options)
-    {
-        foreach (var (name, proxy) in new[] { ("HTTP_PROXY", options.HttpProxy), ("HTTPS_PROXY", options.HttpsProxy),
-            ("NO_PROXY", options.NoProxy) })
-        {
-            if (proxy is null)
-                continue;
-            Environment.SetEnvironmentVariable(name, proxy);
-            Environment.SetEnvironmentVariable(name.ToLowerInvariant(), proxy); // it would win otherwise
-        }
-    }
 
     private void Reload(SettingsReload reload)
     {
@@ -207,6 +198,8 @@ public sealed class DaemonHost
             new(time, logs.CreateLogger<ProxySupervisor>()));
         parts.Add("proxy", proxy.DisposeAsync);
         proxy.Resume();
+        var supervisor = new FloatingSupervisor(options, worker, proxy, new(time, logs.CreateLogger<FloatingSupervisor>()));
+        parts.Add("floating address", floating = supervisor);
 
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
@@ -326,6 +319,8 @@ public sealed class DaemonHost
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
         ImageLookupApi.MapNode(router, worker.Images);
+        var probes = new FloatingProbeApi(() => membership.Engines, time);
+        probes.MapNode(router);
         var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log)
         {
             ListImageNames = worker.Images.ListNames,
@@ -336,7 +331,7 @@ public sealed class DaemonHost
                 Worker = worker,
                 Local = local,
                 ApiForwardingServer = new ApiForwardingServer(router, new SharedImages(worker.Images), time, log),
-                RouteProxy = proxy,
+                RouteProxy = proxy, Floating = floating!,
                 ServeUser = new DashboardDispatcher(membership.RequireCluster, startup.Dashboard, options.OwnSocketPath, time, logs)
                     .Before(users.ServeUserAsync),
                 Options = options,
@@ -347,7 +342,7 @@ public sealed class DaemonHost
         var paths = new StackPathApi(node, () => membership.Engines, worker.Images.Files, time);
         var host = new ClusterApiHost(networks, worker.Images.PinAsync)
         {
-            AskNodes = paths.AskNodesAsync, LookUpDigest = worker.Images.LookUpDigestAsync,
+            AskNodes = paths.AskNodesAsync, LookUpDigest = worker.Images.LookUpDigestAsync, ProbeFloatingAddress = probes.AskNodesAsync,
             ListSnapshots = new SnapshotApi(membership, worker.OwnedVolumes.Restic).ListOnNodeAsync,
         };
         ClusterApi.Map(router, node, host, time, logs);

@@ -20,6 +20,13 @@ public static class ShimPaths
     /// <summary>The cgroup above those of the clients and the relay of shared folders, beside the shim's.</summary>
     public const string SharesGroupName = "shares";
 
+    /// <summary>The cgroup above those of the keepalived processes, beside the shim's.</summary>
+    public const string FloatingGroupName = "floating";
+
+    /// <summary>The cgroups in the instance's that belong to no container.</summary>
+    public static IReadOnlyList<string> ProgramGroupNames { get; } =
+        [GroupName, ProxyGroupName, WireGuardGroupName, SharesGroupName, FloatingGroupName];
+
     /// <summary>The socket on which the shim of an exec root listens.</summary>
     public static string SocketPath(string execRoot) => Path.Combine(execRoot, "shim.sock");
 

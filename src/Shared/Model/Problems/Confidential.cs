@@ -90,6 +90,7 @@ public static class Confidential
         or ConditionTypes.TunnelDown or ConditionTypes.EncryptionFailing or ConditionTypes.BehindNat or ConditionTypes.FirewallBlocks
         or ConditionTypes.AddressNotLocal or ConditionTypes.ManagerUnreachable or ConditionTypes.AppArmorFailed
         or ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid or ConditionTypes.DiskQuotaExceeded
+        or ConditionTypes.FloatingAddressFailing
         or ConditionTypes.CertificateStale or ConditionTypes.UserPortClosed or ConditionTypes.RecordsUnreadable
         or ConditionTypes.CdiSpecInvalid or ConditionTypes.NotificationFailing or ConditionTypes.DiskFull or ConditionTypes.DiskFailed);
 

@@ -32,10 +32,13 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     private volatile IPEndPoint? cluster;
     private volatile IReadOnlyList<int>? proxyPorts; // null: not known yet
     private volatile int sharedFolderPort; // 0: the node serves none
+    private volatile IReadOnlyList<VrrpGroup>? vrrpGroups; // null: the node has had no floating address
     private TunnelTable tunnels = TunnelTable.None; // of the network thread
     private string? lastFailure;
 
     internal IPEndPoint? ClusterPort => cluster;
+
+    internal string FloatingTable => kernel.Names.FloatingTable;
 
     private FirewallSignal Changed => kernel.Bridges.Foreign.Changed;
 
@@ -59,6 +62,14 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     {
         if (Interlocked.Exchange(ref sharedFolderPort, port ?? 0) != (port ?? 0))
             Changed.Set();
+    }
+
+    internal void UseVrrpGroups(IReadOnlyList<VrrpGroup> groups)
+    {
+        if (vrrpGroups?.SequenceEqual(groups) == true)
+            return;
+        vrrpGroups = groups;
+        Changed.Set();
     }
 
     /// <summary>Called on the network thread with each new table. Most differ only in their containers, which need no check.</summary>
@@ -101,6 +112,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
                     .. check.FromPeers(host.Tunnels, cluster),
                     .. check.ToWireGuard(host.Tunnels),
                     .. check.ToProxy(proxyPorts ?? []),
+                    .. check.ToVrrpGroups(vrrpGroups ?? []),
                 ],
                 failure);
         }
@@ -148,6 +160,14 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
                 [.. clients.Select(packet => new Exemption(NftField.DestinationPort, $"{packet.Port}", packet with { Port = null }))],
                 (table, error) => failure = $"table {table}: {error.Message}");
             refusal ??= await zones.ReconcileProxyAsync(firewall, clients, stop);
+        }
+
+        if (vrrpGroups is { } groups)
+        {
+            new Exemptions(host.Netfilter, firewall, FloatingTable) { NamesLinks = true }.Reconcile(
+                NftHook.Input, [.. groups.Select(vrrp => new Exemption(NftField.DestinationAddress, $"{vrrp.Group}", vrrp.Advertisement))],
+                (table, error) => failure = $"table {table}: {error.Message}");
+            refusal ??= await zones.ReconcileGroupsAsync(firewall, groups, stop);
         }
 
         return refusal is null ? failure : $"firewalld: {refusal}";
