@@ -6,8 +6,8 @@ namespace Orchestrator.Lab;
 
 /// <summary>
 /// The steps by which a process becomes the first one of a lab host. In its own namespaces it mounts what each host has for itself, and
-/// then waits. The host shares the machine's files, except /proc, /sys, the cgroups and /run. When this process ends, everything in the
-/// host ends at once, like after a power failure.
+/// then waits. The host has its own root, /proc, /sys, cgroups and /run. When this process ends, everything in the host ends at once,
+/// like after a power failure.
 /// </summary>
 public static class LabHostPlan
 {
@@ -43,6 +43,7 @@ public static class LabHostPlan
         Step.Mount(null, "/", null, Recursive | Slave),
         .. spec.Hidden.Select(
             point => new LaunchStep($"unmount {point}", SystemCall.umount2, point, Detach) { Tolerate = [NotAMount, Errno.ENOENT] }),
+        .. LabRootPlan.For(spec.Root),
         Step.Mount("proc", "/proc", "proc", NoSuid | NoDev | NoExec),
         Step.Mount("sysfs", "/sys", "sysfs", NoSuid | NoDev | NoExec),
         .. Cgroups(spec.Cgroups),

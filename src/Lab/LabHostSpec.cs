@@ -10,6 +10,8 @@ public sealed record LabHostSpec
 
     public required string Hostname { get; init; }
 
+    public required LabRoot Root { get; init; }
+
     /// <summary>The machine's mounts that the host must not see, the last mounted first.</summary>
     public ImmutableArray<string> Hidden { get; init; } = [];
 

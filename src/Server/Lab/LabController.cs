@@ -160,7 +160,8 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
             throw new CommandException($"{name}: {string.Join("; ", left)}");
         var binds = LabEtc.Write(paths, State, name);
         own.Make();
-        var process = LabHost.Make(new LabHostSpec { Title = $"orch-lab {paths.Name} {name}", Hostname = name, Binds = binds }, own);
+        var root = LabRootFolder.Prepare(paths, State, name);
+        var process = LabHost.Make(new() { Title = $"orch-lab {paths.Name} {name}", Hostname = name, Root = root, Binds = binds }, own);
         return new LabHolder(process, [.. LabNamespaces.ForProcess(process.Pid)]);
     }
 

@@ -27,6 +27,9 @@ internal sealed record LabState
     /// <summary>The value of <c>--speed</c>; null: the hosts wait as long as servers do.</summary>
     public int? Speed { get; init; }
 
+    /// <summary>The home and the project of the lab's user, which the hosts share even inside a system directory.</summary>
+    public ImmutableArray<string> UserFolders { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>Whether each host has a firewall.</summary>
     public bool Firewall { get; init; }
 

@@ -48,7 +48,7 @@ internal static class LabUpCommand
             var controller = new LabController(file, paths, shell);
             try
             {
-                file.Write(plan);
+                file.Write(plan with { UserFolders = LabRootFolder.ListUserFolders(shell) });
                 await BringUpAsync(
                     call, file, controller, paths,
                     new UpOptions(call.Get(load) ?? [], Busybox: !call.Get(bare), Cluster: !call.Get(noJoin)), stop);
@@ -156,6 +156,11 @@ internal static class LabUpCommand
               eval "$(orch lab env{flags} host1)"            connects orch and docker to host1
               orch lab cut{flags} host1                      disconnects it;   orch lab heal{flags} reconnects it
               orch lab stop{flags} host1                     powers it off;    orch lab start{flags} host1 powers it on
+
+            The hosts' addresses cannot be reached from this machine. For your browser, run after the eval:
+
+              orch dashboard                   opens the dashboard
+              orch forward 8080:SERVICE:80     serves port 80 of a service at http://localhost:8080
 
             Remove it with: orch lab down{flags}
             """;

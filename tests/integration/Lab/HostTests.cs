@@ -26,6 +26,22 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
     }
 
     [Fact]
+    public async Task A_host_changes_the_system_directories_only_for_itself_and_shares_the_users_folders()
+    {
+        using var folder = new ScratchFolder();
+        string[] own = [.. ((string[])["", "/etc", "/opt", "/srv", "/usr/bin", "/var/lib"]).Select(top => $"{top}/orch-{lab.Name}")];
+        await In("host1", ["mkdir", .. own, folder.At("shared")]);
+        await In("host1", "orch", "run", "--rm", "-v", $"{own[4]}-source:/data", "busybox", "true");
+        await lab.PowerOffAsync("host1");
+        await lab.PowerOnAsync("host1");
+
+        await In("host1", ["ls", .. own, $"{own[4]}-source"]);
+        Assert.DoesNotContain([.. own, $"{own[4]}-source"], Path.Exists);
+        Assert.NotEqual(0, (await lab.InsideAsync("host2", "ls", own[1])).ExitCode);
+        await In("host2", "rmdir", folder.At("shared"));
+    }
+
+    [Fact]
     public async Task A_host_has_the_memory_and_the_disk_that_it_was_given()
     {
         Assert.Equal("1073741824\n", await In("host3", "orch", "info", "--format", "{{.MemTotal}}"));

@@ -12,6 +12,7 @@ public sealed class LabPlanTests
     {
         Title = "orch-lab lab host1",
         Hostname = "host1",
+        Root = new("/lab/system", ["/etc"], [("/home", "/home")]),
         Hidden = ["/run/lock", "/run", "/sys"],
         Cgroups = [new("/sys/fs/cgroup/cpu", ["cpu", "cpuacct"]), new("/sys/fs/cgroup/unified", [])],
         Binds = [("/lab/hosts", "/etc/hosts"), ("/lab/resolv.conf", "/run/resolve/stub.conf")],
