@@ -135,6 +135,12 @@ internal static partial class DaemonLog
     [LoggerMessage(72, LogLevel.Critical, "The data root {Root} was replaced, as by a mount. Exiting at once")]
     public static partial void DataRootReplaced(this ILogger log, string root);
 
+    [LoggerMessage(120, LogLevel.Warning, "This worker has taken over from the manager {Manager}, with the state of {CopiedAt:u}")]
+    public static partial void TookOver(this ILogger log, string manager, DateTimeOffset copiedAt);
+
+    [LoggerMessage(121, LogLevel.Error, "The node at {Address} has taken over from this manager, which stops its tasks")]
+    public static partial void WasReplaced(this ILogger log, string address);
+
     [LoggerMessage(95, LogLevel.Error,
         "This host is a clone of node {Node}, and takes no part in the swarm: run \"orch swarm leave --force\", and join it as a new node")]
     public static partial void IsClone(this ILogger log, string node);

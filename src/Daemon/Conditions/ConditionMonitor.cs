@@ -9,11 +9,13 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Daemon.Conditions;
 
 /// <summary>Raises and clears the conditions that no event announces, by polling the disks and the state of the daemon's parts.</summary>
-internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership membership, WorkFailures failures, string dataRoot)
+internal sealed class ConditionMonitor(
+    NodeConditions conditions, NodeMembership membership, VolumeAgent ownedVolumes, WorkFailures failures, string dataRoot)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
@@ -76,6 +78,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
             conditions.Set(
                 ConditionTypes.AddressNotLocal, "",
                 member?.Manager.Host?.Cluster.Current.Nodes.Count == 1 ? null : member?.AddressProblem);
+            OutageConditions.Check(conditions, ownedVolumes, member);
             conditions.SetAll(ConditionTypes.RepeatedFailure, failures.ListRepeated());
             conditions.SetAll(ConditionTypes.RecoveryIncomplete, failures.ListUnrecovered());
         }

@@ -212,7 +212,7 @@ public sealed class DaemonHost
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
         worker.Volumes.OnlyCopies = new OnlyCopyClient(membership).CheckVolumesAsync;
-        var monitor = new ConditionMonitor(worker.Conditions, membership, logs.Failures, options.DataRoot);
+        var monitor = new ConditionMonitor(worker.Conditions, membership, worker.OwnedVolumes, logs.Failures, options.DataRoot);
         var changes = new CancellationTokenSource(); // not disposed, because calls may outlive the listeners
         shutdown = changes.Token;
         var (node, router, users) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));

@@ -6,6 +6,7 @@ using Orchestrator.Daemon.Builds;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roles;
+using Orchestrator.Daemon.Takeover;
 using Orchestrator.Daemon.Users;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
@@ -63,6 +64,8 @@ internal sealed class ActiveNode : IAsyncDisposable
                     Follow(host);
             },
         };
+        StateCopy = new(new(files.Identity), Identity, Managers);
+        Successors = new(parts, new(files.Identity), Identity, Manager, Managers) { Credentials = Credentials };
         authority = new(Manager, Managers);
         renewal = new(Credentials, files.Credentials, authority, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
         catalog = new(Manager, Managers);
@@ -78,6 +81,13 @@ internal sealed class ActiveNode : IAsyncDisposable
 
     /// <summary>Called when the leader has refused this host as a clone. It must not wait for this member's end.</summary>
     internal required Action<ActiveNode> Refused { get; init; }
+
+    /// <summary>Called with the worker that has taken over from this manager. It must not wait for this member's end.</summary>
+    internal required Action<ActiveNode, ManagerPeer> Replaced { get; init; }
+
+    internal StateCopyStore StateCopy { get; }
+
+    internal SuccessorLoop Successors { get; }
 
     /// <summary>The client for other nodes' containers.</summary>
     internal RemoteEngineClient Engines { get; }
@@ -129,11 +139,13 @@ internal sealed class ActiveNode : IAsyncDisposable
             throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
         var services = new ClusterPortServices(parts, Manager, Managers, Registry, removed);
         DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, Engines.Links, node, token));
+        StateCopy.Map(services.Rpc);
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
         parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
         loops.Start("agent", RunAgentAsync, LoopFailurePolicy.Restart);
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("successors", WatchSuccessorsAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);
@@ -230,6 +242,12 @@ internal sealed class ActiveNode : IAsyncDisposable
         await Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, stop);
     }
 
+    private async Task WatchSuccessorsAsync(CancellationToken stop)
+    {
+        Replaced(this, await Successors.RunAsync(stop));
+        await Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, stop);
+    }
+
     /// <summary>Takes the node's part of a session's message: root certificates, removed nodes, role and managers.</summary>
     private void OnAssignments(Assignments message)
     {
@@ -251,6 +269,7 @@ internal sealed class ActiveNode : IAsyncDisposable
             using var heldLock = await changeLock.AcquireAsync(stop);
             Identity.KeepManagers(Managers.Known);
             await roles.StepAsync(stop);
+            StateCopy.DeleteUnusable();
         }
     }
 
@@ -278,6 +297,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         bool IsAdmitted(ClusterState state) =>
             !own.Joined || (state.Nodes.GetValueOrDefault(own.NodeId)?.ManagerStatus is { } status && status.Member == own.Member);
 
+        Successors.Wake();
         WithManager("cluster events",
             stop => ClusterEvents.RunAsync(manager.Cluster, IsAdmitted, manager.Failures, parts.Worker.Events.Publish, stop));
         var images = new SwarmImages(parts.Worker.Images, Manager.Images, Registry);

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Joining;
 using Orchestrator.Daemon.Roles;
+using Orchestrator.Daemon.Takeover;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
@@ -15,8 +16,6 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Protocol;
-using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.Membership;
@@ -54,6 +53,9 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     private CloneGuard Clones => LazyInitializer.EnsureInitialized(ref field, () => new(parts, files, membership, changeLock));
 
+    private ReplacedManager Replaced =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(parts, files, membership, changeLock, ResumeAsync));
+
     private ApiException AlreadyMember => new(
         503, membership.Damage ?? "This node is already part of a swarm. Use \"orch swarm leave\" (or \"docker swarm leave\") to leave this swarm and join another one.");
 
@@ -79,6 +81,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             if (credentials is null && (found.Worker || found.Joined))
                 throw new DaemonException($"the certificate of node {found.NodeId} is missing below {files.Identity.Directory}");
             identity = found;
+            _ = new TakeoverFiles(files.Identity).ReadRecord(); // a manager that cannot ask its successors must not start
         }
         catch (DaemonException damage)
         {
@@ -92,11 +95,11 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             files.DropJournal(); // left from a demotion that was interrupted
         else if (!files.HasJournal)
             identity = files.WithNewNumber(identity);
-        var member = Begin(identity, credentials ?? await AddCertificateAsync(identity, stop));
+        var member = Begin(identity, credentials ?? await FirstCredentials.AddAsync(parts, files, identity, stop));
         try
         {
             member.Identity.FollowAddresses(); // before the cluster port opens, which may listen on one of them
-            if (await Clones.TryEndAsync(member, stop))
+            if (await Clones.TryEndAsync(member, stop) || await Replaced.TryEndAsync(member, stop))
                 return;
             if (!identity.Worker)
                 await member.Manager.ResumeAsync(stop);
@@ -157,10 +160,17 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         var unlockKey = state.Security!.UnlockKey;
         await BootstrapAsync(plan, state.Security, async member =>
         {
-            await member.Manager.CreateJournalAsync(state, unlockKey, stop);
+            await member.Manager.CreateJournalAsync(state, plan.Identity.Member, unlockKey, stop);
             await member.Manager.StartAsync(unlockKey, stop);
         }, stop);
         return SwarmRestorePlan.Reply(header, backup, plan.FirstNode);
+    }
+
+    public async Task<TakeoverReply> TakeOverAsync(TakeoverRequest request, CancellationToken stop)
+    {
+        using var heldLock = await changeLock.AcquireAsync(stop);
+        return await new TakeoverSteps(parts, files, membership, ResumeAsync)
+            .RunAsync(request, member => ForceNewClusterAsync(member, new(), stop), stop);
     }
 
     /// <remarks>
@@ -171,6 +181,8 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     public async Task JoinAsync(SwarmJoinRequest request, CancellationToken stop)
     {
         using var heldLock = await changeLock.AcquireAsync(stop);
+        if (await Replaced.TryRejoinAsync(request, JoinTimeout, stop))
+            return;
         if (membership.Node is { } present && WorkerReconnect.IsRequested(present, request))
         {
             await WorkerReconnect.ReconnectAsync(present, request, JoinTimeout, parts.Time, stop);
@@ -182,7 +194,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
         var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), ClusterEndpoints.SourceAddressFor);
         Probe(plan.Endpoints.Listen);
-        var joined = await AdmittedAsync(plan, stop);
+        var joined = await FirstCredentials.RequestAsync(parts, plan, JoinTimeout, stop);
         var identity = plan.Identity(joined, NodeFiles.DrawNumber());
         var member = Begin(identity, joined.Credentials);
         try
@@ -217,17 +229,6 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         }
     }
 
-    private async Task<JoinedNode> AdmittedAsync(SwarmJoinPlan plan, CancellationToken stop)
-    {
-        using var key = SigningRequest.Create(); // the same key for all attempts, so that they create only one node
-        var call = new JoinCall(
-            async manager => await ClusterJoin.RunAsync(
-                RpcConnects.Tcp(manager), plan.Token,
-                new(key, plan.Endpoints.Advertised, plan.Availability, await parts.Worker.DescribeAsync()), parts.Time, stop),
-            JoinTimeout, parts.Time);
-        return await call.RunAsync(plan.Remotes, stop);
-    }
-
     public async Task UnlockAsync(string key, CancellationToken stop)
     {
         using var heldLock = await changeLock.AcquireAsync(stop);
@@ -260,6 +261,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             if (!force)
                 throw new ApiException(503, damage);
             await Clones.ForgetAsync();
+            Replaced.Forget();
             await parts.RouteProxy.RemoveAsync();
             await parts.Worker.RemoveTasksAsync(CancellationToken.None);
             await parts.Worker.Images.ForgetRegistryAsync();
@@ -300,6 +302,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     public async ValueTask DisposeAsync()
     {
         await Clones.DisposeAsync();
+        await Replaced.DisposeAsync();
         if (membership.Node is { } member)
             await EndAsync(member);
     }
@@ -357,7 +360,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     }
 
     private ActiveNode Begin(NodeIdentity identity, NodeCredentials credentials) =>
-        membership.Node = new(parts, files, identity, credentials) { Refused = Clones.Refuse };
+        membership.Node = new(parts, files, identity, credentials) { Refused = Clones.Refuse, Replaced = Replaced.End };
 
     /// <summary>Ends the member in this process. Its files stay.</summary>
     private async Task EndAsync(ActiveNode member)
@@ -365,21 +368,6 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         await member.DisposeAsync();
         if (ReferenceEquals(membership.Node, member))
             membership.Node = null;
-    }
-
-    private async Task<NodeCredentials> AddCertificateAsync(NodeIdentity identity, CancellationToken stop)
-    {
-        var options = parts.Options;
-        var credentials = await BootstrapCertificate.AddAsync(
-            new()
-            {
-                NodeId = identity.NodeId, Member = identity.Member, DataRoot = options.DataRoot, Journal = options.Journal,
-                Logs = parts.Logs, Time = parts.Time,
-            },
-            identity,
-            stop);
-        files.Credentials.Write(credentials);
-        return credentials;
     }
 
     /// <summary>Makes a port that cannot be opened the caller's error, because the caller can name another one.</summary>

@@ -176,9 +176,10 @@ internal sealed class LocalManager(
     }
 
     /// <summary>Creates the journal with the state of a backup. The next start of the manager continues from it.</summary>
+    /// <param name="member">The manager's number, which a worker's identity does not have yet.</param>
     /// <param name="unlockKey">Protects the journal's keys; null: auto-lock is off.</param>
-    internal Task CreateJournalAsync(ClusterState state, byte[]? unlockKey, CancellationToken stop) =>
-        RestoredJournal.CreateAsync(Options(unlockKey), state, stop);
+    internal Task CreateJournalAsync(ClusterState state, ulong? member, byte[]? unlockKey, CancellationToken stop) =>
+        RestoredJournal.CreateAsync(Options(unlockKey) with { Member = member }, state, stop);
 
     /// <summary>Stops the manager, if one runs here. Its journal stays.</summary>
     internal async Task StopAsync()

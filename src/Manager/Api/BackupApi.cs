@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary><c>/orch/swarm/backup</c> and <c>/orch/swarm/restore</c>.</summary>
+/// <summary><c>/orch/swarm/backup</c>, <c>/orch/swarm/restore</c> and <c>/orch/swarm/takeover</c>.</summary>
 internal sealed class BackupApi(ISwarmNode node, ClusterAccess access)
 {
     internal void Map(ApiRouter router)
@@ -12,7 +12,11 @@ internal sealed class BackupApi(ISwarmNode node, ClusterAccess access)
         router.MapFault(failure => failure is BackupException refused ? new ApiException(400, refused.Message, inner: refused) : null);
         router.Map("POST", "/orch/swarm/backup", Permission.Admin, BackUpAsync);
         router.Map("POST", "/orch/swarm/restore", Permission.Admin, RestoreAsync);
+        router.Map("POST", "/orch/swarm/takeover", Permission.Admin, TakeOverAsync);
     }
+
+    private async Task TakeOverAsync(ApiRequest request) =>
+        await request.ReplyAsync(await node.TakeOverAsync(await request.StrictBodyAsync<TakeoverRequest>(), request.Stop));
 
     private async Task BackUpAsync(ApiRequest request)
     {

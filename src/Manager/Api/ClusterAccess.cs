@@ -27,7 +27,7 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     internal ListSnapshots? ListSnapshots { get; init; }
 
     /// <summary>The manager that runs here, else 503.</summary>
-    internal RunningManager Manager => node.Manager ?? throw new ApiException(503, node.NoManagerReason);
+    internal RunningManager Manager => node.Manager ?? throw new ApiException(503, node.NoManagerReason + FrozenNote);
 
     /// <summary>Whether this manager still runs here: a demotion ends it.</summary>
     internal bool Runs(RunningManager manager) => ReferenceEquals(node.Manager?.Cluster, manager.Cluster);
@@ -96,8 +96,13 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
 
     /// <summary>Returns 503 when the cluster has no leader: the request itself was right.</summary>
     internal ApiException? Translate(Exception failure) => failure is ClusterUnavailableException unavailable
-        ? new ApiException(503, node.ExpiredCertificate ?? WithOwnCause(unavailable.Message), inner: unavailable)
+        ? new ApiException(503, node.ExpiredCertificate ?? WithOwnCause(unavailable.Message) + FrozenNote, inner: unavailable)
         : null;
+
+    /// <summary>No list of tasks can be had while they are frozen for want of a leader, so the error says it.</summary>
+    private string FrozenNote => node.Conditions.Any(own => own.Type == ConditionTypes.VolumeFrozen)
+        ? " Tasks on this node are frozen: \"orch problems\" names them."
+        : "";
 
     /// <summary>The other managers may all run, so a new cluster would give their newest entries up for nothing.</summary>
     private string WithOwnCause(string message) =>

@@ -44,6 +44,11 @@ public interface ISwarmNode
     /// <exception cref="Shared.Http.ApiException">The node is in a cluster already, or the request is not valid.</exception>
     Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop);
 
+    /// <summary>Makes this node the only manager of its cluster, in place of the one other manager.</summary>
+    /// <exception cref="State.Backups.BackupException">A worker's copy of the state cannot be opened.</exception>
+    /// <exception cref="Shared.Http.ApiException">The node has no state, or its cluster has a leader.</exception>
+    Task<TakeoverReply> TakeOverAsync(TakeoverRequest request, CancellationToken stop);
+
     /// <summary>Joins the cluster whose managers and token the request names. Completes when this node takes part.</summary>
     /// <exception cref="Shared.Http.ApiException">The node is in a cluster already, no manager admits it, or the request is not
     /// valid.</exception>

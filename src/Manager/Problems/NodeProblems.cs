@@ -73,10 +73,13 @@ internal static class NodeProblems
     /// <param name="manager">One of those that this manager reaches.</param>
     internal static ClusterProblem DescribeNoLeader(ClusterState state, ManagersView view, NodeId manager)
     {
-        var reachable = view.Connected().Count;
+        var connected = view.Connected();
+        var (reachable, missing) = (connected.Count, state.NodeIndex.Managers.Keys.Except(connected).ToList());
+        var isMajority = reachable > 1 && reachable * 2 > view.Voters;
         var problem = NoLeader.On(
             new(ProblemSubject.Cluster, "", VolumeReasons.Hostname(state, manager)), ("part", manager.Value),
-            ("reachable", reachable), ("managers", view.Voters), ("majority", reachable > 1 && reachable * 2 > view.Voters));
+            ("reachable", reachable), ("managers", view.Voters), ("majority", isMajority), ("pair", !isMajority && view.Voters == 2),
+            ("frozen", !isMajority && FreezeRules.ListFrozen(state, missing).Count > 0));
         return SilenceCauses.AddToNoLeader(problem, state, view);
     }
 

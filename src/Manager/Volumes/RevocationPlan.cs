@@ -25,7 +25,7 @@ internal static class RevocationPlan
             return false;
 
         // The shim of such a node may have no leases, and would freeze nothing.
-        if (group.State.Nodes[volume.Primary].Status.Stop?.FailoverSuspendedAt is not null)
+        if (group.State.Nodes[volume.Primary].Status.Stop?.FailoverSuspendedAt is not null || volume.LeaseWaiver is not null)
             return false;
         if (!volume.IsReplaceable)
             return Leaves(group, volume, now);

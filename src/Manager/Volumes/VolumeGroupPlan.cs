@@ -12,6 +12,7 @@ internal static class VolumeGroupPlan
         .OrElse(() => DownloadPlan.Plan(group, now))
         .OrElse(() => StandbyFitPlan.Plan(group))
         .OrElse(() => LeasePlan.Plan(group, now))
+        .OrElse(() => LeaseWaiverPlan.Plan(group, now))
         .OrElse(() => RevocationPlan.Plan(group, now))
         .OrElse(() => FailoverPlan.Plan(group, now))
         .OrElse(() => UnwrittenVolumePlan.Plan(group, now))

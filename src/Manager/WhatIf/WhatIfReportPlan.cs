@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 
@@ -10,7 +11,7 @@ internal static class WhatIfReportPlan
     internal static WhatIfReport Plan(WhatIfRun run)
     {
         var slots = TaskOutcomePlan.Plan(run);
-        var (before, after) = (WhatIfRun.CountServing(run.Before), WhatIfRun.CountServing(run.After));
+        var (before, after) = (WhatIfRun.CountServing(run.Before), FreezeOutcomePlan.CountServing(run));
         var (services, findings) = (new List<WhatIfService>(), ClusterFindings(run).ToList());
         findings.AddRange(MemoryOutcomePlan.Plan(run, slots)); // before the other notes, because a survey shows only the first
         foreach (var ofService in slots.GroupBy(slot => slot.Service.Id).OrderBy(own => own.First().Task.Service, StringComparer.Ordinal))
@@ -25,6 +26,8 @@ internal static class WhatIfReportPlan
             findings.AddRange(ServiceOutcomePlan.Plan(run, services[^1], [.. ofService]));
         }
 
+        services.AddRange(FreezeOutcomePlan.ListServices(run).ExceptBy([.. services.Select(known => known.Name)], other => other.Name));
+        findings.InsertRange(0, FreezeOutcomePlan.ListFindings(run));
         var data = DataOutcomePlan.Plan(run, slots, after);
         findings.AddRange(data.Select(outcome => outcome.Finding));
         findings.AddRange(ImageOutcomePlan.Plan(run));
@@ -53,8 +56,11 @@ internal static class WhatIfReportPlan
         var count = $"{left} of {managers} manager{(managers == 1 ? "" : "s")}";
         if (!holds)
         {
+            var others = run.Frozen.Count > 0 ? "that are not frozen " : "";
             yield return new(WhatIfVerdict.Fails, $"the quorum would be lost, with {count}: "
-                + "tasks on the other nodes would keep running, but no task would move and nothing could be changed");
+                + $"tasks on the other nodes {others}would keep running, but no task would move and nothing could be changed");
+            if (run.Scenario.Lost is [var lost] && TakeoverRules.Advise(run.Before, lost) is { } advice)
+                yield return new(WhatIfVerdict.Survives, advice);
         }
 
         if (HasProxy(run.Before) && !HasProxy(run.After))

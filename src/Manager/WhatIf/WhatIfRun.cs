@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.WhatIf;
 
@@ -15,6 +16,7 @@ internal sealed class WhatIfRun
     {
         (Before, After, Now, Scenario, Quorum) = (cluster.Start, cluster.Start, cluster.Now, scenario, quorum);
         Leaving = [.. scenario.Nodes.SelectMany(Before.Tasks.OnNode).Where(task => task.IsLive && task.OccupiesNode)];
+        Frozen = quorum.Holds ? [] : FreezeRules.ListFrozen(Before, scenario.Lost);
     }
 
     internal WhatIfScenario Scenario { get; }
@@ -25,6 +27,9 @@ internal sealed class WhatIfRun
 
     /// <summary>The tasks on the lost and drained nodes, as they were before.</summary>
     internal IReadOnlyList<ServiceTask> Leaving { get; }
+
+    /// <summary>The volumes on the remaining nodes that would get no lease.</summary>
+    internal IReadOnlyList<OwnedVolume> Frozen { get; }
 
     /// <summary>Without a quorum no entry is written, so neither the operator's requests nor any turn take place.</summary>
     internal static async Task<WhatIfReport> PredictAsync(

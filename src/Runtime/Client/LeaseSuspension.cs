@@ -16,7 +16,7 @@ public sealed class LeaseSuspension(string path, Func<ContainerLease, Task<Conta
     private readonly AsyncLock changeLock = new();
     private readonly Dictionary<string, ContainerLease> leases = new(StringComparer.Ordinal);
 
-    /// <summary>The promise that is in force; null: the shim has the leases. Only the caller that suspends and resumes reads it.</summary>
+    /// <summary>The promise that is in force; null: the shim has the leases. Another thread may read an earlier value.</summary>
     public DateTimeOffset? Since { get; private set; } =
         File.Exists(path) && DateTimeOffset.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out var since) ? since : null;
 

@@ -44,6 +44,7 @@ internal static class RouteActions
         ["stacks maintenance"] = "switch maintenance pages on or off", ["swarm init"] = "create a cluster",
         ["swarm update"] = "change the cluster's settings", ["swarm unlockkey"] = "read the unlock key",
         ["swarm backup"] = "back up the cluster", ["swarm snapshots"] = "read backups", ["swarm read"] = "read backups",
+        ["swarm takeover"] = "take over from a manager",
         ["users rotate"] = "replace the tokens of users", ["volumes backup"] = "back up volumes",
         ["volumes archive"] = "copy the files of volumes", ["volumes stat"] = "copy the files of volumes",
         ["volumes snapshots"] = "read backups", ["volumes file"] = "read backups", ["volumes preview"] = "restore volumes",

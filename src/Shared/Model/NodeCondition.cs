@@ -111,6 +111,15 @@ public static class ConditionTypes
     /// <summary>The node has no session with a manager. Only the node itself shows this one.</summary>
     public const string ManagerUnreachable = "ManagerUnreachable";
 
+    /// <summary>A volume's lease has ended, so its containers are frozen. Only the node itself shows this one.</summary>
+    public const string VolumeFrozen = "VolumeFrozen";
+
+    /// <summary>A worker without a session has a copy of the cluster's state. Only the node itself shows this one.</summary>
+    public const string TakeoverPossible = "TakeoverPossible";
+
+    /// <summary>Another node has taken over from this manager, which has stopped its tasks, and is in no cluster until it joins.</summary>
+    public const string ManagerReplaced = "ManagerReplaced";
+
     /// <summary>The node's manager is locked, has lost its journal's server, or could not apply log entries.</summary>
     public const string ManagerDegraded = "ManagerDegraded";
 

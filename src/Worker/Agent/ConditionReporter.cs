@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Worker.Agent.Volumes;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -30,7 +31,7 @@ internal sealed class ConditionReporter(NodeConditions? conditions, TimeProvider
                 if (conditions?.Current is { } now && now != source)
                 {
                     source = now;
-                    var next = ConditionLimits.Apply(now.Where(c => c.Type != ConditionTypes.ManagerUnreachable));
+                    var next = ConditionLimits.Apply(now.Where(c => !IsLocal(c)));
                     prepared = next.SequenceEqual(prepared) ? prepared : next;
                 }
 
@@ -70,15 +71,12 @@ internal sealed class ConditionReporter(NodeConditions? conditions, TimeProvider
             WentBackNotice.Raise(conditions);
     }
 
-    internal void SessionFailed(string reason)
+    /// <param name="volumes">Null: the node has no owned volumes.</param>
+    internal void SessionFailed(string reason, VolumeAgent? volumes = null)
     {
         lostAt ??= time.GetTimestamp();
         if (time.GetElapsedTime(lostAt.Value) >= SessionTimeout)
-        {
-            conditions?.Set(
-                ConditionTypes.ManagerUnreachable, "",
-                $"this node reaches no manager. Its tasks keep running, but one whose volume has a standby copy may be frozen: {reason}");
-        }
+            conditions?.Set(ConditionTypes.ManagerUnreachable, "", $"this node reaches no manager, and {DescribeTasks(volumes)}: {reason}");
     }
 
     /// <summary>Clears the conditions that only a running agent can keep true.</summary>
@@ -88,4 +86,17 @@ internal sealed class ConditionReporter(NodeConditions? conditions, TimeProvider
         conditions?.SetAll(ConditionTypes.ManagerUnreachable, []);
         conditions?.SetAll(ConditionTypes.AddressConflict, []);
     }
+
+    /// <summary>These conditions end with the next session, so no manager is to store them.</summary>
+    private static bool IsLocal(NodeCondition condition) =>
+        condition.Type is ConditionTypes.ManagerUnreachable or ConditionTypes.VolumeFrozen or ConditionTypes.TakeoverPossible
+            or ConditionTypes.ManagerReplaced;
+
+    private static string DescribeTasks(VolumeAgent? volumes) => volumes switch
+    {
+        { Frozen.Count: > 0 } => "has frozen the tasks whose volume has no lease. Its other tasks keep running",
+        not null when volumes.Runners.Any(runner => runner.Context.Newest is { NeedsLease: true }) =>
+            "its tasks keep running, those with a standby copy only while it reaches their standbys",
+        _ => "its tasks keep running",
+    };
 }

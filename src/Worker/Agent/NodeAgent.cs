@@ -146,7 +146,7 @@ internal sealed class NodeAgent(
             stop.ThrowIfCancellationRequested();
             var delay = options.Reconnect.Delay(++attempt, options.Jitter());
             log.SessionBroke(reason, delay);
-            conditions.SessionFailed(reason);
+            conditions.SessionFailed(reason, options.Volumes?.Agent);
             await Task.Delay(delay, time, stop);
         }
     }

@@ -45,6 +45,8 @@ public sealed partial class VolumeStore
     internal TimeSpan FrozenTime(IEnumerable<string> names) =>
         Guards.IsEmpty ? TimeSpan.Zero : TimeSpan.FromTicks(names.Sum(name => Guards.GetValueOrDefault(name)?.FrozenTime.Ticks ?? 0));
 
+    internal bool IsAnyFrozen(IEnumerable<string> names) => names.Any(name => Guards.GetValueOrDefault(name)?.IsFrozen == true);
+
     /// <summary>The volume after all earlier operations on it; null: there is none, or its folder or data has vanished.</summary>
     internal Task<LocalVolume?> InspectAsync(string name, CancellationToken stop) => DoAsync(name, entry =>
     {

@@ -35,15 +35,16 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
     /// <summary>Returns when the database takes rows.</summary>
     /// <param name="settings">The <c>x-orch</c> of the volumes, such as <c>{copies: 1, every: 2s}</c>.</param>
     /// <param name="logSettings">Those of the log, if they differ.</param>
-    internal static async Task<LabPostgres> DeployAsync(LabCluster lab, string settings, string constraint = "", string? logSettings = null)
+    internal static async Task<LabPostgres> DeployAsync(
+        LabCluster lab, string settings, string constraint = "", string? logSettings = null, string image = Image)
     {
         using var folder = new ScratchFolder();
         await File.WriteAllTextAsync(folder.At("password"), Password);
-        await lab.LoadProgramsAsync(Image);
+        await lab.LoadProgramsAsync(image);
         await lab.DeployAsync("host1", "pg", $$"""
             services:
               db:
-                image: {{Image}}
+                image: {{image}}
                 command: [-c, log_checkpoints=off]
                 environment:
                   POSTGRES_USER: app

@@ -45,6 +45,8 @@ internal sealed class ManagerNode(SimulatedLeader leader) : ISwarmNode, IManager
 
     public Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop) => throw new NotSupportedException();
 
+    public Task<TakeoverReply> TakeOverAsync(TakeoverRequest request, CancellationToken stop) => throw new NotSupportedException();
+
     public Task JoinAsync(SwarmJoinRequest request, CancellationToken stop) => throw new NotSupportedException();
 
     public Task UnlockAsync(string key, CancellationToken stop) => throw new NotSupportedException();

@@ -78,6 +78,7 @@ internal static class ResponseList
         ["POST /orch/prune"] = typeof(IReadOnlyList<NodePruneReport>),
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
+        ["POST /orch/swarm/takeover"] = typeof(TakeoverReply),
         ["GET /orch/usage"] = typeof(UsageReport),
         ["GET /orch/usage/node"] = typeof(UsageReport),
         ["GET /orch/usage/history"] = typeof(UsageHistory),

@@ -43,6 +43,7 @@ internal static class ContainerRow
 
     private static Severity SeverityOf(ContainerSummary container) => container.State switch
     {
+        ContainerRunState.Running when container.Status.EndsWith("(Frozen)", StringComparison.Ordinal) => Severity.Bad,
         ContainerRunState.Running when container.Status.EndsWith("(unhealthy)", StringComparison.Ordinal) => Severity.Bad,
         ContainerRunState.Running => container.Status.EndsWith("starting)", StringComparison.Ordinal) ? Severity.Busy : Severity.Good,
         ContainerRunState.Exited => container.Status.StartsWith("Exited (0)", StringComparison.Ordinal) ? Severity.Faint : Severity.Bad,

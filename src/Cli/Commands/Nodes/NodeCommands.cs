@@ -20,6 +20,10 @@ internal static class NodeCommands
         NodeAddCommand.Create(shell), Update(shell), NodeUpgradeCommand.Create(shell), Setup.NodeReplaceCommand.Create(shell),
         Remove(shell), ChangeRole(shell, "promote", NodeRole.Manager), ChangeRole(shell, "demote", NodeRole.Worker));
 
+    private const string TwoManagersWarning = "WARNING: two managers tolerate no failure: while either one is off, the cluster accepts "
+        + "no changes, and volumes with a standby copy there freeze unless they have \"failover: manual\". Add a third manager, or be "
+        + "ready to run \"orch swarm takeover\" on the one that remains.";
+
     private static Listing<Node> Listing(string self) => new(
         [
             new("ID", "ID", n => n.Id.Value),
@@ -184,15 +188,24 @@ internal static class NodeCommands
         return new Command(verb, role == NodeRole.Manager
             ? "Promote one or more nodes to manager in the cluster"
             : "Demote one or more nodes from manager in the cluster")
-            .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
+            .WithAction(shell, [names], async (call, stop) =>
             {
-                if (!await ChangeAsync(call, name, node => node.Spec.Role == role ? null : node.Spec with { Role = role }, stop))
-                    await call.Shell.Out.WriteLineAsync($"Node {name} is already a {(role == NodeRole.Manager ? "manager" : "worker")}.");
-                else
-                    await call.Shell.Out.WriteLineAsync(role == NodeRole.Manager
-                        ? $"Node {name} promoted to a manager in the swarm."
-                        : $"Manager {name} demoted in the swarm.");
-            }));
+                var promoted = 0;
+                var code = await call.EachAsync(call.Get(names), async name =>
+                {
+                    var isChanged = await ChangeAsync(call, name, n => n.Spec.Role == role ? null : n.Spec with { Role = role }, stop);
+                    promoted += isChanged && role == NodeRole.Manager ? 1 : 0;
+                    await call.Shell.Out.WriteLineAsync((isChanged, role) switch
+                    {
+                        (false, _) => $"Node {name} is already a {(role == NodeRole.Manager ? "manager" : "worker")}.",
+                        (_, NodeRole.Manager) => $"Node {name} promoted to a manager in the swarm.",
+                        _ => $"Manager {name} demoted in the swarm.",
+                    });
+                });
+                if (promoted > 0 && (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).Count(n => n.Spec.Role == role) == 2)
+                    await call.WarnAsync([TwoManagersWarning]);
+                return code;
+            });
     }
 
     /// <summary>

@@ -21,6 +21,8 @@ internal static class VolumePromoteCommand
                 .Where(other => other.Volume.Name != begun.Volume.Name && other.Volume.Users.Intersect(begun.Volume.Users).Any());
             foreach (var member in group.Prepend(begun))
                 await shell.Out.WriteLineAsync(Describe(member));
+            if (begun.Volume is { LeaseWaiver: not null, Loss: not null } unfenced)
+                await call.WarnAsync([$"WARNING: its tasks do not freeze on {begun.NameOf(unfenced.Primary)}: switch that host off now"]);
             await UnusedSiblings.WarnAsync(call, begun.Volume, stop);
             return call.Get(detach) ? 0 : await FollowAsync(call, begun, stop);
         });

@@ -67,6 +67,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         if (!request.Flag("steps") && access.State.StackEnvs.GetValueOrDefault(deploy.Name) is { Env.Count: > 0 })
             warnings.Add($"WARNING: this client has not read the stored variables of stack {deploy.Name}: deploy with orch 0.12.0 or later");
         warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
+        warnings.AddRange(FreezeWarning.List(access.State, deploy.Spec.Services));
         warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
         warnings.AddRange(await access.Manager.AwaitImageCopies(deploy.Spec.Services.Select(service => service.Name), request.Stop));
         return reply with { PreviewUrl = PreviewUrlPlan.Choose(access.State, deploy), Warnings = [.. warnings, .. reply.Warnings] };
@@ -93,7 +94,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         await request.ReplyAsync(new StackPreview
         {
             Changes = dryRun.Outcome.Stack?.Changes ?? [], Plan = planned.Plan with { Mounts = planned.Mounts?.Lines ?? [] },
-            Warnings = [.. warnings, .. ofRoutes, .. planned.Warnings],
+            Warnings = [.. warnings, .. ofRoutes, .. FreezeWarning.List(dryRun.State, deploy.Spec.Services), .. planned.Warnings],
             Before = StackApi.Find(planned.Before, deploy.Name),
             After = StackApi.Find(dryRun.State, deploy.Name) is { } after
                 ? after with { OnFailure = deploy.Spec.OnFailure, IsProtected = deploy.Spec.IsProtected }

@@ -25,11 +25,8 @@ public static class RestorePlan
     }
 
     /// <param name="self">The new host, as the only manager.</param>
-    public static ClusterState Make(ClusterState backup, Node self, DateTimeOffset now)
-    {
-        var force =
-            new ForceNewCluster(self.Id, self.ManagerStatus!.Addr, self.ManagerStatus.Member) { At = now, Rules = ApplyRules.Newest };
-        var applied = CommandApplier.Run(backup, backup.Index + IndexBump, force, (draft, _) =>
+    public static ClusterState Make(ClusterState backup, Node self, DateTimeOffset now) =>
+        Apply(backup, self, now, (draft, force) =>
         {
             foreach (var manager in draft.Nodes.Values.Where(n => n.ManagerStatus is not null).ToList())
                 AttachmentSteps.DetachAll(draft, manager.Id); // containers that were not the swarm's, on disks that are lost
@@ -45,6 +42,27 @@ public static class RestorePlan
                             State = TaskState.Orphaned, Timestamp = now, Message = "the swarm was restored on a new host", Err = null,
                         },
                     });
+        });
+
+    /// <summary>Makes a worker the only manager. Its tasks go on, and the former manager's disk may come back.</summary>
+    public static ClusterState TakeOver(ClusterState copy, NodeId worker, ManagerStatus status, DateTimeOffset now)
+    {
+        var self = copy.Nodes[worker] with { ManagerStatus = status };
+        return Apply(copy, self, now, (draft, force) =>
+        {
+            draft.Put(self);
+            NodeSteps.ForceNewCluster(draft, force);
+            draft.Record(draft.Swarm! with { RestoredAt = now });
+        });
+    }
+
+    private static ClusterState Apply(ClusterState backup, Node self, DateTimeOffset now, Action<Draft, ForceNewCluster> change)
+    {
+        var force =
+            new ForceNewCluster(self.Id, self.ManagerStatus!.Addr, self.ManagerStatus.Member) { At = now, Rules = ApplyRules.Newest };
+        var applied = CommandApplier.Run(backup, backup.Index + IndexBump, force, (draft, _) =>
+        {
+            change(draft, force);
             return null;
         });
         return applied.Fault is { } fault

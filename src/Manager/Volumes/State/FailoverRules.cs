@@ -108,6 +108,8 @@ internal static class FailoverRules
 
         if (isDown && status?.Stop?.FailoverSuspendedAt is not null)
             return "a daemon was stopped on purpose, so the node's tasks may still run: switch that host off before a promotion";
+        if (isDown && volume.LeaseWaiver is not null)
+            return $"the failover of volume {volume.Name} is manual, and its tasks may still run: switch that host off before a promotion";
         if (FailoverPolicy.MaxAge(volume) is not { } maxAge)
             return isDown || volume.HasLostData ? $"the failover of volume {volume.Name} is manual" : null;
         if (wentBack)

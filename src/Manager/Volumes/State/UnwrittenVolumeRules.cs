@@ -41,6 +41,7 @@ internal static class UnwrittenVolumeRules
             return true;
         var isManual = volume.Policy.Copies > 0 && FailoverPolicy.MaxAge(volume) is null;
         var status = group.State.Nodes.GetValueOrDefault(volume.Primary)?.Status;
-        return !isManual && status is { SilentSince: not null, ShutdownAt: null, Stop: null or { FailoverSuspendedAt: null } };
+        return !isManual && volume.LeaseWaiver is null
+            && status is { SilentSince: not null, ShutdownAt: null, Stop: null or { FailoverSuspendedAt: null } };
     }
 }

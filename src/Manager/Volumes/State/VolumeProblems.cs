@@ -34,7 +34,7 @@ internal static class VolumeProblems
     private static List<ClusterProblem> ListForData(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
     [
         .. ListEvents(state, volume).Where(found => now < found.Since + EventWindow), .. BackupProblems.List(state, volume),
-        .. new[] { FindMissingStandby(state, volume) }.OfType<ClusterProblem>(),
+        .. new[] { FindMissingStandby(state, volume), FindFreezeRisk(state, volume) }.OfType<ClusterProblem>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
         .. ImageProblems.ListStandbys(state, volume),
         .. SeededVolumes.ListPassedOver(state, volume),
@@ -50,6 +50,11 @@ internal static class VolumeProblems
         return VolumeCannotFailOver.On(
             Subject(volume), ("reason", blocker), ("lost", volume.HasLostData), ("tie", pin?.Name), ("path", pin?.NodePath));
     }
+
+    private static ClusterProblem? FindFreezeRisk(ClusterState state, OwnedVolume volume) =>
+        volume is { Users.Count: > 0, NeedsLease: true } && FreezeRules.FindVitalStandby(state, volume) is { } manager
+            ? VolumeMayFreeze.On(Subject(volume), ("node", Hostname(state, manager)), ("primary", Hostname(state, volume.Primary)))
+            : null;
 
     private static ClusterProblem? FindStay(ClusterState state, OwnedVolume volume)
     {

@@ -206,6 +206,15 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Move.LeavesFullDisk", "Origin.FullDisk"],
     });
 
+    /// <summary>Without it, or on an older primary, a volume with a manual failover needs a lease like any other.</summary>
+    public static ClusterCapability LeaseWaivers { get; } = Add(new("a manual failover without a lease", Release15, Managers)
+    {
+        StoredProperties = ["LeaseWaiver", "Status.LeasedAfter"],
+    });
+
+    /// <summary>An older worker gets no copy of the state.</summary>
+    public static ClusterCapability Takeovers { get; } = Add(new("a worker that can take over", Release15, OneNode));
+
     /// <summary>An older manager takes a watch without a tag for one that builds the folder's Dockerfile.</summary>
     public static ClusterCapability StackWatches { get; } = Add(new("a stack watch", Release15, Managers));
 

@@ -61,6 +61,8 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(Protocol.FindNetworkRequest), typeof(Protocol.FindNetworkReply), typeof(Protocol.RepositoryLockRequest),
     typeof(Protocol.RepositoryLockReply), typeof(BackupSnapshotList), typeof(SnapshotListRequest), typeof(IReadOnlyList<BackupSnapshot>),
     typeof(SwarmSnapshotRequest), typeof(SwarmSnapshotReply), typeof(Protocol.ProposeRequest), typeof(Protocol.ProposeReply),
+    typeof(TakeoverRequest), typeof(TakeoverReply), typeof(Protocol.TakeoverQuery), typeof(Protocol.TakeoverStatus),
+    typeof(Protocol.StateCopy), typeof(Protocol.StoreStateRequest),
     typeof(Protocol.AdmitRequest), typeof(Protocol.AdmitReply), typeof(Protocol.DialBackRequest), typeof(Protocol.DialBackReply),
     typeof(Protocol.LeaveRequest), typeof(Protocol.LeaveReply))]
 public static partial class ModelJson

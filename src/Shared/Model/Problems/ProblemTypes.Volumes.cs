@@ -6,6 +6,9 @@ namespace Orchestrator.Shared.Model.Problems;
 // The problems of owned volumes. Each message names the volume, because waiting tasks and warnings show it without a subject.
 public static partial class ProblemTypes
 {
+    /// <summary>For every text that predicts or reports the freeze of a volume.</summary>
+    public const string FreezeAdvice = "to prevent that, give the volume \"failover: manual\", or run three managers";
+
     private const string Title = "[title!volume {name}]{title}";
     private const string OnLostNode =
         Title + " is on node {node}, which [removed?was removed][removed!is down][disk? for this volume, because its disk has failed]";
@@ -47,6 +50,13 @@ public static partial class ProblemTypes
     public static ProblemType VolumeCannotFailOver { get; } = Volume(
         "cannot fail over", "volume {name} cannot fail over: {reason}", $"[tie?drain its node, {LeavePath}, and ][lost?{Promote}]", "")
         .Depends(Resources.Data | Resources.Copy | Resources.Disk).KeepingAdvice("volume {name} cannot fail over[lost? ({reason})]");
+
+    public static ProblemType VolumeMayFreeze { get; } = Add(new(
+        Notice, "volume {name} freezes without node {node}",
+        "if node {node} is lost, the tasks of volume {name} freeze on node {primary}, because its standby and the quorum are both gone")
+    {
+        Advice = FreezeAdvice, Remedies = "volume nodes",
+    });
 
     public static ProblemType VolumeCannotLeave { get; } =
         Volume("cannot move", Title + " cannot leave node {node}: {error}", "", "").Depends(Resources.WorkingHost);

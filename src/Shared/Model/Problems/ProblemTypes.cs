@@ -36,9 +36,11 @@ public static partial class ProblemTypes
         Critical, "manager {name} finds no leader",
         "it reaches {reachable} of {managers} managers[majority?, but hears from no leader]" + SlowCause)
     {
-        Advice = "[majority!without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other "
+        Advice = "[frozen?the tasks of a volume whose standby is on a missing manager are frozen. Otherwise, ]"
+            + "[majority!without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other "
             + "managers, or continue without them with \"orch swarm init --force-new-cluster\"][majority?the other managers may have a "
-            + "leader. Check that they reach this one at its advertised address]",
+            + "leader. Check that they reach this one at its advertised address]"
+            + "[pair?. \"orch swarm takeover\" does that, and also promotes this node's standby copies]",
         Remedies = "nodes", Aspect = "leader",
     });
 
@@ -161,6 +163,7 @@ public static partial class ProblemTypes
             ConditionTypes.ManagerDegraded, "[part?reports a problem as a manager][part!has a degraded manager]",
             breaks: Resources.Manager, needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager", needs: Resources.Certificate),
+        Condition(ConditionTypes.ManagerReplaced, "was replaced as the manager"),
         Condition(ConditionTypes.MemoryPressure, "is low on memory", breaks: Resources.Memory, needs: Resources.Memory),
         Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain", Resources.Network),
         Condition(ConditionTypes.NodeCloned, "has a clone"),
@@ -181,10 +184,12 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.RepeatedFailure, "has an operation that keeps failing", needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.SettingsNotApplied, "has not applied its changed settings"),
         Condition(ConditionTypes.SocketLost, "has a container that has lost the daemon's socket"),
+        Condition(ConditionTypes.TakeoverPossible, "can take over from its manager"),
         Condition(
             ConditionTypes.TunnelDown, "has no tunnel to another node", "drain", Resources.Network | Resources.Tunnels,
             Resources.Firewall | Resources.Tunnels),
         Condition(ConditionTypes.UserPortClosed, "cannot open the port for users"),
+        Condition(ConditionTypes.VolumeFrozen, "has frozen the containers of a volume"),
         Condition(ConditionTypes.VolumeStillMounted, "cannot unmount a cluster volume"),
         Condition(ConditionTypes.VolumeStuck, "cannot retire its old copy of a volume", needs: Resources.Disk | Resources.DiskSpace),
         Condition(ConditionTypes.VolumeWriteMissed, "has found a write that earlier copies of a volume missed"),

@@ -31,9 +31,11 @@ public static class FailoverPolicy
     public static TimeSpan? MaxAge(OwnedVolume volume)
     {
         var labels = volume.Options?.Labels ?? Empty.Map;
-        return labels.GetValueOrDefault(VolumeLabels.Failover) == Manual ? null
+        return IsManual(volume.Options) ? null
             : GoDuration.Parse(labels.GetValueOrDefault(VolumeLabels.FailoverMaxAge, "")) ?? ((CopyIntervals.Max(volume) * 3) + Margin);
     }
+
+    public static bool IsManual(VolumeOptions? options) => options?.Labels.GetValueOrDefault(VolumeLabels.Failover) == Manual;
 
     internal static bool IsValidAfter(TimeSpan? after) => after >= MinAfter && after <= MaxAfter;
 }

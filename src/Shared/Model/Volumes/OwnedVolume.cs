@@ -50,6 +50,9 @@ public sealed record OwnedVolume
     /// <summary>Null: leases have the length <see cref="FailoverPolicy.MaxLease"/>.</summary>
     public ShortLease? ShortLease { get; init; }
 
+    /// <summary>Set while the primary may write without a lease, although it has standbys.</summary>
+    public LeaseWaiver? LeaseWaiver { get; init; }
+
     public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
 
     /// <summary>A change has lowered the copies without consent. The former number stays until this time.</summary>
@@ -89,6 +92,10 @@ public sealed record OwnedVolume
     /// <summary>Its <see cref="Restore"/> reads the repository of another stack, which its own deployers must not see.</summary>
     [JsonIgnore]
     public bool IsBeingFilled => Origin.FilledFrom is not null && Restore?.SourceVolume == Origin.FilledFrom;
+
+    /// <summary>Its containers are frozen whenever the primary has no lease.</summary>
+    [JsonIgnore]
+    public bool NeedsLease => Standbys.Count > 0 && LeaseWaiver is not { EndedAt: null };
 
     /// <summary>The length of the leases that the primary gets now.</summary>
     [JsonIgnore]

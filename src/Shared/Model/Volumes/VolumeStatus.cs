@@ -29,6 +29,9 @@ public sealed record VolumeStatus
     /// <summary>The primary has found the files of a database. It looks only in a stack's volume with copies or backups.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasDatabase { get; init; }
 
+    /// <summary>The <see cref="LeaseWaiver.EndedAt"/> of the record, once the containers depend on a lease again.</summary>
+    public DateTimeOffset? LeasedAfter { get; init; }
+
     public VolumeFilesStatus? Files { get; init; }
     public long? SizeBytes { get; init; }
     public MoveProgress? Move { get; init; }

@@ -10,7 +10,7 @@ internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspens
     internal LeaseSuspension Suspension => suspension;
 
     /// <summary>The node needs a lease, or grants one.</summary>
-    internal bool UsesLeases => agent.Runners.Any(runner => runner.Context.Newest is { NeedsLease: true } or { IsStandby: true });
+    internal bool UsesLeases => agent.Runners.Any(runner => runner.Context.Newest is { HasStandbys: true } or { IsStandby: true });
 
     /// <summary>The volumes that have standbys, and of which this node is the primary.</summary>
     internal IReadOnlyList<string> Leased => [.. Primaries.Select(runner => runner.Context.Name)];
@@ -24,7 +24,7 @@ internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspens
            select runner.Context.Name,
     ];
 
-    private IEnumerable<VolumeRunner> Primaries => agent.Runners.Where(runner => runner.Context.Newest is { NeedsLease: true });
+    private IEnumerable<VolumeRunner> Primaries => agent.Runners.Where(runner => runner.Context.Newest is { HasStandbys: true });
 
     /// <summary>
     /// A lease that is given back to the shim has to last until the next heartbeats renew it. The leader grants a node one lease, which is

@@ -19,7 +19,7 @@ internal sealed class SizeMonitor(ActiveVolume volume)
         {
             await Task.Delay(interval + (took * PauseFactor), services.Time, stop);
             interval = interval * 2 < MaxInterval ? interval * 2 : MaxInterval;
-            if (volume.Role is { NeedsLease: true } or { Record.Move: not null } && volume.Observed.SizeBytes is not null)
+            if (volume.Role is { HasStandbys: true } or { Record.Move: not null } && volume.Observed.SizeBytes is not null)
                 continue; // each copy measures it
             var began = services.Time.GetTimestamp();
             var size = await services.Engine.MeasureAsync(volume.Context, stop);

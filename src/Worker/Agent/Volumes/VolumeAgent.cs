@@ -4,6 +4,7 @@ using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -49,6 +50,17 @@ public sealed class VolumeAgent
            let role = runner.Context.Newest
            where role is not null
            select VolumeEpoch.From(role.Record) with { StoppedNodes = runner.Context.State.Current.StoppedNodes },
+    ];
+
+    /// <summary>The volumes whose lease has ended, with the containers that are frozen for it.</summary>
+    public IReadOnlyList<(string Volume, IEnumerable<string> Containers)> Frozen =>
+    [
+        .. from runner in runners.Values
+           where runner.IsFrozen
+           let running = (services.Store.Find(runner.Context.Name)?.Users ?? []).Select(services.Containers.TryFind)
+               .Where(found => found?.State.Status == ContainerStatus.Running).ToList()
+           where running.Count > 0
+           select (runner.Context.Name, running.Select(found => found!.Container.Name)),
     ];
 
     internal VolumeServices Services => services;

@@ -24,6 +24,9 @@ internal sealed class VolumeLease(VolumeContext volume)
 
     internal bool IsHeld => current.Until > services.BootTime();
 
+    /// <summary>The shim has frozen the containers. It has no lease while a planned stop has suspended the failover.</summary>
+    internal bool HasEnded => current.Term.Length > 0 && problem is null && !IsHeld && services.Freezer.Suspension?.Since is null;
+
     /// <summary>Grows while the lease has ended.</summary>
     internal TimeSpan FrozenTime =>
         current is { Term.Length: > 0 } lease && problem is null ? lease.FrozenAt(services.BootTime()) : TimeSpan.Zero;
@@ -128,6 +131,8 @@ internal sealed class VolumeLease(VolumeContext volume)
         current = before with { Until = lease.Until!.Value, Frozen = lease.Until > now ? before.FrozenAt(now) : before.Frozen };
         if (before.Until <= now && lease.Until > now)
             services.Admissions.NotifyAll();
+        if (volume.Stored?.Record.LeaseWaiver is not null)
+            volume.Wake(); // the leader waits for the report of this lease
     }
 
     /// <summary>With a shim that has no leases the containers run on, and no standby gets a copy.</summary>

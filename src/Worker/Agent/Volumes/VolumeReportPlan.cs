@@ -72,6 +72,7 @@ internal static class VolumeReportPlan
             Repair = observed.Repair,
             IsWritten = observed.IsWritten, HasDatabase = observed.HasDatabase,
             Files = observed.Files,
+            LeasedAfter = facts is { IsStored: true, HoldsLease: true } ? record.LeaseWaiver?.EndedAt : null,
         };
     }
 

@@ -16,7 +16,9 @@ internal sealed record VolumeRole(NodeId Node, VolumeAssignment Assignment)
     internal bool IsTarget => !IsPrimary && Record.Move?.Target == Node;
 
     /// <summary>Another node could take the volume over.</summary>
-    internal bool NeedsLease => IsPrimary && Record.Standbys.Count > 0;
+    internal bool HasStandbys => IsPrimary && Record.Standbys.Count > 0;
+
+    internal bool NeedsLease => IsPrimary && Record.NeedsLease;
 
     internal IEnumerable<FormerCopy> FormerCopies => Record.FormerCopies.Where(copy => copy.Node == Node);
 

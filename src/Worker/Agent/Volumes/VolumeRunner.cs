@@ -57,6 +57,8 @@ internal sealed class VolumeRunner : IVolumeGuard
 
     public TimeSpan FrozenTime => freezer.FrozenTime + lease.FrozenTime;
 
+    public bool IsFrozen => lease.HasEnded;
+
     private StoredVolume? Local => services.Store.Find(volume.Name)?.Volume;
 
     /// <summary>The reason why a task that mounts the volume has to wait with its start; null: it need not.</summary>
@@ -73,7 +75,7 @@ internal sealed class VolumeRunner : IVolumeGuard
         // The task fails at its mount. While it waited, it would count as a writer and hold up the failover.
         if (WentBack(role))
             return null;
-        if (role.NeedsLease && jobs is { Volume.IsComparing: true })
+        if (role.HasStandbys && jobs is { Volume.IsComparing: true })
             return $"the data of {role.Record.Title} is being compared with its standby copies";
         return Refusal ?? (Local?.Owner?.IsOf(role.Record) != true ? $"the data of {role.Record.Title} is not in place yet"
             : role.NeedsLease && !lease.IsHeldFor(role) ? $"this node has no lease for {role.Record.Title}"
@@ -144,7 +146,7 @@ internal sealed class VolumeRunner : IVolumeGuard
         }
     }
 
-    private bool WentBack(VolumeRole role) => role.NeedsLease && volume.FindNewer(role, Local?.Owner).Count > 0;
+    private bool WentBack(VolumeRole role) => role.HasStandbys && volume.FindNewer(role, Local?.Owner).Count > 0;
 
     /// <summary>A final move that was taken back still counts until that is on the disk, and until its copy has ended.</summary>
     private bool IsSealed(VolumeRole role) => jobs is { Volume.IsSealed: true }

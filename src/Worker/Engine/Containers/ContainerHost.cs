@@ -299,7 +299,7 @@ public sealed class ContainerHost : IAsyncDisposable
         return
         [
             .. from found in ContainerFilter.Apply(query, all)
-               let summary = ContainerViews.Summary(found, now)
+               let summary = ContainerViews.Summary(found, now, services.Volumes)
                select summary with { Names = [.. summary.Names, .. LinkPlan.NamesOf(found.Id, all).Select(n => "/" + n)] },
         ];
     }

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Engine.Containers;
 /// <summary>Containers as the Engine API shows them.</summary>
 internal static class ContainerViews
 {
-    internal static ContainerSummary Summary(ContainerSnapshot snapshot, DateTimeOffset now)
+    internal static ContainerSummary Summary(ContainerSnapshot snapshot, DateTimeOffset now, VolumeStore volumes)
     {
         var (container, state) = (snapshot.Container, snapshot.State);
         return new ContainerSummary
@@ -27,7 +27,7 @@ internal static class ContainerViews
             Labels = container.Config.Labels,
             State = RunState(state),
             Status = StatusText.Format(state.Status, state.ExitCode, state.StartedAt, state.FinishedAt, now)
-                + (snapshot.IsPaused ? " (Paused)" : state.Status == ContainerStatus.Running ? HealthPlan.Suffix(state.Health) : ""),
+                + StatusSuffix(snapshot, volumes),
             HostConfig = new HostConfigSummary
             {
                 NetworkMode = Mode(container), Annotations = container.HostConfig.Annotations is { Count: > 0 } given ? given : null,
@@ -36,6 +36,15 @@ internal static class ContainerViews
             Mounts = Mounts(container),
         };
     }
+
+    /// <summary>A frozen container stays "running" for scripts. Its last health check says nothing about it.</summary>
+    private static string StatusSuffix(ContainerSnapshot snapshot, VolumeStore volumes) => snapshot switch
+    {
+        { IsPaused: true } => " (Paused)",
+        { State.Status: not ContainerStatus.Running } => "",
+        _ when volumes.IsAnyFrozen(snapshot.Container.Volumes.Select(mount => mount.Name)) => " (Frozen)",
+        _ => HealthPlan.Suffix(snapshot.State.Health),
+    };
 
     /// <summary>Only the plugin knows where its volume is.</summary>
     internal static MountPoint WithVolumePath(MountPoint mount, VolumeStore volumes) =>

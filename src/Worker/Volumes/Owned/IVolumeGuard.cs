@@ -18,6 +18,9 @@ internal interface IVolumeGuard
     /// <summary>Grows while the volume's containers are frozen for it. Only differences have a meaning.</summary>
     TimeSpan FrozenTime { get; }
 
+    /// <summary>Whether the volume's containers are frozen because its lease has ended.</summary>
+    bool IsFrozen => false;
+
     /// <summary>Called before a container mounts the volume.</summary>
     /// <exception cref="VolumeException">The container must not start.</exception>
     Task MountingAsync(string container);

@@ -120,6 +120,8 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     /// <param name="after">Null: the default.</param>
     internal void SetFailoverAfter(string? after) => Update(CreateContainer(Volume.Policy.Copies, after));
 
+    internal void SetManualFailover() => Update(CreateContainer(Volume.Policy.Copies, FailoverPolicy.Manual));
+
     internal void SetCopies(int copies) => Update(CreateContainer(copies, failoverAfter: null));
 
     internal void RollBack()
@@ -187,7 +189,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
         if (copies == 0)
             labels[VolumeLabels.Data] = "follow"; // copies imply it
         if (failoverAfter is not null)
-            labels[VolumeLabels.FailoverAfter] = failoverAfter;
+            labels[failoverAfter == FailoverPolicy.Manual ? VolumeLabels.Failover : VolumeLabels.FailoverAfter] = failoverAfter;
         var mounts = SimulatedNode.Volumes.Select(name =>
             new Mount { Type = "volume", Source = name, Target = $"/{name}", VolumeOptions = new() { Labels = labels } });
         return new() { Image = "db:1", Mounts = [.. mounts] };

@@ -66,6 +66,9 @@ internal sealed class SimulatedNode : IContainerAccess
 
     internal bool IsFrozen => Writers < host.Running.Count;
 
+    /// <summary>The volumes that the daemon shows as frozen.</summary>
+    internal List<string> FrozenVolumes => [.. Volumes.Where(volume => daemon.Store.IsAnyFrozen([volume]))];
+
     private string SuspensionFile => $"{Disk}.unfenced";
 
     internal string DataOf(string volume) => daemon.Store.MountpointOf(volume);

@@ -78,6 +78,9 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     public Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop) =>
         IsBroken ? throw new InvalidOperationException("broken") : Task.FromResult(new SwarmRestoreReply { NodeId = "self" });
 
+    public Task<TakeoverReply> TakeOverAsync(TakeoverRequest request, CancellationToken stop) =>
+        IsBroken ? throw new InvalidOperationException("broken") : Task.FromResult(new TakeoverReply { Addr = "10.0.0.1:2377" });
+
     public Task UnlockAsync(string key, CancellationToken stop) => IsBroken
         ? throw new InvalidOperationException("broken")
         : key == "SWMKEY-1-right" ? Task.CompletedTask : throw new ApiException(400, "not the key");

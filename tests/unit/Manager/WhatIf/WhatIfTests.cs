@@ -60,6 +60,16 @@ public sealed class WhatIfTests
         Assert.Equal(["the managers have no quorum", "the managers have no quorum"], report.Tasks.Select(task => task.Reason));
     }
 
+    [Fact]
+    public async Task A_task_freezes_on_its_healthy_node_if_the_quorum_and_its_standby_are_lost()
+    {
+        scene.Run(Mounting(Scene.Spec("db"), "data", "volume", (VolumeLabels.Copies, "1")));
+        var report = await PredictAsync(new() { Lost = [Id(2), Id(3)] });
+        Assert.Equal(["db 1 0 0"], report.Services.Select(s => $"{s.Name} {s.Before} {s.Lowest} {s.After}"));
+        AssertFinding(report, "db would freeze on host-1");
+        Assert.Empty((await PredictAsync(new() { Lost = scene.State.Volumes["data"].Standbys })).Services);
+    }
+
     [Theory]
     [InlineData(VolumeLabels.Data, "follow", WhatIfVolumeOutcome.Away, WhatIfVerdict.Fails, "would be unavailable without host-1")]
     [InlineData(VolumeLabels.Copies, "1", WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives, "later writes would be lost")]
