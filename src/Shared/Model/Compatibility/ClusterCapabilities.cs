@@ -244,6 +244,15 @@ public static partial class ClusterCapabilities
     /// <summary>An older node neither measures the stacks nor pauses their writers.</summary>
     public static ClusterCapability DiskQuotas { get; } = Add(new("a disk quota", Release15, AllNodes));
 
+    /// <summary>Without it, or on an older primary, a volume with a manual failover needs a lease like any other.</summary>
+    public static ClusterCapability LeaseWaivers { get; } = Add(new("a manual failover without a lease", Release15, Managers)
+    {
+        StoredProperties = ["LeaseWaiver", "Status.LeasedAfter"],
+    });
+
+    /// <summary>An older worker gets no copy of the state.</summary>
+    public static ClusterCapability Takeovers { get; } = Add(new("a worker that can take over", Release15, OneNode));
+
     /// <summary>An older manager takes a watch without a tag for one that builds the folder's Dockerfile.</summary>
     public static ClusterCapability StackWatches { get; } = Add(new("a stack watch", Release15, Managers));
 

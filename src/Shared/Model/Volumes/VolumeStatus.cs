@@ -35,6 +35,9 @@ public sealed record VolumeStatus
     /// <summary>The server of a shared folder has stopped for the record's <see cref="OwnedVolume.Reset"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsServerStopped { get; init; }
 
+    /// <summary>The <see cref="LeaseWaiver.EndedAt"/> of the record, once the containers depend on a lease again.</summary>
+    public DateTimeOffset? LeasedAfter { get; init; }
+
     public VolumeFilesStatus? Files { get; init; }
     public long? SizeBytes { get; init; }
     public MoveProgress? Move { get; init; }

@@ -73,6 +73,7 @@ internal static class VolumeReportPlan
             IsWritten = observed.IsWritten, HasDatabase = observed.HasDatabase,
             IsServerStopped = observed.IsServerStopped, DatabaseFile = observed.DatabaseFile,
             Files = observed.Files,
+            LeasedAfter = facts is { IsStored: true, HoldsLease: true } ? record.LeaseWaiver?.EndedAt : null,
         };
     }
 
