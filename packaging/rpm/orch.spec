@@ -14,7 +14,7 @@ AutoReqProv: no
 Requires: @LIBRARIES@
 Requires(post): /usr/sbin/groupadd
 Recommends: ca-certificates, kmod, restic >= 0.14, tzdata
-Suggests: bash-completion, git, keepalived, openssh-clients
+Suggests: bash-completion, git, glusterfs-server, keepalived, openssh-clients
 
 %description
 @DESCRIPTION@

@@ -20,7 +20,7 @@ namespace Orchestrator.Daemon.Floating;
 internal sealed class KeepalivedProcess(string execRoot, string instanceGroup, AddressFamily family, TimeProvider time) : IDisposable
 {
     internal const string FolderName = "floating";
-    internal const string Missing = "keepalived is not installed: install the package keepalived";
+    internal const string Missing = "keepalived is not installed: install it with \"orch node upgrade --all --install keepalived\"";
 
     /// <summary>It gives the address up at once, and exits a second later.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);

@@ -96,6 +96,9 @@ internal sealed record SetupRequest(SwarmSpec Spec)
     /// <summary>The managers get git and an ssh key.</summary>
     internal bool MakesDeployKeys { get; init; }
 
+    /// <summary>Every server gets them.</summary>
+    internal IReadOnlyList<OptionalPackage> Packages { get; init; } = [];
+
     /// <summary>The node whose role and labels the named server gets.</summary>
     internal Node? Replaced { get; init; }
 }

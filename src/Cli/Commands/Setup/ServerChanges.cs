@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client;
 using System.Net;
+using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
 
@@ -26,5 +27,9 @@ internal sealed record ServerChanges(Server Server)
 
     internal bool MakesDeployKey { get; init; }
 
-    internal bool IsEmpty => this is { Install: null, Group: null, Firewalls: [], Address: null, Labels.Count: 0, MakesDeployKey: false };
+    /// <summary>They are installed if they are missing.</summary>
+    internal IReadOnlyList<OptionalPackage> Packages { get; init; } = [];
+
+    internal bool IsEmpty =>
+        this is { Install: null, Group: null, Firewalls: [], Address: null, Labels.Count: 0, MakesDeployKey: false, Packages: [] };
 }

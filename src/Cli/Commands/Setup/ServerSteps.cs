@@ -33,9 +33,7 @@ internal sealed class ServerSteps(Shell shell, ServerLogins logins)
             .Where(changes => plan.StartsEncryption || (changes.Server.IsNew && plan.Spec.WireGuard is { Enabled: true }));
         await ForEachAsync([.. encrypting], _ => null, async changes =>
             await HostInstaller.ProvideWireGuardAsync(logins.HostOf(changes.Server), stop) ? "installed wireguard-go" : "");
-        await ForEachAsync(
-            [.. plan.Servers.Where(changes => changes.Server.IsNew && plan.Spec.Floating is not null)], _ => null,
-            changes => HostInstaller.ProvideKeepalivedAsync(logins.HostOf(changes.Server), stop));
+        await ProvidePackagesAsync(plan, stop);
         await ForEachAsync([.. plan.Servers.Where(changes => changes.Group is not null)], _ => null, async changes =>
         {
             await RunAsync(changes.Server, "usermod", [$"usermod -aG {ShellQuoting.Quote(changes.Group!)} \"$SUDO_USER\""], stop);
@@ -63,6 +61,15 @@ internal sealed class ServerSteps(Shell shell, ServerLogins logins)
             var key = await logins.HostOf(changes.Server).RunScriptAsync("reading the deploy key", $"cat {DeployKey}.pub", stop);
             await NodeAddCommand.PrintAsync(shell, key.Trim());
         }
+    }
+
+    private async Task ProvidePackagesAsync(SetupPlan plan, CancellationToken stop)
+    {
+        foreach (var asked in plan.Servers.SelectMany(changes => changes.Packages).Distinct())
+            await ForEachAsync([.. plan.Servers], _ => null, changes => asked.ProvideAsync(logins.HostOf(changes.Server), true, stop));
+        await ForEachAsync(
+            [.. plan.Servers.Where(changes => changes.Server.IsNew && plan.Spec.Floating is not null)], _ => null,
+            changes => OptionalPackage.Keepalived.ProvideAsync(logins.HostOf(changes.Server), isAsked: false, stop));
     }
 
     private async Task<string> MakeDeployKeyAsync(ServerChanges changes, CancellationToken stop)

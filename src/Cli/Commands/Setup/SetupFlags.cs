@@ -25,6 +25,8 @@ internal sealed class SetupFlags(Argument servers)
     private readonly Option<bool> deployKeys = Flags.Switch(
         "--deploy-keys", "Install git and create an ssh deploy key on each manager, for watched branches, and print the keys");
 
+    private readonly Option<string[]> install = OptionalPackage.CreateFlag();
+
     private readonly Option<int?> managers = Flags.Integer(
         "--managers", "Number of managers; must be odd. The first servers are chosen (default: 1, or 3 with three or more servers)");
 
@@ -51,7 +53,8 @@ internal sealed class SetupFlags(Argument servers)
     internal ReleaseFlags Release { get; } = new();
 
     /// <summary>The flags about the named servers, and those servers.</summary>
-    internal IEnumerable<Symbol> ForServers => [advertise, firewall, openPorts, deployKeys, .. Release.Options, Ssh, Yes, DryRun, servers];
+    internal IEnumerable<Symbol> ForServers =>
+        [advertise, firewall, openPorts, deployKeys, install, .. Release.Options, Ssh, Yes, DryRun, servers];
 
     internal IEnumerable<Symbol> All => [Name, managers, encrypt, .. proxy.ForAuthority, .. ForServers];
 
@@ -92,6 +95,7 @@ internal sealed class SetupFlags(Argument servers)
         {
             Managers = call.Get(managers), Encrypt = call.Has(encrypt) ? call.Get(encrypt) ?? true : null, Addresses = addresses,
             EnablesFirewall = call.Get(firewall), OpenPorts = ports, MakesDeployKeys = call.Get(deployKeys),
+            Packages = OptionalPackage.Read(call, install),
         };
     }
 

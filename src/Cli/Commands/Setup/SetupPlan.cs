@@ -68,6 +68,7 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
                 IsManager = isManager,
                 Labels = ListMissingLabels(
                     server, state.NodeOf(server), request.Replaced, PublicAddressPlan.Find(state, server, network)),
+                Packages = request.Packages,
                 MakesDeployKey = request.MakesDeployKeys && isManager && !server.Facts.HasDeployKey,
             });
         }

@@ -134,7 +134,8 @@ internal sealed class SetupRun(Invocation call, SetupFlags flags) : IDisposable
         var all = await NodeJoin.WithLeaderAsync(call.Shell.Time, () => manager.GetAsync<IReadOnlyList<Node>>("/nodes", stop), stop);
         List<Node> nodes = [.. all.Where(node => node.Id != replaced?.Id || replaced.Status.State == NodeState.Ready)];
         var encrypts = request.Encrypt == true && swarm.Spec.WireGuard is not { Enabled: true };
-        if (Logins.Servers.Any(server => server.IsNew) || replaced is not null || request.MakesDeployKeys || encrypts)
+        var changesAllNodes = request.MakesDeployKeys || request.Packages.Count > 0 || encrypts;
+        if (Logins.Servers.Any(server => server.IsNew) || replaced is not null || changesAllNodes)
             await Logins.AddNodesAsync(manager, nodes, stop);
         return await ServerProbes.IdentifyAsync(new(Logins.Servers, swarm, nodes), Logins, stop);
     }

@@ -68,6 +68,8 @@ internal static class SetupText
             yield return $"install {DescribeFile(file)}{(changes.Server.Host.Version is { } old ? $" over orch {old}" : "")}";
         if (changes.Group is { } group)
             yield return $"add the user to the group {group}, which may use the daemon";
+        foreach (var package in changes.Packages)
+            yield return $"install {package.Name} if it is missing";
         if (changes.MakesDeployKey)
             yield return "install git, and give root an ssh key";
         if (changes.Firewalls.Any(firewall => firewall.Enables))

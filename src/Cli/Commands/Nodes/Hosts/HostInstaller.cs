@@ -86,19 +86,6 @@ internal static class HostInstaller
             : output.Trim() == "installed";
     }
 
-    /// <summary>Installs keepalived if the host lacks it. Returns a sentence about that, or an empty text.</summary>
-    internal static async Task<string> ProvideKeepalivedAsync(SshHost host, CancellationToken stop) =>
-        (await host.RunScriptAsync("the check of keepalived", $$"""
-            if command -v keepalived >/dev/null; then exit; fi
-            trap '' HUP
-            note() { echo "$*" >&2; }
-            fail() { echo "$*"; exit 1; }
-            {{HostScripts.Read("dependencies.sh")}}
-            install_packages keepalived keepalived </dev/null
-            if command -v keepalived >/dev/null; then echo installed keepalived
-            else echo "the package keepalived cannot be installed, so this node cannot hold the floating address"; fi
-            """, stop)).Trim();
-
     /// <summary>Writes the scripts and their files as a compressed archive, and then the package or program.</summary>
     internal static async Task PackAsync(Stream to, Stream? upload, PackageFormat? format, CancellationToken stop)
     {

@@ -25,10 +25,12 @@ internal static class NodeAddCommand
         var advertise = Flags.Text("--advertise-addr", "Address at which other nodes reach the server (format: <ip|interface>[:port])");
         var source = new ReleaseFlags();
         var ssh = SshOptions();
+        var install = OptionalPackage.CreateFlag();
         var name = Flags.One("[USER@]HOST[:PORT]");
         return new Command("add", "Install orch on a server over ssh, and add it to the cluster")
-            .WithAction(shell, [manager, labels, advertise, .. source.Options, ssh, name], async (call, stop) =>
+            .WithAction(shell, [manager, labels, advertise, install, .. source.Options, ssh, name], async (call, stop) =>
         {
+            var packages = OptionalPackage.Read(call, install);
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager
             using var host = new SshHost(shell, call.Get(name), ListSshOptions(call, ssh));
             var wanted = FlagValues.Pairs(SshLabel.With(SshLabel.For(host.Address.Url)), call.Get(labels));
@@ -37,14 +39,25 @@ internal static class NodeAddCommand
             await HostInstaller.CheckAsync(host, stop);
             if (swarm.Spec.WireGuard is { Enabled: true } && await HostInstaller.ProvideWireGuardAsync(host, stop))
                 await PrintAsync(shell, $"{host.Name}: installed wireguard-go");
-            if (swarm.Spec.Floating is not null && await HostInstaller.ProvideKeepalivedAsync(host, stop) is { Length: > 0 } outcome)
-                await PrintAsync(shell, $"{host.Name}: {outcome}");
+            await ProvideAsync(shell, host, packages, isAsked: true, stop);
+            await ProvideAsync(shell, host, swarm.Spec.Floating is null ? [] : [OptionalPackage.Keepalived], isAsked: false, stop);
             using var there = host.Connect();
             var id = await NodeJoin.JoinAsync(call, there, new(host.Name, call.Get(manager), call.Get(advertise)), stop);
             await NodeJoin.CompleteAsync(call, id, call.Get(manager), wanted, stop);
             await PrintAsync(shell, $"{host.Name}: {await NodeJoin.WaitUntilReadyAsync(call, host.Name, id, stop)}");
             return 0;
         });
+    }
+
+    /// <inheritdoc cref="OptionalPackage.ProvideAsync"/>
+    internal static async Task ProvideAsync(
+        Shell shell, SshHost host, IEnumerable<OptionalPackage> packages, bool isAsked, CancellationToken stop)
+    {
+        foreach (var package in packages)
+        {
+            if (await package.ProvideAsync(host, isAsked, stop) is { Length: > 0 } outcome)
+                await PrintAsync(shell, $"{host.Name}: {outcome}");
+        }
     }
 
     /// <summary>Checks the host and installs orch there, unless it runs this program already.</summary>

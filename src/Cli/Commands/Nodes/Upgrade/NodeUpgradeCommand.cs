@@ -22,6 +22,7 @@ internal sealed class NodeUpgradeCommand
         "--ssh", $"SSH login for a node that cannot be reached through its label {SshLabel.Key} or its address", "node=[user@]host[:port]");
 
     private readonly Option<string[]> sshOptions = NodeAddCommand.SshOptions();
+    private readonly Option<string[]> install = OptionalPackage.CreateFlag();
     private readonly ReleaseFlags source = new();
     private readonly Argument<string[]> names = new("NODE") { Arity = ArgumentArity.ZeroOrMore };
 
@@ -29,13 +30,15 @@ internal sealed class NodeUpgradeCommand
     {
         var own = new NodeUpgradeCommand();
         return new Command("upgrade", "Upgrade orch on nodes over ssh, one node at a time").WithAction(
-            shell, [own.all, own.yes, own.dryRun, own.logins, own.sshOptions, .. own.source.Options, own.names], own.RunAsync);
+            shell, [own.all, own.yes, own.dryRun, own.install, own.logins, own.sshOptions, .. own.source.Options, own.names],
+            own.RunAsync);
     }
 
     private async Task<int> RunAsync(Invocation call, CancellationToken stop)
     {
         if (call.Get(all) == (call.Get(names) is { Length: > 0 }))
             throw new CommandException("specify either the nodes to upgrade or --all, but not both");
+        var packages = OptionalPackage.Read(call, install);
         using var release = await source.OpenAsync(call, stop);
         var own = (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm;
         using var cluster = new ClusterConnections(call, own, NodeAddCommand.ListSshOptions(call, sshOptions));
@@ -69,11 +72,15 @@ internal sealed class NodeUpgradeCommand
         await call.Shell.Out.WriteAsync("\n" + UpgradePlanText.Render(plan, state, release.Version, call.Shell.Screen));
         if (checklist is not null)
             await call.Shell.Out.WriteAsync("\n" + checklist);
+        foreach (var package in packages)
+            await PrintAsync(call, $"\nInstall {package.Name} on those of these nodes that lack it.");
         var hasWork = plan.Steps.Count > 0 || chosen.Exists(target => target.IsLocked);
         if (call.Get(dryRun))
             return 0;
         if (hasWork && !await ConfirmAsync(call, stop))
             return 1;
+        foreach (var target in chosen)
+            await NodeAddCommand.ProvideAsync(call.Shell, cluster[target.Node.Id].Host, packages, isAsked: true, stop);
         if (hasWork || abandoned is not null)
             await new RollingUpgrade(call, cluster, release, new(cluster, abandoned, call.Shell.Time)).RunAsync(plan, stop);
         await PrintAsync(call, $"{Humanized.Count(chosen.Count, "node runs", "nodes run")} {title}.");

@@ -1,0 +1,178 @@
+using System.Text.Json.Nodes;
+using Orchestrator.Tests.Acceptance.Apps;
+
+namespace Orchestrator.Tests.Acceptance.SharedFolders;
+
+/// <summary>A folder with <c>data: shared</c> on three hosts, with the real GlusterFS.</summary>
+public sealed class SharedFolderTests
+{
+    private const string Mount = "/run/orch/shares/mounts/app_uploads";
+    private const string Running = "service ps app_web --filter desired-state=running";
+
+    private static string Client => Checkout.At("tests/acceptance/SharedFolders/Scripts/client.py");
+
+    [Fact]
+    public async Task The_key_spreads_the_replicas_of_a_folder_with_data_and_its_removal_leaves_a_plain_folder()
+    {
+        await using var lab = await LabCluster.UpAsync(3);
+        using var app = new AppFolder(lab, Compose(replicas: 1, "{}"));
+        app.Write("uploads/index", "one");
+        await app.DeployAsync();
+        await app.ExecAsync("web.1", "echo cat >/uploads/photo");
+
+        app.Write("compose.yml", Compose(replicas: 3, "{data: shared}"));
+        await app.DeployAsync();
+        Assert.Equal(lab.Hosts, (await app.Orch.LinesAsync($"{Running} --format {{{{.Node}}}}")).Order(StringComparer.Ordinal));
+        await app.ExecAsync("web.2", "umask 027; echo dog >/uploads/new; mv /uploads/new /uploads/photo");
+        Assert.Equal("dog\n33:33 640", await app.ExecAsync("web.3", "cat /uploads/photo; stat -c \"%u:%g %a\" /uploads/photo"));
+        await Task.WhenAll(lab.Hosts.Select(host => lab.Inside(host).RunAsync($"python3 {Client} count {Mount} 30")));
+        Assert.Equal("90 90", await app.ExecAsync("web.1", "echo $(cat /uploads/flock /uploads/fcntl)"));
+
+        app.Write("uploads/index", "two");
+        await app.DeployAsync();
+        Assert.Equal("twodog", await app.ExecAsync("web.2", "cat /uploads/index /uploads/photo"));
+
+        var primary = await PrimaryAsync(lab);
+        app.Write("compose.yml", Compose(replicas: 3, "{}"));
+        await app.DeployAsync();
+        Assert.Equal([primary], (await app.Orch.LinesAsync($"{Running} --format {{{{.Node}}}}")).Distinct());
+        Assert.Equal("dog", await app.ExecAsync("web.3", "cat /uploads/photo"));
+        var data = await lab.Orch(primary).RunAsync("volume inspect --format {{.Mountpoint}} app_uploads");
+        await lab.Inside(primary).EventuallyAsync($"sh -c 'test ! -e {data}/../.glusterfs'");
+        var attributes = await lab.Inside(primary).RunAsync($"python3 -c 'import os; print(os.listxattr(\"{data}/photo\"))'");
+        Assert.Equal("[]", attributes);
+        foreach (var host in lab.Hosts)
+            await lab.Inside(host).EventuallyAsync("sh -c '! ps -eo comm,args | grep -E \"^(gluster|orch .* share-relay)\"'");
+    }
+
+    [Fact]
+    public async Task No_call_fails_and_no_task_restarts_through_a_move_and_a_crash_of_all_daemons()
+    {
+        await using var lab = await LabCluster.UpAsync(3);
+        using var app = await DeploySharedAsync(lab, "{data: shared, copies: 1}");
+        var (tasks, first) = (await app.Orch.RunAsync($"{Running} -q"), await PrimaryAsync(lab));
+
+        var stored = await UploadDuringAsync(lab, app, async () =>
+        {
+            await app.Orch.RunAsync($"volume move app_uploads {lab.Hosts.First(host => host != first)}");
+            await AwaitUploadsAsync(app);
+            await lab.CrashDaemonsAsync([.. lab.Hosts]);
+            await app.Orch.EventuallyAsync($"volume move app_uploads {first}");
+        });
+
+        Assert.Equal($"{stored} {stored}", await app.ExecAsync("web.1", "echo $(wc -l </uploads/log) $(ls /uploads/*.upload | wc -l)"));
+        Assert.Equal(tasks, await app.Orch.RunAsync($"{Running} -q"));
+    }
+
+    [Fact]
+    public async Task A_primary_that_is_cut_off_stops_serving_before_its_standby_takes_over()
+    {
+        await using var lab = await LabCluster.UpAsync(3);
+        using var app = await DeploySharedAsync(lab, "{data: shared, copies: 1, every: 1s}");
+        var primary = await PrimaryAsync(lab);
+        var others = lab.Hosts.Where(host => host != primary).ToList();
+        await lab.Inside(primary).RunAsync($"sh -c 'echo cat >{Mount}/photo'");
+        await lab.Inside("switch").EventuallyAsync($"sh -c 'find {lab.Folder}/hosts -name photo -size +0 | wc -l'", "^2$");
+
+        await lab.CutAsync(primary);
+        await lab.Inside(others[0]).EventuallyAsync($"sh -c 'echo dog >>{Mount}/photo'");
+        await lab.Inside(primary).RefusedAsync($"sh -c 'echo eel >>{Mount}/photo'", "not connected");
+
+        // A stop that waited for the server would never end.
+        var container = (await lab.Orch(primary).LinesAsync("ps -q"))[0];
+        await lab.Orch(primary).RunAsync($"kill {container}");
+        await lab.HealAsync();
+        await app.Orch.EventuallyAsync("service ls --format {{.Replicas}}", "3/3");
+        foreach (var host in others)
+            Assert.Equal("cat\ndog", await lab.Inside(host).RunAsync($"cat {Mount}/photo"));
+    }
+
+    [Fact]
+    public async Task Tasks_on_all_nodes_get_the_whole_content_of_the_image_and_a_restore_reaches_them()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        using var repository = new ScratchFolder();
+        using var app = new AppFolder(lab, $$"""
+            services:
+              web: { {{AppFolder.Idle}}, volumes: [uploads:/etc], deploy: {mode: global, update_config: {monitor: 1s} } }
+            volumes:
+              uploads: {x-orch: {data: shared, backup: {to: {{repository.At("restic")}}, password: password} } }
+            secrets: {password: {external: true} }
+            """);
+        await app.Orch.WithInput("a password").RunAsync("secret create password -");
+        await app.DeployAsync();
+        var files = await app.Orch.RunAsync("run --rm busybox:latest ls -A /etc");
+        Assert.Equal(files, await lab.Inside("host2").RunAsync($"ls -A {Mount}"));
+
+        await lab.Inside("host1").RunAsync($"sh -c 'echo old >{Mount}/row'");
+        await app.Orch.RunAsync("volume backup app_uploads");
+        await lab.Inside("host2").RunAsync($"sh -c 'echo new >{Mount}/row; touch {Mount}/later'");
+        await app.Orch.RunAsync("volume restore --yes app_uploads");
+
+        foreach (var host in lab.Hosts)
+            Assert.Equal("old", await lab.Inside(host).EventuallyAsync($"sh -c 'test ! -e {Mount}/later && cat {Mount}/row'"));
+    }
+
+    [Fact]
+    public async Task The_port_admits_nobody_without_a_nodes_certificate_and_the_tasks_outlive_a_crash_of_each_program()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        using var app = await DeploySharedAsync(lab, "{data: shared}");
+        var primary = await PrimaryAsync(lab);
+        await app.ExecAsync("web.1", "echo cat >/uploads/photo");
+
+        var stranger = await lab.Inside("switch").TryAsync($"curl -sSk --noproxy * --max-time 5 https://{lab.Address(primary)}:2382/");
+        Assert.Matches(@"\((35|52|55|56|16)\)", stranger.Error);
+
+        foreach (var program in new[] { "^/usr/sbin/glusterfsd ", " share-relay --socket", "^/usr/sbin/glusterfs " })
+        {
+            await lab.Inside(primary).RunAsync($"kill -9 {await lab.Inside(primary).RunAsync($"pgrep -f '{program}'")}");
+            foreach (var slot in Enumerable.Range(1, 3))
+                await app.EventuallyAsync($"web.{slot}", "echo more >>/uploads/lines; cat /uploads/photo", "cat");
+        }
+    }
+
+    private static async Task<AppFolder> DeploySharedAsync(LabCluster lab, string settings)
+    {
+        var app = new AppFolder(lab, Compose(replicas: 3, settings));
+        app.Write("uploads/.keep", "");
+        await app.DeployAsync();
+        return app;
+    }
+
+    /// <summary>Returns the number of files that the hosts have stored, without any error.</summary>
+    private static async Task<int> UploadDuringAsync(LabCluster lab, AppFolder app, Func<Task> act)
+    {
+        using var work = new ScratchFolder();
+        var clients = Task.WhenAll(lab.Hosts.Select(host => lab.Inside(host).RunAsync($"python3 {Client} upload {Mount} {work.At("stop")}")));
+        try
+        {
+            await AwaitUploadsAsync(app);
+            await act();
+            await AwaitUploadsAsync(app);
+        }
+        finally
+        {
+            await File.WriteAllTextAsync(work.At("stop"), "");
+        }
+
+        var reports = Array.ConvertAll(await clients, report => JsonNode.Parse(report)!);
+        Assert.All(reports, report => Assert.Equal("[]", report["errors"]!.ToJsonString()));
+        return reports.Sum(report => (int)report["stored"]!);
+    }
+
+    /// <summary>Returns when each host has stored another file.</summary>
+    private static async Task AwaitUploadsAsync(AppFolder app)
+    {
+        var lines = await app.Orch.EventuallyAsync("exec app_web.1 grep -c . /uploads/log");
+        await app.EventuallyAsync("web.1", $"sed 1,{lines}d /uploads/log | cut -d- -f1 | sort -u | xargs", "host1 host2 host3");
+    }
+
+    private static Task<string> PrimaryAsync(LabCluster lab) => lab.Orch().RunAsync("volume ls --owned --format {{.Node}}");
+
+    private static string Compose(int replicas, string settings) => $$"""
+        services:
+          web: { {{AppFolder.Idle}}, user: "33:33", deploy: {replicas: {{replicas}}, update_config: {monitor: 1s} },
+                 volumes: [{type: bind, source: ./uploads, target: /uploads, x-orch: {{settings}} }] }
+        """;
+}
