@@ -122,7 +122,10 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
 
     private async Task<bool> ExplainAsync(ProgressFeed feed, HashSet<string> own, CancellationToken stop)
     {
-        var lastLines = DeployOutcomePlan.DescribeVersions(stack, status);
+        var failed = feed.Watch.Services.Where(service => service.ServiceStatus?.Verdict?.State == VerdictState.Failed).ToList();
+        var lastLines = failed.Count > 0 && failed.TrueForAll(OutagePlan.LacksOnlyNodes)
+            ? []
+            : DeployOutcomePlan.DescribeVersions(stack, status);
         var isNew = feed.Watch.Services.All(service => service.PreviousSpec is null);
         var offersRollback = lastLines.Count == 0 && (status.PreviousVersion is not null || isNew);
         if (await services.ConcludeAsync(feed, offersRollback, stop, own))

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Progress;
@@ -33,6 +34,13 @@ internal static class OutagePlan
             : stack is null ? $"To roll back: orch service rollback {name}"
             : $"To roll back all services: orch stack rollback {ShellQuoting.Quote(stack)}";
     }
+
+    /// <summary>The update has reached every replica, and the previous spec needs as many nodes: the change is not the cause.</summary>
+    internal static bool LacksOnlyNodes(Service service) =>
+        service is { UpdateStatus: null or { State: UpdateState.Completed }, PreviousSpec: { } previous }
+        && service.ServiceStatus?.Verdict?.Problem?.Type == ProblemTypes.TaskReplicaLimit
+        && previous.Mode.Replicated?.Replicas >= service.Spec.Mode.Replicated?.Replicas
+        && ModelJson.Digest(previous.TaskTemplate.Placement ?? new()) == ModelJson.Digest(service.Spec.TaskTemplate.Placement ?? new());
 
     /// <summary>A task that listens on a wrong port or is not ready; else the newest one that failed during the wait.</summary>
     internal static ServiceTask? FindCulprit(IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> endedBefore) =>

@@ -115,9 +115,14 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
     private static bool ServesPeers(Service service, ServiceTask task) =>
         task.Status.PortMismatch is { IsWrongPort: true } && service.ServiceStatus?.Verdict?.State == VerdictState.Running;
 
-    private string Remedy(Service service, ClusterWatch watch) => !OffersRollback || Changed?.Contains(service.Spec.Name) == false
-        ? $"See: orch service ps {ShellQuoting.Quote(service.Spec.Name)}"
-        : OutagePlan.Remedy(service, watch.Services.Any(s => s.Id != service.Id && baseline.WasUpdated(s)) ? Stack : null);
+    private string Remedy(Service service, ClusterWatch watch)
+    {
+        if (OutagePlan.LacksOnlyNodes(service))
+            return "They have the new version. The others need more active nodes, also after a rollback. See: orch node ls";
+        return !OffersRollback || Changed?.Contains(service.Spec.Name) == false
+            ? $"See: orch service ps {ShellQuoting.Quote(service.Spec.Name)}"
+            : OutagePlan.Remedy(service, watch.Services.Any(s => s.Id != service.Id && baseline.WasUpdated(s)) ? Stack : null);
+    }
 
     private async Task ExplainAsync(Service service, ProgressLine progress, ServiceTask? culprit, CancellationToken stop)
     {

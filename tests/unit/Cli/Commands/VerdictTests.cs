@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -62,6 +63,23 @@ public sealed class VerdictTests
         Assert.Equal("web is DOWN (0/2).", OutagePlan.Describe(Web(), [deaf, Running(1) with { DesiredState = TaskState.Shutdown }]));
         Assert.Equal("web is serving with only 1 of 2 replicas.", OutagePlan.Describe(Web(), [Running(1), Running(1), deaf]));
         Assert.Equal("web is still serving (2/2).", OutagePlan.Describe(Web(), [Running(1), Running(2)]));
+    }
+
+    [Fact]
+    public void A_change_is_not_blamed_for_replicas_that_would_lack_a_node_without_it_too()
+    {
+        var spec = Web().Spec with { TaskTemplate = new() { Placement = new() { MaxReplicas = 1 } } };
+        var problem = ProblemTypes.TaskReplicaLimit.On(ProblemSubject.For(Web()));
+        var web = Web() with
+        {
+            Spec = spec, PreviousSpec = spec, UpdateStatus = new() { State = UpdateState.Completed },
+            ServiceStatus = new() { Verdict = new(VerdictState.Failed, new(1, 0, 2)) { Problem = problem } },
+        };
+        Assert.True(OutagePlan.LacksOnlyNodes(web));
+        Assert.False(OutagePlan.LacksOnlyNodes(web with { PreviousSpec = spec with { TaskTemplate = new() } }));
+        var fewer = spec with { Mode = new() { Replicated = new() { Replicas = 1 } } };
+        Assert.False(OutagePlan.LacksOnlyNodes(web with { PreviousSpec = fewer }));
+        Assert.False(OutagePlan.LacksOnlyNodes(web with { UpdateStatus = new() { State = UpdateState.Updating } }));
     }
 
     [Fact]
