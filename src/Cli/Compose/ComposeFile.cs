@@ -123,6 +123,7 @@ internal sealed record ComposeService
     public TimeSpan Timeout { get; init; }
     public JobSchedule? Schedule { get; init; }
     public AutoscaleConfig? Autoscale { get; init; }
+    public IReadOnlyList<Parsing.PeerReference> Peers { get; init; } = [];
     public IReadOnlyList<ComposeRoute> Routes { get; init; } = [];
 
     /// <summary>The part of the service's spec that says where its tasks can run.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Dispatch.Autoscaling;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
@@ -41,6 +42,7 @@ internal sealed class DispatchState
     internal SendQueue Queue { get; } = new();
     internal MessageSplitter Splitter { get; } = new();
     internal AssignedSpecs Specs { get; } = new();
+    internal MetricOrders Metrics { get; } = new();
     internal IReadOnlyList<ManagerPeer> Managers { get; private set; } = [];
     internal string? TrustedRoots { get; private set; }
 
@@ -217,6 +219,8 @@ internal sealed class DispatchState
 
         foreach (var id in ComposeContainerNames.ListChanged(before, state))
             MarkLiveTasks(state, id);
+        foreach (var task in Metrics.Follow(before, state).Select(state.Tasks.Find).Where(NodeFeed.IsAssigned))
+            nodes.Find(task!.NodeId)?.Feed?.Mark(task.Id, Priority(state, task));
         foreach (var task in logins.SelectMany(before.Tasks.OfService))
             nodes.Find(task.NodeId)?.Mark(FeedParts.Payloads);
     }

@@ -206,6 +206,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             : SharedAddresses.IsTaken(state, task) ? TimeSpan.Zero // its node was lost, and another task runs with its address
             : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         IsSampled = task.IsLive && IsSampled(state.ServiceIndex.Autoscaled.GetValueOrDefault(task.ServiceId)),
+        Metrics = dispatch.Metrics.For(task.Id),
         HoldsVolumes = VolumeHolders.Includes(state, task),
         FormerTasks = FormerContainers.Describe(state, task),
         ContainerNames = ComposeContainerNames.List(state, task),

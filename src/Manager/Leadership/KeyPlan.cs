@@ -53,6 +53,7 @@ internal static class KeyPlan
             AddDependent(keys, before, after, dependent);
         VolumeKeyPlan.Add(keys, before, after);
         MigrationKeyPlan.Add(keys, before, after);
+        AffinityKeyPlan.Add(keys, before, after);
         AddEvictions(keys, after);
         if (!ReferenceEquals(before.LeavingNetworks, after.LeavingNetworks))
             keys.AddRange(WorkKey.Networks, Addresses);

@@ -26,7 +26,7 @@ internal enum ReplacementCause
     /// <summary>It has ended, or its node has left the cluster.</summary>
     Ended,
 
-    /// <summary>Its node is drained, or shuts down.</summary>
+    /// <summary>Its node is drained or shuts down, or the services that it runs with have left that node.</summary>
     NodeDrained,
 
     /// <summary>Its node's disk has failed. As on a silent node, the task keeps its slot until its replacement runs elsewhere.</summary>

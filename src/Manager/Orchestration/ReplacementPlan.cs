@@ -117,7 +117,7 @@ internal static class ReplacementPlan
         && slot.Context.Index.EvictingSlots.Count == 0 && !TaskVolumes.MustFollow(slot.Context.State, task)
         && (task.NodeId.Value is not { Length: > 0 }
             || (slot.Context.NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node
-                && node.Status.DataRootFailedAt is null
+                && node.Status.DataRootFailedAt is null && !AffinityRules.IsLeftBehind(slot.Context.State, task, node.Id)
                 && !node.Evicts(slot.Context.State, task) && PlacementConstraint.AllHold(task.Spec.Placement, node)));
 
     private static bool Applies(ReplacementCause cause, Slot slot, ServiceTask task)
@@ -134,7 +134,7 @@ internal static class ReplacementPlan
             // No other cause, and so no deadline, stops a task while its data is being copied.
             _ when TaskVolumes.MustFollow(context.State, task) => false,
             ReplacementCause.NodeSilent => !isGlobal && context.IsOnSilentNode(task),
-            ReplacementCause.NodeDrained => context.IsOnDrainedNode(task),
+            ReplacementCause.NodeDrained => context.MustLeaveNode(task),
             ReplacementCause.DiskFailed => context.LeavesFailedDisk(task),
             ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true, Replaces.Target: null },
             ReplacementCause.Rebalanced => context.MayStay(task) && slot.ReplacementOf(task) is { Replaces.Target: not null },
@@ -158,7 +158,7 @@ internal static class ReplacementPlan
             return task.AwaitsHandover;
         return (context.IsPaused && slot.Others(task).Any(t => !context.IsUpToDate(t)))
             || (task.AwaitsHandover && !task.Status.State.IsTerminal()
-                && (context.IsLost(task) || context.IsOnDrainedNode(task) || context.IsMisplaced(task)));
+                && (context.IsLost(task) || context.MustLeaveNode(task) || context.IsMisplaced(task)));
     }
 
     /// <summary>The old task can keep the slot. Without it, a task that cannot have its node gives way to one that may take any.</summary>

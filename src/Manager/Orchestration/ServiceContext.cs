@@ -144,7 +144,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     /// <summary>The task has no reason to leave its node.</summary>
     internal bool MayStay(ServiceTask task) =>
-        !IsOnDrainedNode(task) && !IsOnSilentNode(task) && !IsMisplaced(task) && !TaskVolumes.MustFollow(state, task)
+        !MustLeaveNode(task) && !IsOnSilentNode(task) && !IsMisplaced(task) && !TaskVolumes.MustFollow(state, task)
         && !LeavesFailedDisk(task);
 
     /// <summary>Only a task without data leaves, and only if its replacement may run beside it: its node may never stop it.</summary>
@@ -177,6 +177,10 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     internal bool IsOnDrainedNode(ServiceTask task) => NodeOf(task) is { Status.State: not NodeState.Down } node
         && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(state, task))
         && (node.StopsAllTasks || !Migrations.Needs(state, task)) && TaskVolumes.FindRestartNode(state, task) != node.Id;
+
+    /// <summary>A task follows the services that it runs with as it leaves a drained node.</summary>
+    internal bool MustLeaveNode(ServiceTask task) => IsOnDrainedNode(task)
+        || (AffinityRules.IsLeftBehind(state, task, task.NodeId) && NodeOf(task) is { Status.State: not NodeState.Down });
 
     /// <summary>The time from which the task counts as lost with its node; null: the node still runs or stops it.</summary>
     internal DateTimeOffset? LostAt(ServiceTask task)

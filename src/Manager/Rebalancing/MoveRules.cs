@@ -28,6 +28,8 @@ internal static class MoveRules
             return new("a global service runs on every node");
         if (service.Spec.TaskTemplate.RestartPolicy?.Condition == RestartCondition.None)
             return new("its restart condition is none, so its tasks are not interrupted");
+        if (AffinityRules.ListFollowers(context.State, service).FirstOrDefault() is { } follower)
+            return new($"service {follower.Spec.Name} runs with it, and would have to move too");
         if (context.IsPaused)
             return new("its updates are paused", IsTemporary: true);
         if (service.UpdateStatus is { IsInProgress: true })

@@ -34,6 +34,9 @@ internal sealed class CandidateSet
     /// <summary>Null while no node is measured.</summary>
     internal MemoryFit? Memory { get; }
 
+    /// <summary>The question is whether a node could take over. The services that a task runs with may be elsewhere by then.</summary>
+    internal bool IsForStandby { get; private init; }
+
     /// <summary>In the order of the ids.</summary>
     internal Candidate[] All => all ??= BuildAll();
 
@@ -41,6 +44,9 @@ internal sealed class CandidateSet
 
     /// <summary>The candidates as they will be when the tasks that have to stop have ended.</summary>
     internal static CandidateSet WithoutStopping(ClusterState state) => new(state, countsStopping: false);
+
+    /// <inheritdoc cref="IsForStandby"/>
+    internal static CandidateSet ForStandby(ClusterState state) => new(state, countsStopping: false) { IsForStandby = true };
 
     /// <summary>Null if the cluster has no such node.</summary>
     internal Candidate? Find(NodeId id)

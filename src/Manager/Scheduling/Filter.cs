@@ -61,6 +61,10 @@ internal sealed record Filter(
         new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed") { Cause = ProblemTypes.TaskReplicaLimit },
+        new(AffinityFit.Tests, (_, n) => $"placement not satisfied on {Nodes(n)}")
+        {
+            Details = (task, n, set) => $": {AffinityFit.Explain(task, n, set)}", Cause = ProblemTypes.TaskAffinityUnmet,
+        },
     ];
 
     private static IEnumerable<NodeTest> IsAvailable(ServiceTask task, CandidateSet nodes)

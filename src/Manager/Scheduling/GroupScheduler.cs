@@ -74,11 +74,12 @@ internal sealed class GroupScheduler(ClusterState state)
         bool IsSound(Candidate node) => !node.IsImpaired && (penalized.Count == 0 || !penalized.Contains(node.Node.Id));
     }
 
-    /// <summary>A replica starts again where its container's files are.</summary>
+    /// <summary>A replica starts again where its container's files are, or the services that run with it.</summary>
     private void PlaceOnFormerNodes(List<ServiceTask> left, Func<Candidate, bool> isInTier, List<TaskPlacement> placed) =>
         left.RemoveAll(task =>
         {
-            var node = FormerContainers.FindNode(state, task) is { } id ? candidates.Find(id) : null;
+            var former = FormerContainers.FindNode(state, task) ?? AffinityFit.FindFormerNode(task, candidates);
+            var node = former is { } id ? candidates.Find(id) : null;
             if (node is null || !isInTier(node) || !node.Passes(task))
                 return false;
             Assign(task, node, placed);

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Scheduling;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -76,6 +77,8 @@ internal static class SchedulePlan
             : a.Service != b.Service ? a.Service.CompareTo(b.Service)
             : a.Task.Slot != b.Task.Slot ? a.Task.Slot.CompareTo(b.Task.Slot)
             : a.Task.Id.CompareTo(b.Task.Id));
-        return groups;
+        return AffinityRules.AreUsed(state)
+            ? [.. groups.OrderBy(group => group.Pin is null).ThenBy(group => AffinityRules.Rank(state, group.Task))]
+            : groups;
     }
 }

@@ -33,7 +33,7 @@ internal readonly struct SchedulingGroup : IEquatable<SchedulingGroup>
         new(task, VolumeAffinity.Find(state, task, now));
 
     /// <summary>Whether the filters treat the two tasks alike. The choice of a cluster volume depends on the task's slot.</summary>
-    internal static bool HaveSameNeeds(ServiceTask a, ServiceTask b) => ReferenceEquals(a.Spec, b.Spec)
+    internal static bool HaveSameNeeds(ServiceTask a, ServiceTask b) => ReferenceEquals(a.Spec, b.Spec) && a.ServiceId == b.ServiceId
         && (a.Id == b.Id || !ClusterMounts.AreIn(a.Spec))
         && AreEqual(a.HostPorts, b.HostPorts, static (x, y) => x == y)
         && AreEqual(a.NetworksAttachments, b.NetworksAttachments, IsSameSubnet);

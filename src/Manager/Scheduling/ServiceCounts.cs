@@ -9,6 +9,8 @@ internal sealed class ServiceCounts(BTreeMap<NodeId, int> stored)
 {
     private readonly Dictionary<Candidate, int> added = [];
 
+    internal bool IsEmpty => stored.Count == 0 && added.Values.All(change => change == 0);
+
     internal int On(Candidate node) => stored.GetValueOrDefault(node.Node.Id) + added.GetValueOrDefault(node);
 
     internal void Add(Candidate node, int change) => CollectionsMarshal.GetValueRefOrAddDefault(added, node, out _) += change;

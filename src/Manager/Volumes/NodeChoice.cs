@@ -13,7 +13,10 @@ namespace Orchestrator.Manager.Volumes;
 internal sealed class NodeChoice(VolumeGroup group)
 {
     /// <summary>Worse than all other ranks of a standby.</summary>
-    private const int SmallDiskRank = 4;
+    private const int SmallDiskRank = 8;
+
+    /// <summary>Worse than a node that cannot run the tasks at present: the operator has asked for the zones.</summary>
+    private const int SameZoneRank = 4;
 
     internal StandbyDisks Disks => field ??= new(group);
 
@@ -21,6 +24,15 @@ internal sealed class NodeChoice(VolumeGroup group)
 
     /// <summary>The resources of tasks that are stopping are free by the time the data has arrived.</summary>
     private CandidateSet Candidates => field ??= CandidateSet.WithoutStopping(State);
+
+    private CandidateSet StandbyCandidates => field ??= AffinityRules.AreUsed(State) ? CandidateSet.ForStandby(State) : Candidates;
+
+    /// <summary>In the order in which the scheduler would place them.</summary>
+    private IReadOnlyList<ServiceTask> Wanted =>
+        field ??= AffinityRules.AreUsed(State) ? [.. group.Wanted.OrderBy(task => AffinityRules.Rank(State, task))] : group.Wanted;
+
+    private List<string> ZoneAttributes =>
+        field ??= [.. group.Volumes.Select(CopySpread.FindAttribute).OfType<string>().Distinct(StringComparer.Ordinal)];
 
     private List<ServiceId> Services => field ??= [.. group.Users.Select(user => user.ServiceId).Distinct()];
 
@@ -70,7 +82,8 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// The best node for another standby copy: by <see cref="StandbyRank"/>, then one with the memory for the tasks, in a zone without a
     /// copy, without other members of the service, and with the fewest volumes. It passes over all nodes.
     /// </summary>
-    internal NodeId? FindStandby(OwnedVolume volume)
+    /// <param name="kept">See <see cref="StandbyRank"/>.</param>
+    internal NodeId? FindStandby(OwnedVolume volume, IReadOnlyList<NodeId> kept)
     {
         var zones = volume.Standbys.Append(volume.Primary).Select(id => Zone(State.Nodes.GetValueOrDefault(id))).ToList();
 
@@ -78,28 +91,30 @@ internal sealed class NodeChoice(VolumeGroup group)
         var ordered = State.Nodes.Values
             .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && MayKeepCopies(node)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
-            .OrderBy(StandbyRank)
+            .OrderBy(node => StandbyRank(node, kept))
             .ThenBy(IsImpaired)
             .ThenBy(node => zones.Count(zone => zone == Zone(node)))
             .ThenBy(node => TasksOfServices(node.Id))
             .ThenBy(node => State.VolumeIndex.OnNode(node.Id).Count());
-        return PreferMemory(ordered, (a, b) => StandbyRank(a) == StandbyRank(b) && IsImpaired(a) == IsImpaired(b));
+        return PreferMemory(ordered, (a, b) => StandbyRank(a, kept) == StandbyRank(b, kept) && IsImpaired(a) == IsImpaired(b));
     }
 
     /// <summary>
     /// Lower is better. A standby needs the disk space, and should be able to run the tasks. It should not be a manager that the quorum
     /// needs: its loss would end both sources of the primary's lease.
     /// </summary>
-    internal int StandbyRank(Node node)
+    /// <param name="kept">The nodes of the primary and of the better standbys, whose zones are taken.</param>
+    internal int StandbyRank(Node node, IReadOnlyList<NodeId> kept)
     {
         if (Disks.IsTooSmall(node.Id))
             return SmallDiskRank;
-        return (NodeFit.TakesVolumes(node) && !CanRun(node) ? 2 : 0)
+        return (ZoneAttributes.TrueForAll(attribute => CopySpread.AddsZone(State, attribute, node.Id, kept)) ? 0 : SameZoneRank)
+            + (NodeFit.TakesVolumes(node) && !CanRun(node) ? 2 : 0)
             + (State.NodeIndex.Managers.Count < 3 && State.NodeIndex.Managers.ContainsKey(node.Id) ? 1 : 0);
     }
 
-    /// <summary>Whether the scheduler could place all tasks of the group on the node.</summary>
-    internal bool CanRun(Node node) => group.IsAllowedOn(node) && HasCapacity(node.Id);
+    /// <summary>Whether the scheduler could place all tasks of the group on the node after a failover.</summary>
+    internal bool CanRun(Node node) => group.IsAllowedOn(node) && HasCapacity(node.Id, StandbyCandidates);
 
     private bool IsImpaired(Node node) => Candidates.Find(node.Id)!.IsImpaired;
 
@@ -163,16 +178,16 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// <summary>
     /// Whether the wanted tasks pass the scheduler's filters in place of the live tasks that their slots have on the node.
     /// </summary>
-    private bool HasCapacity(NodeId id)
+    private bool HasCapacity(NodeId id, CandidateSet? candidates = null)
     {
-        var node = Candidates.Find(id)!;
+        var node = (candidates ?? Candidates).Find(id)!;
         var present = group.Wanted.SelectMany(task => State.Tasks.InSlot(task.ServiceId, new(task.Slot)))
             .Where(task => task.IsLive && task.OccupiesNode && task.NodeId == id).ToList();
         present.ForEach(node.Remove);
         var added = 0;
-        for (; added < group.Wanted.Count && node.Passes(group.Wanted[added]); added++)
-            node.Add(group.Wanted[added]);
-        foreach (var task in group.Wanted.Take(added))
+        for (; added < Wanted.Count && node.Passes(Wanted[added]); added++)
+            node.Add(Wanted[added]);
+        foreach (var task in Wanted.Take(added))
             node.Remove(task);
         present.ForEach(node.Add);
         return added == group.Wanted.Count;

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -22,8 +23,13 @@ internal static class StandbyFitPlan
                 where !own.SequenceEqual(volume.UnfitStandbys)
                 select volume with { UnfitStandbys = own })
             .OrElse(() => VolumeDecision.WaitFor(
-                unfit.Count > 0 || group.Writers.Wanted.Any(Competes) ? VolumeWaits.Capacity : VolumeWaits.None));
+                unfit.Count > 0 || group.Writers.Wanted.Any(task => Competes(task) || HasAffinity(group, task))
+                    ? VolumeWaits.Capacity
+                    : VolumeWaits.None));
     }
+
+    private static bool HasAffinity(VolumeGroup group, ServiceTask task) =>
+        group.State.Services.TryGetValue(task.ServiceId, out var service) && AffinityRules.Concern(group.State, service);
 
     /// <summary>Other tasks can take what this one needs. Only its volumes are planned again for such a change.</summary>
     private static bool Competes(ServiceTask task) => task is { HostPorts.Count: > 0 } or { Spec.Placement.MaxReplicas: > 0 }

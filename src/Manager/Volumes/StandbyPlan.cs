@@ -29,9 +29,7 @@ internal static class StandbyPlan
         var nodes = group.Volumes.SelectMany(other => other.Standbys).Distinct().Where(node => node != volume.Primary)
             .Select(state.Nodes.GetValueOrDefault).OfType<Node>().ToList();
         var usable = nodes.FindAll(node => Fits(group.Writers, node) && !(ReplacedAt(group, node) <= now));
-        var fitting = usable.OrderBy(choice.StandbyRank).ThenBy(node => choice.Disks.IsFailing(node.Id))
-            .ThenByDescending(node => group.Volumes.Count(other => other.CopyOn(node.Id) is not null))
-            .ThenBy(node => node.Id.Value, StringComparer.Ordinal).Select(node => node.Id).Take(volume.Policy.Copies).ToList();
+        var fitting = ChooseBest(group, volume, choice, usable);
         var isCovered = fitting.Count(node => volume.CopyOn(node) is not null && !choice.Disks.IsFailing(node)) == volume.Policy.Copies;
         foreach (var node in volume.Standbys.Except(fitting))
         {
@@ -51,14 +49,32 @@ internal static class StandbyPlan
                 : VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
         }
 
-        var worst = fitting.Count < volume.Policy.Copies ? int.MaxValue : choice.StandbyRank(state.Nodes[fitting[^1]]);
+        var isShort = fitting.Count < volume.Policy.Copies;
+        NodeId[] kept = [volume.Primary, .. isShort ? fitting : fitting[..^1]];
+        var worst = isShort ? int.MaxValue : choice.StandbyRank(state.Nodes[fitting[^1]], kept);
         if (worst == 0)
             return VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
         return (Better(new(group)) ?? Better(choice)) is { } chosen ? Add(chosen) : VolumeDecision.WaitFor(VolumeWaits.Capacity, wakeAt);
 
-        NodeId? Better(NodeChoice by) => by.FindStandby(volume) is { } node && choice.StandbyRank(state.Nodes[node]) < worst ? node : null;
+        NodeId? Better(NodeChoice by) =>
+            by.FindStandby(volume, kept) is { } node && choice.StandbyRank(state.Nodes[node], kept) < worst ? node : null;
 
         VolumeDecision Add(NodeId node) => new([volume with { Standbys = [.. volume.Standbys, node] }]);
+    }
+
+    /// <summary>The standbys to keep, the best first. Each one takes a zone, which changes the ranks of the rest.</summary>
+    private static List<NodeId> ChooseBest(VolumeGroup group, OwnedVolume volume, NodeChoice choice, List<Node> usable)
+    {
+        List<NodeId> kept = [volume.Primary];
+        while (kept.Count <= Math.Min(volume.Policy.Copies, usable.Count))
+        {
+            kept.Add(usable.Where(node => !kept.Contains(node.Id))
+                .OrderBy(node => choice.StandbyRank(node, kept)).ThenBy(node => choice.Disks.IsFailing(node.Id))
+                .ThenByDescending(node => group.Volumes.Count(other => other.CopyOn(node.Id) is not null))
+                .ThenBy(node => node.Id.Value, StringComparer.Ordinal).First().Id);
+        }
+
+        return kept[1..];
     }
 
     /// <summary>A standby that gets copies has checked that the primary descends from them. Any other gets a bound to check.</summary>

@@ -51,7 +51,7 @@ internal static class VolumeRecordPlan
         return options with { Labels = new SortedDictionary<string, string>(labels.ToDictionary(), StringComparer.Ordinal) };
 
         static bool IsOfCopies(KeyValuePair<string, string> label) =>
-            label.Key is VolumeLabels.Data or VolumeLabels.Copies or VolumeLabels.Every || VolumeLabels.IsFailover(label.Key);
+            label.Key is VolumeLabels.Data or VolumeLabels.Copies || VolumeLabels.NeedsCopies(label.Key);
     }
 
     private static VolumeDecision Plan(ClusterState state, OwnedVolume volume, DateTimeOffset now)

@@ -16,7 +16,12 @@ internal static class TaskOutcomePlan
         var leaving = run.Leaving.Select(task => (task.ServiceId, Slot: SlotId.For(task)));
         var scaled = run.Scenario.Scaled.SelectMany(scale => run.Before.Tasks.IndexFor(scale.Service).Slots.Keys
             .Union(run.After.Tasks.IndexFor(scale.Service).Slots.Keys).Select(slot => (ServiceId: scale.Service, Slot: slot)));
-        return [.. leaving.Union(scaled).Select(slot => Judge(run, slot.ServiceId, slot.Slot)).OfType<SlotOutcome>()];
+        var following =
+            from service in run.Before.ServiceIndex.ByAffinity.Values
+            from task in run.Before.Tasks.OfService(service.Id)
+            where task.IsServing && run.After.Tasks.Find(task.Id) is not { IsLive: true }
+            select (task.ServiceId, Slot: SlotId.For(task));
+        return [.. leaving.Union(scaled).Union(following).Select(slot => Judge(run, slot.ServiceId, slot.Slot)).OfType<SlotOutcome>()];
     }
 
     /// <summary>Null: the slot stays as it is.</summary>

@@ -9,7 +9,7 @@ public sealed record AutoscaleConfig
     public static readonly TimeSpan DefaultCooldown = TimeSpan.FromMinutes(2);
     public static readonly TimeSpan DefaultWarmup = TimeSpan.FromSeconds(15);
 
-    /// <summary>Absent means 1. With 0 the service has no task while its routes have no requests.</summary>
+    /// <summary>Absent means 1. With 0 the service has no task while no request, metric or window needs one.</summary>
     public ulong? Min { get; init; }
 
     public ulong Max { get; init; }
@@ -26,6 +26,11 @@ public sealed record AutoscaleConfig
     /// <summary>Requests a second through the service's routes.</summary>
     public int? Requests { get; init; }
 
+    public AutoscaleMetric? Metric { get; init; }
+
+    /// <summary>Null instead of an empty list.</summary>
+    public IReadOnlyList<AutoscaleWindow>? Schedule { get; init; }
+
     /// <summary>The time for which the load must need fewer replicas before the count falls.</summary>
     [JsonAs(typeof(NanosecondsContract))] public TimeSpan? Cooldown { get; init; }
 
@@ -38,8 +43,44 @@ public sealed record AutoscaleConfig
     /// <summary>Whether the count depends on the requests that the proxies count.</summary>
     [JsonIgnore] public bool MeasuresRoutes => Requests is not null || Min == 0;
 
+    /// <summary>Whether something other than a request can raise the count from zero.</summary>
+    [JsonIgnore] public bool StartsWithoutRequests => this is { Metric.Service: not null } or { Schedule.Count: > 0 };
+
     /// <summary>The nearest count in the range.</summary>
     public ulong Clamp(ulong replicas) => Math.Min(Math.Max(replicas, Min ?? 1), Max);
+
+    /// <summary>Compares the windows, and not their lists.</summary>
+    public bool Equals(AutoscaleConfig? other) => other is not null && Values() == other.Values()
+        && (Schedule ?? []).SequenceEqual(other.Schedule ?? []);
+
+    public override int GetHashCode() => Values().GetHashCode();
+
+    private (ulong?, ulong, int?, int?, long?, int?, AutoscaleMetric?, TimeSpan?, TimeSpan?) Values() =>
+        (Min, Max, Cpu, Memory, MemoryBytes, Requests, Metric, Cooldown, Warmup);
+}
+
+/// <summary>A number that a command prints, such as the length of a queue.</summary>
+public sealed record AutoscaleMetric
+{
+    /// <summary>The service in whose task the command runs, without the prefix of the stack. Null: the autoscaled service itself.</summary>
+    public string? Service { get; init; }
+
+    /// <summary>A line for <c>/bin/sh -c</c>, or a JSON array of words.</summary>
+    public string? Command { get; init; }
+
+    /// <summary>The part of the number that one replica should have.</summary>
+    public int? Target { get; init; }
+}
+
+/// <summary>A higher minimum of replicas, from each time of one cron expression until the next time of another.</summary>
+public sealed record AutoscaleWindow
+{
+    public string? From { get; init; }
+    public string? To { get; init; }
+    public int? Min { get; init; }
+
+    /// <summary>Null: UTC.</summary>
+    public string? Zone { get; init; }
 }
 
 /// <summary>The count that autoscaling has chosen. It is stored beside the spec, so a new spec or a rollback keeps it.</summary>

@@ -48,6 +48,9 @@ public sealed record ContainerExtension
     /// <summary>While this check fails, the task gets no traffic and runs on. Containers outside of services have none.</summary>
     public HealthConfig? Readiness { get; init; }
 
+    /// <summary>It is here and not in <see cref="TaskSpec.Placement"/>, so that an update by a stock client keeps it.</summary>
+    public Scheduling.ServiceAffinity? Placement { get; init; }
+
     [JsonIgnore]
     public bool IsEmpty => Devices.Count + DeviceCgroupRules.Count + DeviceRequests.Count == 0
         && this with { Devices = None.Devices, DeviceCgroupRules = None.DeviceCgroupRules, DeviceRequests = None.DeviceRequests } == None;

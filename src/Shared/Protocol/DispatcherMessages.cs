@@ -157,6 +157,9 @@ public sealed record TaskAssignment
     /// <summary>The node reports the task's CPU and memory, for autoscaling. Releases before 0.11.0 do not read it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsSampled { get; init; }
 
+    /// <summary>The metrics that are read in this task; null instead of an empty list.</summary>
+    public IReadOnlyList<MetricOrder>? Metrics { get; init; }
+
     /// <summary>The node gives the volumes that the image declares the names that a deploy would have given them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NamesImageVolumes { get; init; }
 

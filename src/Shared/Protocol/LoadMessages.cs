@@ -17,6 +17,9 @@ public sealed record LoadReport
     /// <summary>The services that have had a request since the last report, or have one that is still open.</summary>
     public IReadOnlyList<RequestRate> Routes { get; init => field = value ?? []; } = [];
 
+    /// <summary>The latest result of each <see cref="MetricOrder"/>; null instead of an empty list.</summary>
+    public IReadOnlyList<MetricSample>? Metrics { get; init; }
+
     /// <summary>The node has read its proxy's counters, so a service that is not in <see cref="Routes"/> is idle there.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasAllRoutes { get; init; }
 
@@ -30,6 +33,16 @@ public sealed record LoadReport
     /// <summary>By more than a tenth, and by more than the noise of an idle service.</summary>
     internal static bool Differ(double a, double b, double noise) => Math.Abs(a - b) > Math.Max(noise, Math.Min(a, b) / 10);
 }
+
+/// <summary>The command of an autoscaled service's metric, which a node runs in one task again and again.</summary>
+/// <param name="ServiceId">The autoscaled service. The task may belong to another one.</param>
+/// <param name="Command">See <see cref="AutoscaleMetric.Command"/>.</param>
+public sealed record MetricOrder([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, string Command);
+
+/// <summary>The result of a metric's command in a task: its number, or else the reason why there is none.</summary>
+public sealed record MetricSample(
+    [property: JsonPropertyName("ServiceID")] ServiceId ServiceId, [property: JsonPropertyName("TaskID")] TaskId TaskId, double? Value,
+    string? Error);
 
 /// <summary>The usage of one running task. Its memory is without the page cache.</summary>
 public sealed record TaskLoad([property: JsonPropertyName("ID")] TaskId Id, int MilliCpus, long MemoryBytes)

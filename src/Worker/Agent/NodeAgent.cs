@@ -44,6 +44,8 @@ internal sealed class NodeAgent(
     /// <summary>The work for the last message. On a hung disk it outlasts its session, so that the next one reports the disk.</summary>
     private Task applyingTasks = Task.CompletedTask;
 
+    private MetricReader Metrics => field ??= new(executor, load, loop);
+
     /// <summary>
     /// Runs until cancelled; the containers keep running afterwards. It returns only if the leader has refused this host as a clone, and
     /// has then removed them.
@@ -74,6 +76,7 @@ internal sealed class NodeAgent(
         Start("reporting tasks", reporter.RunAsync);
         Start("watching the host's address ranges", describer.WatchAsync);
         Start("sampling the load", load.RunAsync);
+        Start("reading metrics", Metrics.RunAsync);
         Start("repairing endpoints", endpoints.RunAsync);
         Start("repairing tunnels", tunnels.RunAsync);
         if (options.ImageRepairs is { } repairs)
@@ -242,6 +245,7 @@ internal sealed class NodeAgent(
         executor.UsePayloads(payloads);
         options.ClusterVolumes?.Use(assignments);
         load.Follow(assignments);
+        Metrics.Follow(assignments);
     }
 
     /// <summary>

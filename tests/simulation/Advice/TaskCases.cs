@@ -61,6 +61,8 @@ internal static class TaskCases
     [
         Unplaced(TaskLacksResources, "insufficien", "deploy: {resources: {reservations: {memory: 100g}}}"),
         Unplaced(TaskConstraintsUnmet, "scheduling", "deploy: {placement: {constraints: [node.labels.disk==ssd]}}"),
+        Shows(TaskAffinityUnmet, "placement", lab =>
+            lab.DeployAsync($"db: {{{Sleeper}, deploy: {{replicas: 0}}}}, web: {{{Sleeper}, x-orch: {{placement: {{with: [db]}}}}}}")),
         Unplaced(TaskReplicaLimit, "max replica", "deploy: {replicas: 4, placement: {max_replicas_per_node: 1}}"),
         Unplaced(TaskPortTaken, "host-mode", "deploy: {replicas: 4}, ports: [{target: 80, published: 8080, mode: host}]"),
         Shows(TaskPlatformUnsupported, "unsupported", lab =>

@@ -183,6 +183,16 @@ internal sealed class FakeHost : ITaskExecutor
         await Task.Delay(Timeout.InfiniteTimeSpan, time, stop);
     }
 
+    /// <summary>The end of a metric's command in a task; null: it hangs.</summary>
+    internal Func<ServiceTask, MetricOutput?> Metric { get; set; } = _ => new(0, "0", "");
+
+    public async Task<MetricOutput> RunMetricAsync(TaskAssignment task, IReadOnlyList<string> command, CancellationToken stop)
+    {
+        var end = Metric(task.Task);
+        await Task.Delay(end is null ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(20), time, stop);
+        return end!;
+    }
+
     public Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop) =>
         Task.FromResult(running.ContainsKey(task.Task.Id) ? new ProbeResult(null) : null);
 

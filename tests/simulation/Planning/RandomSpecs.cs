@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 
@@ -65,6 +66,7 @@ internal sealed class RandomSpecs(SeededRandom random)
                 Delay = Seconds(6), MaxAttempts = (ulong)random.Below(3), Window = Seconds(40),
             },
         },
+        6 when random.Chance(70) => task with { ContainerSpec = task.ContainerSpec! with { Orch = new() { Placement = Affinity() } } },
         3 or 4 => task with { Networks = random.Chance(80) ? [new() { Target = $"net-{random.Below(2)}" }] : [] },
         5 => task with
         {
@@ -102,6 +104,13 @@ internal sealed class RandomSpecs(SeededRandom random)
     };
 
     private AutoscaleConfig Autoscale() => new() { Min = (ulong)random.Below(2), Max = 1 + (ulong)random.Below(6), Cpu = 70 };
+
+    private ServiceAffinity? Affinity() => random.Below(5) switch
+    {
+        0 => null,
+        1 or 2 => new() { With = [$"s{random.Below(Names)}"] },
+        _ => new() { Apart = [$"s{random.Below(Names)}"] },
+    };
 
     private CanaryConfig Canary() => new() { Replicas = 1 + (ulong)random.Below(2), For = Seconds(4) };
 

@@ -20,6 +20,8 @@ public sealed partial class MarkerTests
 {
     /// <summary>The members that a viewer reads. Add a new one here, or hide it in <c>Confidential</c> if it can hold a secret.</summary>
     private const string Public = """
+        AutoscaleMetric.Command AutoscaleMetric.Service AutoscaleWindow.From AutoscaleWindow.To AutoscaleWindow.Zone
+        ServiceAffinity.Apart ServiceAffinity.With
         AppArmorOptions.Mode BasicAuthConfig.Realm BasicAuthConfig.Secret BindOptions.Propagation ConfigReference.ConfigID
         ConfigReference.ConfigName ContainerExtension.CgroupnsMode ContainerExtension.CpusetCpus ContainerExtension.DeviceCgroupRules
         ContainerExtension.IpcMode ContainerExtension.NetworkOf ContainerExtension.PidMode ContainerExtension.UTSMode

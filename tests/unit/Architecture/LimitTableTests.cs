@@ -41,6 +41,8 @@ public sealed partial class LimitTableTests
         ["CanaryOptions.MaxTime"],
         ["ScheduleOptions.MaxTime", "ScheduleOptions.MaxHistory"],
         ["AutoscaleOptions.MaxTime"],
+        ["AutoscaleSignalValidation.MaxWindows", "MetricReader.Timeout"],
+        ["AffinityValidation.MaxNames"],
         ["RouteValidation.MaxRoutes", "RouteValidation.MaxTotalLength"],
         ["RouteValidation.MaxHeaders", "RouteValidation.MaxListItems", "RouteValidation.MaxTextLength"],
         ["RoutePatterns.MaxPatterns", "RoutePatterns.MaxLength"],

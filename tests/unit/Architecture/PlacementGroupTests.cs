@@ -34,6 +34,7 @@ public sealed partial class PlacementGroupTests
     }
 
     /// <summary>The label, its values, and the questions whether a volume is a group.</summary>
-    [GeneratedRegex(@"orch\.placement|PlacementLabel|GroupPlacement|PathPlacement|[Ii]sPlacementGroup|IsMovableGroup|[Pp]lacement volume")]
+    [GeneratedRegex(
+        @"(?<!x-)orch\.placement|PlacementLabel|GroupPlacement|PathPlacement|[Ii]sPlacementGroup|IsMovableGroup|[Pp]lacement volume")]
     private static partial Regex Representation();
 }

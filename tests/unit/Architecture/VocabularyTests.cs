@@ -11,7 +11,8 @@ public sealed partial class VocabularyTests
         .SelectMany(line => line[0].Split(' ').Select(word => (word, line[1]))).ToDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Names in which a retired word is the field's own term.</summary>
-    private static readonly string[] Exceptions = ["Answer" /* a section of a DNS message */, "answerCount", "HasAuthorityAnswer"];
+    private static readonly string[] Exceptions =
+        ["Answer" /* a section of a DNS message */, "answerCount", "HasAuthorityAnswer", "Apart" /* a key of stack files */, "apart"];
 
     private static readonly (string Path, string Text)[] Sources =
     [

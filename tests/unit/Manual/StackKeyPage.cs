@@ -123,8 +123,9 @@ internal static class StackKeyPage
             var same = sections[at].Paths;
             foreach (var mapping in keys.GroupBy(key => key.Parent, StringComparer.Ordinal))
             {
+                var item = Array.Exists(keys, key => key.Name == mapping.Key && key.Syntax.Shape == SettingShape.Mappings) ? "[]" : "";
                 if (mapping.Key.Length > 0)
-                    sections.Insert(++at, new([.. same.Select(one => $"{one}.{mapping.Key}")], []));
+                    sections.Insert(++at, new([.. same.Select(one => $"{one}.{mapping.Key}{item}")], []));
                 sections[at].Rows.AddRange(mapping.Select(key => (key.Leaf, key.Meaning!)));
             }
         }

@@ -60,6 +60,10 @@ internal sealed class ServiceText
         if (service.UpdatesPaused)
             Line("Updates:\tpaused");
         Line("Placement:");
+        if (spec.TaskTemplate.ContainerSpec?.Orch?.Placement is { With.Count: > 0 } affinity)
+            Line($" With:\t\t[{string.Join(' ', affinity.With)}]");
+        if (spec.TaskTemplate.ContainerSpec?.Orch?.Placement is { Apart.Count: > 0 } antiAffinity)
+            Line($" Apart:\t\t[{string.Join(' ', antiAffinity.Apart)}]");
         if (spec.TaskTemplate.Placement is { } placement)
         {
             if (placement.Constraints.Count > 0)
@@ -102,7 +106,7 @@ internal sealed class ServiceText
     /// <summary>One line for each key of a setting: <c>canary.max_errors</c> is "Max errors".</summary>
     internal static IEnumerable<string> Settings(IEnumerable<KeyValuePair<string, string>> pairs) =>
         from pair in pairs
-        let key = pair.Key.Split('.')[^1].Replace('_', ' ')
+        let key = pair.Key.Split('.', 2)[^1].Replace('_', ' ').Replace('.', ' ')
         select $" {(key == "cpu" ? "CPU" : char.ToUpperInvariant(key[0]) + key[1..])}:{(key.Length < 6 ? "\t\t" : "\t")}{pair.Value}";
 
     private void Schedule(JobSchedule? schedule, ScheduleStatus? status)

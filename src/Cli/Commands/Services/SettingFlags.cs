@@ -21,7 +21,8 @@ internal sealed class SettingFlags<T>
     /// <param name="offSwitch">A flag that removes it.</param>
     internal SettingFlags(ServiceSetting<T> table, string? off = null, Option<bool>? offSwitch = null)
     {
-        (this.table, this.off, this.offSwitch, keys) = (table, off, offSwitch, [.. table.Keys.Skip(1)]);
+        (this.table, this.off, this.offSwitch) = (table, off, offSwitch);
+        keys = [.. table.Keys.Skip(1).Where(key => table.Find(key.Name) is not null)];
         options = Array.ConvertAll(keys, key =>
         {
             var removal = key.IsRemovable ? $" ({None} removes it)"

@@ -53,6 +53,9 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("TaskTemplate.ContainerSpec.Orch.MemorySwap", ["memswap_limit"]),
         ("TaskTemplate.ContainerSpec.Orch.Readiness.Test", ["x-orch.readiness.test"]),
         ("TaskTemplate.ContainerSpec.Orch.Readiness", ["x-orch.readiness"]),
+        ("TaskTemplate.ContainerSpec.Orch.Placement.With", ["x-orch.placement.with"]),
+        ("TaskTemplate.ContainerSpec.Orch.Placement.Apart", ["x-orch.placement.apart"]),
+        ("TaskTemplate.ContainerSpec.Orch.Placement", ["x-orch.placement"]),
         ("TaskTemplate.LogDriver", ["logging"]),
         ("TaskTemplate.Resources.Limits.NanoCPUs", ["deploy.resources.limits.cpus", "cpus"]),
         ("TaskTemplate.Resources.Limits.MemoryBytes", ["deploy.resources.limits.memory", "mem_limit"]),
@@ -73,7 +76,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("EndpointSpec.Ports", ["ports"]),
         ("Orch.DependsOn", ["depends_on"]),
         ("Orch.Routes", ["x-orch.routes", "deploy.labels", "labels"]),
-        .. Locate(CanaryOptions.Table.Keys), .. Locate(ScheduleOptions.Table.Keys), .. Locate(AutoscaleOptions.Table.Keys),
+        .. Locate(CanaryOptions.Table), .. Locate(ScheduleOptions.Table), .. Locate(AutoscaleOptions.Table),
         ("Orch.RunsBeforeDeploy", ["x-orch.run"]),
         ("Orch.RunsAtEveryDeploy", ["x-orch.run"]),
         ("Orch.Timeout", ["x-orch.timeout"]),
@@ -153,10 +156,13 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
     }
 
     /// <param name="keys">A setting's mapping, and then its keys.</param>
-    private static IEnumerable<(string Member, string[] Keys)> Locate(IReadOnlyList<SettingKey> keys) =>
+    /// <summary>A mapping follows its keys, because the first row that fits counts.</summary>
+    private static IEnumerable<(string Member, string[] Keys)> Locate<T>(ServiceSetting<T> table)
+        where T : class =>
     [
-        .. keys.Skip(1).Select(key => ($"Orch.{keys[0].Property}.{key.Property}", new[] { $"x-orch.{key.Name}", $"x-orch.{key.Parent}" })),
-        ($"Orch.{keys[0].Property}", [$"x-orch.{keys[0].Name}"]),
+        .. table.Keys.Skip(1).Reverse()
+            .Select(key => ($"{table.Path}.{table.MemberOf(key)}", new[] { $"x-orch.{key.Name}", $"x-orch.{key.Parent}" })),
+        (table.Path, [$"x-orch.{table.Name}"]),
     ];
 
     /// <summary>The rest of the second path after the first; null if the second is not inside the first.</summary>

@@ -61,6 +61,7 @@ internal static class ExtensionParser
             ComposeNames.BeforeDeploy => AsMigration(body, service),
             var run => service with { RunsAtEveryDeploy = run == ComposeNames.EveryDeploy },
         };
+        service = PeerReferences.Read(map, service);
         map.Close();
         return service;
     }

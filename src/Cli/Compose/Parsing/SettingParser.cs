@@ -51,6 +51,9 @@ internal static class SettingParser
                     found.AddRange(Read(inner, keys, key));
                     inner.Close();
                     break;
+                case (SettingShape.Mappings, { } list):
+                    found.Add(new(name, subject, SettingItems.Format(map.Mappings(key.Leaf, MainKey(keys, key), ReadItem)), list.At));
+                    break;
                 case (SettingShape.Pairs, _):
                     found.AddRange(map.Pairs(key.Leaf)
                         .Select(pair => new ComposeSetting($"{name}.{pair.Name}", $"{subject}.{pair.Name}", pair.Value ?? "", pair.At)));
@@ -70,6 +73,9 @@ internal static class SettingParser
                 map.Problems.Add(map.At, $"{map.Subject} needs the key '{key.Leaf}'");
             else if (key.IfEmpty is { } advice && found.Count == before && map.LocationOf(key.Leaf) is { } at && !map.IsRefused(key.Leaf))
                 map.Problems.Add(at, $"{subject} is empty: {advice}");
+
+            Dictionary<string, string> ReadItem(MapReader item) =>
+                Read(item, keys, key).ToDictionary(one => one.Key[(key.Name.Length + 1)..], one => one.Text, StringComparer.Ordinal);
         }
 
         return found;
@@ -82,6 +88,8 @@ internal static class SettingParser
         SettingShape.Duration => GoDurations.Normalize(text),
         _ => text,
     };
+
+    private static string MainKey(IReadOnlyList<SettingKey> keys, SettingKey list) => keys.First(key => key.Parent == list.Name).Leaf;
 
     private static string? ReadText(MapReader map, string key, SettingShape shape) => (shape, map.Take(key)) switch
     {

@@ -32,8 +32,7 @@ internal static class VolumeExtensionParser
             var setting = settings.GetValueOrDefault(label);
             var isConsequence = setting is null
                 ? backup!.IsRefused(label[VolumeLabels.BackupPrefix.Length..]) || labels.ContainsKey($"{label}.service")
-                : (label == VolumeLabels.Every || VolumeLabels.IsFailover(label))
-                    && !labels.ContainsKey(VolumeLabels.Copies) && extension.IsRefused("copies");
+                : VolumeLabels.NeedsCopies(label) && !labels.ContainsKey(VolumeLabels.Copies) && extension.IsRefused("copies");
             if (!isConsequence)
                 extension.Problems.Add(setting?.At ?? extension.LocationOf("backup")!.Value, $"{extension.Subject}.{key}: {message}");
         }

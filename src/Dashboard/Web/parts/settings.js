@@ -47,6 +47,8 @@ export function settings(service, { revealed, networkName }) {
             ])),
             card('Placement and updates', edit('Change constraints', setConstraints), facts([
                 ['Constraints', task.Placement?.Constraints?.length > 0 ? list(task.Placement.Constraints, code) : 'None'],
+                ['With', task.ContainerSpec?.Orch?.Placement?.With?.join(', ')],
+                ['Apart from', task.ContainerSpec?.Orch?.Placement?.Apart?.join(', ')],
                 ['Parallelism', update.Parallelism === 0 ? 'All' : update.Parallelism ?? 1],
                 ['Delay', update.Delay && duration(update.Delay)],
                 ['Order', update.Order ?? 'stop-first'], ['On failure', update.FailureAction ?? 'pause'],

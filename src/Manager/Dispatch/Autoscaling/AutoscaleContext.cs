@@ -30,7 +30,12 @@ internal sealed record AutoscaleContext(ClusterState State, Service Service, Aut
         other.AutoscaleStatus is { Replicas: > 0 } || State.Tasks.IndexFor(other.Id).Counts is { Live: > 0 } or { Running: > 0 });
 
     /// <summary>The reason why requests may go uncounted; null if all are counted.</summary>
-    internal string? UncountedRequests => State.RouteIndex.Forwards(Service.Id) ? MissingProxy : "no route leads to the service";
+    internal string? UncountedRequests => State.RouteIndex.Forwards(Service.Id) ? MissingProxy : MissingRoute;
+
+    /// <summary>The reason if the count depends on requests, and no route can bring any; else null.</summary>
+    internal string? MissingRoute => State.RouteIndex.Forwards(Service.Id) || Config is { StartsWithoutRequests: true, Requests: null }
+        ? null
+        : "no route leads to the service";
 }
 
 /// <summary>The delays of samples, which grow with the cluster.</summary>

@@ -14,6 +14,9 @@ namespace Orchestrator.Manager.Dispatch.Autoscaling;
 internal sealed record AutoscaleHistory(
     ImmutableArray<(ulong Replicas, DateTimeOffset Until)> Peaks, string? Finding, DateTimeOffset FindingSince)
 {
+    /// <summary>The time from which the finding has had the same details too.</summary>
+    internal DateTimeOffset TextSince { get; init; }
+
     internal static AutoscaleHistory Empty { get; } = new([], null, default);
 }
 
@@ -45,11 +48,11 @@ internal static class AutoscalePlan
     {
         var (service, now, demands) = (context.Service, context.Now, DemandPlan.Plan(context));
         var isContinued = history.Peaks is [.., var last] && now - last.Until <= MaxGap;
-        var need = Math.Max(Count(context, demands.Select(demand => demand.High).DefaultIfEmpty().Max()), Floor(context));
+        var need = Math.Max(demands.Select(demand => Count(context, demand, demand.High)).DefaultIfEmpty().Max(), Floor(context));
         var peaks = Record(isContinued ? history.Peaks : [(context.Replicas, now)], need, context);
 
-        var highest = demands.MaxBy(demand => demand.Low);
-        var isShort = highest is not null && highest.Low > context.Replicas * Tolerance;
+        var highest = demands.Where(demand => demand.Low > context.Replicas * (demand.IsExact ? 1 : Tolerance)).MaxBy(demand => demand.Low);
+        var isShort = highest is not null;
         var unplaced = FindUnplaced(context);
         var (replicas, reason) = isShort && unplaced is null ? Rise(context, highest!) : Fall(context, peaks[0].Replicas);
         if (replicas == 0 && FindReasonToRun(context) is { } needed)
@@ -59,7 +62,11 @@ internal static class AutoscalePlan
         var since = isContinued && KindOf(finding) == KindOf(history.Finding) ? history.FindingSince : now;
         var stored = service.AutoscaleStatus?.Problem;
         var isLasting = now - since >= ProblemDelay && now - since >= context.Timing.MaxAge;
-        var problem = isLasting && KindOf(finding) != KindOf(stored) ? finding : stored;
+        var textSince = isContinued && finding == history.Finding ? history.TextSince : now;
+
+        // The error of a metric's command is the advice, so a repair that leads to another error has to show.
+        var hasNewError = KindOf(finding) == MetricPlan.Unknown && now - textSince >= ProblemDelay;
+        var problem = isLasting && (KindOf(finding) != KindOf(stored) || hasNewError) ? finding : stored;
         var command = replicas == context.Replicas && problem == stored ? null
             : new SetAutoscaleStatus(service.Id, service.SpecVersion.Index, replicas, replicas == context.Replicas ? null : reason, problem)
             {
@@ -70,32 +77,34 @@ internal static class AutoscalePlan
                     : null,
             };
         var peakEnds = peaks[0].Until + context.Cooldown;
-        return new(command, new(peaks, finding, since), peaks.Length > 1 && peakEnds < now + Interval ? peakEnds : now + Interval);
+        var next = new AutoscaleHistory(peaks, finding, since) { TextSince = textSince };
+        return new(command, next, peaks.Length > 1 && peakEnds < now + Interval ? peakEnds : now + Interval);
     }
 
     private static (ulong Replicas, string Reason) Rise(AutoscaleContext context, Demand demand)
     {
-        var wanted = Math.Max(Count(context, demand.Low), context.Replicas);
+        var wanted = Math.Max(Count(context, demand, demand.Low), context.Replicas);
         var more = Math.Min(wanted - context.Replicas, (ulong)Math.Max(0, context.FreeTasks));
-        return (context.Replicas + more, context.Replicas == 0 ? "a request has arrived" : demand.Reason);
+        return (context.Replicas + more, context.Replicas == 0 && !demand.IsExact ? "a request has arrived" : demand.Reason);
     }
 
     private static (ulong Replicas, string Reason) Fall(AutoscaleContext context, ulong peak)
     {
         var (replicas, time) = (context.Config.Clamp(peak), AutoscaleOptions.Format(context.Cooldown));
+        var idle = context.Config.StartsWithoutRequests ? "nothing has needed a replica" : "no request";
         return replicas >= context.Replicas || IsUpdating(context) ? (context.Replicas, "")
-            : replicas == 0 ? (0, $"no request for {time}")
+            : replicas == 0 ? (0, $"{idle} for {time}")
             : (replicas, string.Create(CultureInfo.InvariantCulture, $"the load has needed at most {Math.Max(1, peak)} for {time}"));
     }
 
     /// <summary>
-    /// A running task always has some load, so with a minimum of 0 the measures decide only above one replica, and <see cref="Floor"/>
-    /// decides on the last one.
+    /// A running task always has some load, so with a minimum of 0 the sampled measures decide only above one replica, and
+    /// <see cref="Floor"/> decides on the last one.
     /// </summary>
-    private static ulong Count(AutoscaleContext context, double demand)
+    private static ulong Count(AutoscaleContext context, Demand demand, double replicas)
     {
-        var count = (ulong)Math.Min(Math.Ceiling(demand - 1e-9), context.Config.Max);
-        return count > 1 ? count : 0;
+        var count = (ulong)Math.Min(Math.Ceiling(demand.IsExact ? replicas : replicas - 1e-9), context.Config.Max);
+        return count > 1 || demand.IsExact ? count : 0;
     }
 
     /// <summary>At zero, a paused update would lose the version that works.</summary>
@@ -110,7 +119,7 @@ internal static class AutoscalePlan
 
     private static string? FindReasonToRun(AutoscaleContext context) =>
         context.Now - context.LastRequest < context.Cooldown ? "a request has arrived"
-        : !context.State.RouteIndex.Forwards(context.Service.Id) ? "no route leads to the service"
+        : context.MissingRoute is { } missing ? missing
         : context.ActiveDependent is { } dependent ? $"service {dependent.Spec.Name} depends on it"
         : null;
 

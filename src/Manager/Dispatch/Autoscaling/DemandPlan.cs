@@ -14,6 +14,9 @@ internal sealed record Demand(double Low, double High, string Reason)
 {
     /// <summary>Names the samples that should be there and are not.</summary>
     internal string? Problem { get; init; }
+
+    /// <summary>It is counted and not sampled, so it has no tolerance, and any value above zero needs a replica.</summary>
+    internal bool IsExact { get; init; }
 }
 
 /// <summary>Turns the samples of a service into the demand of each of its measures: the sum of the load, divided by the target.</summary>
@@ -33,6 +36,9 @@ internal static class DemandPlan
         var (config, resources, demands) = (context.Config, context.Service.Spec.TaskTemplate.Resources, new List<Demand>());
         if (config.Requests is { } rate)
             demands.Add(OfRequests(context, rate));
+        if (config.Metric is { } metric)
+            demands.Add(MetricPlan.Plan(context, metric));
+        demands.AddRange((config.Schedule ?? []).Select(window => WindowPlan.Plan(context, window)));
         if (!config.MeasuresTasks)
             return demands;
         var tasks = ServingTasks.Read(context);

@@ -14,7 +14,7 @@ internal sealed class LoadTable
     internal List<ServiceId> Add(ClusterState state, NodeId node, LoadReport load, DateTimeOffset now)
     {
         var (before, changed) = (reports.GetValueOrDefault(node), new List<ServiceId>());
-        var report = reports[node] = new(now, load.HasAllRoutes, new(load.Tasks.Count), new(load.Routes.Count));
+        var report = reports[node] = new(now, load.HasAllRoutes, new(load.Tasks.Count), new(load.Routes.Count), load.Metrics ?? []);
         foreach (var sample in load.Tasks.Where(static sample => sample is { Id.Value: not null, MilliCpus: >= 0, MemoryBytes: >= 0 }))
         {
             report.Tasks[sample.Id] = sample;
@@ -29,6 +29,8 @@ internal sealed class LoadTable
                 changed.Add(sample.ServiceId);
         }
 
+        changed.AddRange(report.Metrics.Except(before?.Metrics ?? []).Where(static sample => sample is { ServiceId.Value: not null })
+            .Select(static sample => sample.ServiceId));
         if (before is not null)
             changed.AddRange(before.Routes.Keys.Where(service => !report.Routes.ContainsKey(service)));
         return changed;
@@ -45,6 +47,10 @@ internal sealed class LoadTable
 
     /// <summary>Only the task's own node can report on it.</summary>
     internal TaskLoad? Find(ServiceTask task) => reports.GetValueOrDefault(task.NodeId)?.Tasks.GetValueOrDefault(task.Id);
+
+    /// <summary>The result of the service's metric in this task.</summary>
+    internal MetricSample? FindMetric(ServiceTask task, ServiceId service) =>
+        reports.GetValueOrDefault(task.NodeId)?.Metrics.FirstOrDefault(sample => sample?.ServiceId == service && sample.TaskId == task.Id);
 
     /// <summary>The requests a second at all proxies; null if the service is in use at none of them.</summary>
     internal double? SumRequests(ServiceId service)
@@ -74,5 +80,6 @@ internal sealed class LoadTable
     }
 
     private sealed record Report(
-        DateTimeOffset At, bool HasAllRoutes, Dictionary<TaskId, TaskLoad> Tasks, Dictionary<ServiceId, RequestRate> Routes);
+        DateTimeOffset At, bool HasAllRoutes, Dictionary<TaskId, TaskLoad> Tasks, Dictionary<ServiceId, RequestRate> Routes,
+        IReadOnlyList<MetricSample> Metrics);
 }

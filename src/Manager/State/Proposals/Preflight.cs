@@ -210,7 +210,10 @@ internal static class Preflight
     }
 
     private static IReadOnlyList<Problem> SingleService(ClusterState state, ServiceSpec spec, Service? stored) =>
-        Service(state, spec, stored, new(state, new() { Services = [spec] }));
+    [
+        .. Service(state, spec, stored, new(state, new() { Services = [spec] })),
+        .. new PeerAdmission(state, [spec], spec).Check(stored?.Spec),
+    ];
 
     private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec, Service? stored, VolumeSettingChecks volumes) =>
     [
@@ -252,7 +255,9 @@ internal static class Preflight
 
         foreach (var service in deploy.Spec.Services)
         {
-            problems.AddRange(Service(state, service, state.ServiceIndex.Named(service.Name), volumes)
+            var stored = state.ServiceIndex.Named(service.Name);
+            problems.AddRange(Service(state, service, stored, volumes)
+                .Concat(new PeerAdmission(state, deploy.Spec.Services, service).Check(stored?.Spec))
                 .Select(p => p with { Where = $"services.{service.Name}.{p.Where}".TrimEnd('.') }));
         }
 

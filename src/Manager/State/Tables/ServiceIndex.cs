@@ -17,6 +17,9 @@ internal sealed record ServiceIndex
     /// <summary>Each service under the name of every service that it depends on.</summary>
     internal BTreeMap<NameKey, Service> ByDependency { get; private init; } = BTreeMap<NameKey, Service>.Empty;
 
+    /// <summary>Each service under the full name of every service in its <see cref="ServiceAffinity"/>.</summary>
+    internal BTreeMap<NameKey, Service> ByAffinity { get; private init; } = BTreeMap<NameKey, Service>.Empty;
+
     /// <summary>Each service of a stack under the stack's name.</summary>
     internal BTreeMap<NameKey, Service> ByStack { get; private init; } = BTreeMap<NameKey, Service>.Empty;
 
@@ -45,9 +48,17 @@ internal sealed record ServiceIndex
 
     internal Service? Named(string name) => Under(ByName, name).FirstOrDefault();
 
+    /// <summary>One of the owner's <see cref="StackPeers"/>.</summary>
+    internal Service? FindPeer(ServiceSpec owner, string key) =>
+        Named(StackPeers.FullName(owner, key)) is { } other && StackPeers.AreInOneStack(owner, other.Spec) ? other : null;
+
     internal IEnumerable<Service> InStack(string name) => Under(ByStack, name);
 
     internal IEnumerable<Service> DependentsOf(string name) => ByDependency.Count == 0 ? [] : Under(ByDependency, name);
+
+    /// <summary>The services whose <see cref="ServiceAffinity"/> names this one.</summary>
+    internal IEnumerable<Service> Naming(ServiceSpec named) =>
+        ByAffinity.Count == 0 ? [] : Under(ByAffinity, named.Name).Where(other => StackPeers.AreInOneStack(named, other.Spec));
 
     internal ServiceIndex With(EntryChange<ServiceId, Service> change)
     {
@@ -78,6 +89,8 @@ internal sealed record ServiceIndex
             ByName = byName,
             ByDependency = byDependency,
             ByStack = byStack,
+            ByAffinity = Affinities(after).Aggregate(
+                Affinities(before).Aggregate(ByAffinity, (map, key) => map.Remove(key)), (map, key) => map.SetItem(key, after!)),
             References = References.With(change),
             Endpoints = Endpoints.With(change),
             Removing = Removing.SetOrRemove(id, after is { PendingDelete: true } ? after : null),
@@ -90,6 +103,11 @@ internal sealed record ServiceIndex
 
     private static IEnumerable<NameKey> Dependencies(Service service) =>
         (service.Spec.Orch?.DependsOn ?? []).Select(need => new NameKey(need.Service, service.Id));
+
+    private static IEnumerable<NameKey> Affinities(Service? service) =>
+        service is { PendingDelete: false } && ServiceAffinity.Find(service.Spec.TaskTemplate) is { } rules
+            ? rules.With.Union(rules.Apart).Select(key => new NameKey(StackPeers.FullName(service.Spec, key), service.Id))
+            : [];
 
     private static IEnumerable<Service> Under(BTreeMap<NameKey, Service> map, string name) =>
         map.From(new(name, default)).TakeWhile(entry => entry.Key.Name == name).Select(entry => entry.Value);

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -45,6 +46,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         return
         [
             .. At("EndpointSpec.Ports", ports.Select(RefusePort)), .. At("Orch.DependsOn", needs.Select(RefuseDependency)),
+            .. CheckMetric(other),
             .. RoutePolicy.Check(scope, after, service, new(other?.Spec, otherState.RouteIndex.Read(other))),
         ];
     }
@@ -167,6 +169,20 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     private IEnumerable<string?> RefuseJoinedNetworks() => Spec.Orch?.NetworkOf is { } name && after.ServiceIndex.Named(name) is { } other
         ? other.Spec.TaskTemplate.Networks.Select(RefuseNetwork)
         : [];
+
+    /// <summary>The command is an exec in the other service, which may have rights from an admin. The leader stays in the stack.</summary>
+    private IEnumerable<Problem> CheckMetric(Service? other)
+    {
+        if (AutoscaleOptions.Effective(service.Spec)?.Metric is not { Service: { } key } metric
+            || metric == (other is null ? null : AutoscaleOptions.Effective(other.Spec)?.Metric)
+            || after.ServiceIndex.FindPeer(service.Spec, key) is not { } source)
+            return [];
+        var entered = source with { Spec = source.Spec with { TaskTemplate = VolumeMounts.WithoutSettings(source.Spec.TaskTemplate) } };
+        return At(
+            AutoscaleOptions.Table.Locate(service.Spec, nameof(AutoscaleConfig.Metric)),
+            new ServicePolicy(scope, after, entered).CheckAccess()
+                .Select(found => $"to run a command in {source.Spec.Name}, {found.Message}"));
+    }
 
     private string? RefuseDependency(ServiceDependency needed) =>
         (after.ServiceIndex.Named(needed.Service) is { } other ? scope.User.Owns(other.Spec.Labels) : scope.OwnsName(needed.Service))

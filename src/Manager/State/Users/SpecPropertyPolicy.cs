@@ -34,6 +34,8 @@ internal static class SpecPropertyPolicy
         [typeof(CanaryConfig)] = Properties(CanaryOptions.Table.Keys),
         [typeof(JobSchedule)] = Properties(ScheduleOptions.Table.Keys),
         [typeof(AutoscaleConfig)] = Properties(AutoscaleOptions.Table.Keys) + " MemoryBytes",
+        [typeof(AutoscaleMetric)] = "Service? Command Target",
+        [typeof(AutoscaleWindow)] = "From To Min Zone",
         [typeof(HttpRoute)] =
             "Host? Path Match Port Protocol Schemes Certificate? Key? Redirect StripPrefixes RequestHeaders ResponseHeaders BasicAuth "
             + "Allow MaxBody RateLimit StickyCookie Conditions Challenge Timeout Compress RawPath Rewrites RedirectRules ForwardAuth Cors "
@@ -71,7 +73,9 @@ internal static class SpecPropertyPolicy
             $"Privileged={UserGrants.Privileged} Devices DeviceCgroupRules={UserGrants.Privileged} ShmSize IpcMode? PidMode? UTSMode? "
             + $"DeviceRequests NetworkOf? PidOf={UserGrants.HostNamespaces} IpcOf={UserGrants.HostNamespaces} "
             + $"CpuRealtimePeriod CpuRealtimeRuntime={UserGrants.HostResources} BlockIo={UserGrants.HostResources} "
-            + $"CgroupnsMode? CpusetCpus CpuShares MemorySwap MemorySwappiness OomKillDisable={UserGrants.HostResources} Readiness",
+            + $"CgroupnsMode? CpusetCpus CpuShares MemorySwap MemorySwappiness OomKillDisable={UserGrants.HostResources} Readiness "
+            + "Placement",
+        [typeof(Shared.Model.Scheduling.ServiceAffinity)] = "With Apart",
         [typeof(Shared.Model.Engine.DeviceMapping)] = "PathOnHost? PathInContainer CgroupPermissions",
         [typeof(BlockIoLimits)] = "Weight DeviceWeights ReadBps WriteBps ReadIops WriteIops",
         [typeof(Shared.Model.Engine.WeightDevice)] = "Path Weight",
@@ -125,7 +129,8 @@ internal static class SpecPropertyPolicy
     }
 
     /// <summary>For settings about the service alone. The keys of routes can name other objects, so each needs a decision.</summary>
-    private static string Properties(IEnumerable<SettingKey> keys) => string.Join(' ', keys.Skip(1).Select(key => key.Property));
+    private static string Properties(IReadOnlyList<SettingKey> keys) =>
+        string.Join(' ', keys.Where(key => key.Parent == keys[0].Name).Select(key => key.Property));
 
     private static bool IsUnset(object value) => value is false or "" or 0 or 0L or 0U or 0UL
         || (value is IEnumerable items and not string && !items.Cast<object?>().Any());

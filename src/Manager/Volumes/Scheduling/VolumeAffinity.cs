@@ -129,6 +129,7 @@ internal static class VolumeAffinity
         var ofOtherSlots = index.LiveByNode.GetValueOrDefault(node.Id) - index.LeavingByNode.GetValueOrDefault(node.Id)
             - (task.AwaitsHandover ? 0 : slot.Count(t => t.IsLive && t.OccupiesNode && t.NodeId == node.Id));
         return node.Spec.Availability != NodeAvailability.Drain && NodeFit.Allows(node, task.Spec)
+            && !AffinityRules.IsLeftBehind(state, task, node.Id)
             && (task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)Math.Max(0, ofOtherSlots) < max);
     }
 }

@@ -34,7 +34,7 @@ internal static class VolumeProblems
     private static List<ClusterProblem> ListForData(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
     [
         .. ListEvents(state, volume).Where(found => now < found.Since + EventWindow), .. BackupProblems.List(state, volume),
-        .. new[] { FindMissingStandby(state, volume) }.OfType<ClusterProblem>(),
+        .. new[] { FindMissingStandby(state, volume), CopySpread.FindProblem(state, volume) }.OfType<ClusterProblem>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
         .. ImageProblems.ListStandbys(state, volume),
         .. SeededVolumes.ListPassedOver(state, volume),

@@ -38,6 +38,9 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
             .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).ContainsKey(VolumeLabels.FailoverAfter))
                 ? ClusterCapabilities.FailoverTime.Check(state.NodeIndex.Outdated.Values, Where)
                 : [])
+            .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).ContainsKey(VolumeLabels.Spread))
+                ? ClusterCapabilities.SpreadCopies.Check(state.NodeIndex.Outdated.Values, Where)
+                : [])
             .Concat(changed.Exists(mount => VolumeMounts.Policy(mount).Backup is { IsExtended: true })
                 ? ClusterCapabilities.ExtendedBackups.Check(state.NodeIndex.Outdated.Values, Where)
                 : []);

@@ -198,6 +198,22 @@ public static partial class ClusterCapabilities
         StoredProperties = ["ForwardAuth.PreserveHost"],
     });
 
+    /// <summary>An older node runs no metric's command, so the leader chooses a task on another node.</summary>
+    public static ClusterCapability AutoscaleSignals { get; } = Add(new("autoscaling by a metric or a schedule", Release15, Managers)
+    {
+        IsUsedBy = spec => Settings.AutoscaleOptions.Effective(spec) is { Metric: not null } or { Schedule: not null },
+        StoredProperties = ["Autoscale.Metric", "Autoscale.Schedule"],
+    });
+
+    /// <summary>It has no <see cref="ClusterCapability.IsUsedBy"/>, which would keep the tasks off older workers.</summary>
+    public static ClusterCapability Affinity { get; } = Add(new("placement with or apart from a service", Release15, Managers)
+    {
+        StoredProperties = ["Orch.Placement"],
+    });
+
+    /// <summary>An older manager takes the setting for a plain label.</summary>
+    public static ClusterCapability SpreadCopies { get; } = Add(new("a volume's spread", Release15, Managers));
+
     public static ClusterCapability ConnectionResets { get; } = Add(new("a reset of connections to lost tasks", Release15, OneNode));
 
     /// <summary>An older primary needs free space for a move, and an older leader would cancel the move.</summary>

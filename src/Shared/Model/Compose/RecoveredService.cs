@@ -64,6 +64,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredSettings.Route(r, file))))
                 .Add(CanaryOptions.Table, service, file).Add("readiness", Health(own.Readiness))
                 .Add(ScheduleOptions.Table, service, file).Add(AutoscaleOptions.Table, service, file)
+                .Add("placement", new YamlMap().Add("with", own.Placement?.With).Add("apart", own.Placement?.Apart))
                 .Add("run", Run())
                 .Add("timeout", service.Orch?.Timeout > TimeSpan.Zero ? service.Orch.Timeout : null)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));

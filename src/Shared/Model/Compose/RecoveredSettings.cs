@@ -36,6 +36,12 @@ internal static class RecoveredSettings
             map = key.Syntax.Shape switch
             {
                 SettingShape.List => map.Add(key.Leaf, YamlMap.List(values)),
+                SettingShape.Mappings => map.Add(key.Leaf, YamlMap.List(
+                    from pair in pairs
+                    where pair.Key == key.Name
+                    from item in SettingItems.Parse(pair.Value) ?? []
+                    let inner = item.Select(one => KeyValuePair.Create($"{key.Name}.{one.Key}", one.Value)).ToList()
+                    select Write(keys, key.Name, inner, file).Node)),
                 SettingShape.Pairs => map.Add(key.Leaf, Below(key.Name + ".", pairs)),
                 _ when values is [var value] && Below(key.Name + ".", pairs).Count == 0 => map.Add(key.Leaf, value),
                 _ => map.Add(key.Leaf, Write(keys, key.Name, pairs, file)),

@@ -7,6 +7,7 @@ namespace Orchestrator.Shared.Model.Formats;
 public sealed class CronSchedule
 {
     private const int MaxLength = 200;
+    private const int MaxDaysBack = 40 * 365;
     private const string Form = "expected five fields (minute, hour, day, month, weekday) as in '0 3 * * *', or a name such as @daily";
     private const string NoSeconds = "a schedule has no seconds, and comes at most once a minute";
 
@@ -50,6 +51,18 @@ public sealed class CronSchedule
         }
 
         return first;
+    }
+
+    /// <summary>The last time up to the given one; null if there was none in the last decades.</summary>
+    public DateTimeOffset? Previous(DateTimeOffset until)
+    {
+        for (var span = TimeSpan.FromHours(1); span.Days < MaxDaysBack; span *= 8)
+        {
+            if (Next(until - span) is { } first && first <= until)
+                return Last(first, until);
+        }
+
+        return null;
     }
 
     /// <summary>A sentence for the user if this host does not know the zone; else null.</summary>

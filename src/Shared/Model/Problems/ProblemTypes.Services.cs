@@ -119,6 +119,9 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskConstraintsUnmet { get; } = Unplaced("change the constraints, or label a node", "constraints nodes");
 
+    public static ProblemType TaskAffinityUnmet { get; } =
+        Unplaced("change x-orch.placement or the services that it names, or add a node", "file nodes");
+
     public static ProblemType TaskReplicaLimit { get; } = Unplaced("scale down, or add a node", "scale");
 
     public static ProblemType TaskPortTaken { get; } = Unplaced("another task uses this port. Choose another one", "ports scale");

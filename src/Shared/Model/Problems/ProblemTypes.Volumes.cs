@@ -157,6 +157,14 @@ public static partial class ProblemTypes
         Remedies = "nodes volume", Delay = TimeSpan.FromMinutes(1),
     });
 
+    public static ProblemType StandbyNotSpread { get; } = Add(new(
+        Warning, "the copies of volume {name} are not in separate zones",
+        "the copies of volume {name} need different values of {attribute}, but are on {nodes}")
+    {
+        Advice = "label the nodes, or add an active node in another zone that satisfies the constraints of its services",
+        Command = "orch node ls", Remedies = "nodes volume", Delay = TimeSpan.FromMinutes(1),
+    });
+
     public static ProblemType StandbyStale { get; } = Volume(
         "has an outdated standby copy",
         "the standby copy of volume {name} on node {node} [last?is from {last}][last!is not complete]: "

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
 using Key = Orchestrator.Shared.Model.Settings.SettingKey<Orchestrator.Shared.Model.AutoscaleConfig>;
 
 namespace Orchestrator.Shared.Model.Settings;
@@ -25,11 +26,23 @@ public static class AutoscaleOptions
         SettingShape.Text, "a whole number of requests a second, such as 100/s",
         text => ParsePositive(text is [.. var number, '/', 's'] ? number : text), n => $"{n}/s") { Placeholder = "rate" };
 
+    private static readonly SettingSyntax<string?> Command = SettingSyntax.Text("a string or a list of strings") with
+    {
+        Shape = SettingShape.Command, Placeholder = "command",
+        Explain = (subject, text) => string.IsNullOrWhiteSpace(text) || !IsProgram(VolumeLabels.ParseCommand(text))
+            ? $"{subject} is empty"
+            : null,
+    };
+
+    private static readonly SettingSyntax<IReadOnlyList<AutoscaleWindow>?> Windows =
+        new(SettingShape.Mappings, "a list of mappings with from, to and min", ParseWindows, FormatWindows) { Placeholder = "json" };
+
     public static ServiceSetting<AutoscaleConfig> Table { get; } = new(
     [
         Key.Mapping("autoscale", "[scales the replicas with the load](autoscaling.md)"),
         Key.Create("autoscale.min", SettingSyntax.Count(0), c => Saturate(c.Min), (c, v) => c with { Min = (ulong?)v },
-            "the minimum number of replicas; 1 by default. With 0, a routed service stops while it has no requests."),
+            "the minimum number of replicas; 1 by default. "
+            + "With 0, the service stops until a request, its metric or its schedule needs it."),
         Key.Create("autoscale.max", SettingSyntax.Count(1, (int)ServiceSpecValidation.MaxTasks) with { Parse = ParsePositive },
             c => Saturate(c.Max), (c, v) => c with { Max = (ulong)(v ?? 0) }, "the maximum number of replicas") with { IsRequired = true },
         Key.Create("autoscale.cpu", Percent, c => c.Cpu, (c, v) => c with { Cpu = v },
@@ -41,6 +54,20 @@ public static class AutoscaleOptions
                 with { IsRemovable = true },
         Key.Create("autoscale.requests", Rate, c => c.Requests, (c, v) => c with { Requests = v },
             "the target requests per second for each replica, through the service's routes") with { IsRemovable = true },
+        Key.Mapping("autoscale.metric", "[scales by a number that a command prints](autoscaling.md#scale-by-a-queue)"),
+        Key.Create("autoscale.metric.service", SettingSyntax.Text(), c => c.Metric?.Service, (c, v) => With(c, m => m with { Service = v }),
+            "the service of the stack in whose task the metric's command runs; by default this service") with { IsRemovable = true },
+        Key.Create("autoscale.metric.command", Command, c => c.Metric?.Command,
+            (c, v) => v is null ? c with { Metric = null } : With(c, m => m with { Command = v }),
+            "a command that prints one number, such as the length of a queue") with { IsRemovable = true },
+        Key.Create("autoscale.metric.target", SettingSyntax.Count(1), c => c.Metric?.Target, (c, v) => With(c, m => m with { Target = v }),
+            "the part of the metric's number for each replica"),
+        Key.Create("autoscale.schedule", Windows, c => c.Schedule, (c, v) => c with { Schedule = v is [] ? null : v },
+            "the times with a higher minimum, each with `from`, `to` and `min`") with { IsRemovable = true },
+        new("autoscale.schedule.from", ScheduleOptions.Cron, "the times at which [the window](autoscaling.md#scale-by-the-clock) opens"),
+        new("autoscale.schedule.to", ScheduleOptions.Cron, "the times at which it closes; both are five cron fields"),
+        new("autoscale.schedule.min", SettingSyntax.Count(1), "the minimum number of replicas while it is open"),
+        new("autoscale.schedule.zone", ScheduleOptions.Zone, "its time zone, such as `Europe/Berlin`; UTC by default"),
         Key.Create("autoscale.cooldown", Time(1), c => c.Cooldown, (c, v) => c with { Cooldown = v },
             "how long the load must stay lower before replicas are removed; 2 minutes by default"),
         Key.Create("autoscale.warmup", Time(0), c => c.Warmup, (c, v) => c with { Warmup = v },
@@ -64,6 +91,26 @@ public static class AutoscaleOptions
     private static SettingSyntax<TimeSpan?> Time(int minSeconds) =>
         SettingSyntax.Duration($"a duration from {minSeconds}s to 24h", time => time?.TotalSeconds >= minSeconds && time <= MaxTime)
             with { Format = time => Format(time!.Value) };
+
+    private static bool IsProgram(IReadOnlyList<string>? words) => words is [{ Length: > 0 }, ..] && words.All(word => word is not null);
+
+    private static AutoscaleConfig With(AutoscaleConfig config, Func<AutoscaleMetric, AutoscaleMetric> change) =>
+        config with { Metric = change(config.Metric ?? new()) is var metric && metric != new AutoscaleMetric() ? metric : null };
+
+    private static List<AutoscaleWindow>? ParseWindows(string text) =>
+        SettingItems.Parse(text) is { } items && items.TrueForAll(item => item.Keys.All(key => key is "from" or "to" or "min" or "zone"))
+            ? items.ConvertAll(item => new AutoscaleWindow
+            {
+                From = item.GetValueOrDefault("from"), To = item.GetValueOrDefault("to"), Zone = item.GetValueOrDefault("zone"),
+                Min = SettingSyntax.ParseCount(item.GetValueOrDefault("min", "")),
+            })
+            : null;
+
+    private static string FormatWindows(IReadOnlyList<AutoscaleWindow>? windows) => SettingItems.Format(windows!.Select(window =>
+        new Dictionary<string, string>
+        {
+            ["from"] = $"{window?.From}", ["to"] = $"{window?.To}", ["min"] = $"{window?.Min}", ["zone"] = $"{window?.Zone}",
+        }.Where(pair => pair.Value.Length > 0).ToDictionary(StringComparer.Ordinal)));
 
     private static int? Saturate(ulong? count) => count is { } value ? int.CreateSaturating(value) : null;
 

@@ -10,13 +10,13 @@ public static class ScheduleOptions
 
     private static readonly TimeSpan MaxTime = TimeSpan.FromDays(365);
 
-    private static readonly SettingSyntax<string?> Cron = SettingSyntax.Text() with
+    internal static readonly SettingSyntax<string?> Cron = SettingSyntax.Text() with
     {
         Placeholder = "cron", Explain = (_, text) => CronSchedule.TryParse(text, null, out var _, out var error) ? null : error,
     };
 
     // A client without time zones leaves the zone to the manager.
-    private static readonly SettingSyntax<string?> Zone =
+    internal static readonly SettingSyntax<string?> Zone =
         SettingSyntax.Text() with { Explain = (_, text) => CronSchedule.HostHasZones ? CronSchedule.CheckZone(text) : null };
 
     private static readonly SettingSyntax<int?> Overlap = SettingSyntax.Choice(StringComparison.Ordinal, "skip", "queue", "replace") with

@@ -72,7 +72,7 @@ public sealed class ServiceSetting<T> : SettingTable<T>
     internal IEnumerable<Problem> Check(ServiceSpec spec)
     {
         var labels = spec.Labels.Where(l => l.Key == Prefix || l.Key.StartsWith(Prefix + ".", StringComparison.Ordinal)).ToList();
-        var known = Keys.Skip(1).Select(key => key.Leaf);
+        var known = Keys.Skip(1).Where(key => Find(key.Name) is not null).Select(Below);
         foreach (var (label, text) in labels)
         {
             if (Find(label[LabelPrefix.Length..]) is not { } key)
@@ -97,8 +97,14 @@ public sealed class ServiceSetting<T> : SettingTable<T>
         foreach (var (name, text) in List(own))
         {
             var key = Find(name)!;
-            if (key.Syntax.Check($"{Noun}'s {key.Leaf}", text) is { } problem)
-                yield return new(Locate(spec, key.Property), problem);
+            if (key.Syntax.Check($"{Noun}'s {Below(key)}", text) is { } problem)
+                yield return new(Locate(spec, MemberOf(key)), problem);
         }
     }
+
+    /// <summary>The key's path in the setting's value.</summary>
+    public string MemberOf(SettingKey key) =>
+        key.Parent == Name ? key.Property : $"{MemberOf(Keys.First(other => other.Name == key.Parent))}.{key.Property}";
+
+    private string Below(SettingKey key) => key.Name[(Name.Length + 1)..];
 }

@@ -29,6 +29,9 @@ public enum SettingShape
 
     /// <summary>A <see cref="Mapping"/>, or a text as its short form.</summary>
     TextOrMapping,
+
+    /// <summary>A list of mappings of the keys below this one. Its text is that of <see cref="SettingItems"/>.</summary>
+    Mappings,
 }
 
 /// <summary>The texts that a key takes.</summary>

@@ -15,6 +15,7 @@ internal static class AutoscaleValidation
         if (AutoscaleOptions.Table.Effective(spec) is not { } config)
             return;
         var where = AutoscaleOptions.Table.Locate(spec);
+        AutoscaleSignalValidation.Check(found, config, spec);
         if (spec.Mode.IsJob)
             found.Add(where, "a job cannot be autoscaled: its tasks run until they complete");
         else if (spec.Mode.IsGlobal)
@@ -29,17 +30,20 @@ internal static class AutoscaleValidation
             yield return $"autoscaling's min {config.Min} is above its max {config.Max}";
         if (config is { Memory: not null, MemoryBytes: not null })
             yield return "autoscaling's memory must be either a percentage or a size";
-        if (config is { MeasuresTasks: false, Requests: null } && config.Max > Math.Max(1, config.Min ?? 1))
-            yield return "autoscaling needs a measure: cpu, memory or requests";
+        if (config is { MeasuresTasks: false, Requests: null, Metric: null, Schedule: null or [] }
+            && config.Max > Math.Max(1, config.Min ?? 1))
+            yield return "autoscaling needs a measure: cpu, memory, requests, metric or schedule";
         var hasSize = spec.TaskTemplate.Resources is { Reservations.MemoryBytes: > 0 } or { Limits.MemoryBytes: > 0 };
         if (config.Memory is not null && !hasSize)
             yield return "autoscaling's memory is a share of the memory reservation or limit: set one of them, or give a size such as 512m";
         var isRouted = RouteLabels.Effective(spec, null).Routes.Any(route => route is { Redirect: null }) || TraefikLabels.AreUsedBy(spec);
         if (config.Requests is not null && !isRouted)
             yield return "autoscaling by requests needs a route to the service: the proxy counts them";
-        if (config.Min == 0 && !isRouted)
-            yield return "autoscaling's min 0 needs a route to the service: only a request through the proxy starts it again";
-        else if (config.Min == 0 && spec.EndpointSpec is { Ports.Count: > 0 })
+        if (config.Min != 0 || config.StartsWithoutRequests)
+            yield break;
+        if (!isRouted)
+            yield return "autoscaling's min 0 needs a route, a schedule, or a metric in another service: nothing else starts it again";
+        else if (spec.EndpointSpec is { Ports.Count: > 0 })
             yield return "autoscaling's min 0 cannot be combined with published ports: a connection to them does not start the service";
     }
 

@@ -43,6 +43,7 @@ public static class ServiceSpecValidation
         ReadinessValidation.Check(found, spec);
         ScheduleValidation.Check(found, spec);
         AutoscaleValidation.Check(found, spec);
+        AffinityValidation.Check(found, spec);
         StableAddressValidation.Check(found, spec);
         foreach (var blocker in FixedMac.List(spec).Select(address => FixedMac.FindBlocker(spec, address)).OfType<string>())
             found.Add("TaskTemplate.Networks.DriverOpts", blocker);

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
 using Key = Orchestrator.Shared.Model.Settings.SettingKey<Orchestrator.Shared.Model.Volumes.VolumePolicy>;
 
@@ -20,6 +21,9 @@ public static class VolumeKeys
         Shape = SettingShape.TextOrMapping, IsInRange = text => text == FailoverPolicy.Manual,
     };
 
+    private static readonly SettingSyntax<string?> Attribute = SettingSyntax.Text("a node attribute, such as node.labels.zone")
+        with { IsInRange = text => NodeAttributes.Find(text!) is not null };
+
     private static readonly SettingSyntax<string?> Command = SettingSyntax.Text("a string or a list of strings") with
     {
         Shape = SettingShape.Command,
@@ -36,6 +40,8 @@ public static class VolumeKeys
         Key.Create("copies", SettingSyntax.Count(0, MaxCopies), null, (p, v) => p with { Copies = v ?? 0 },
             "the number of [standby copies](volumes.md#standby-copies) on other nodes"),
         Key.Create("every", Every, null, (p, v) => p with { Every = v ?? default }, "the time between two standby copies; by default `10s`, and up to `1m` while copies take long"),
+        Key.Create("spread", Attribute, null, (p, _) => p,
+            "a node attribute such as `node.labels.zone`: [the copies get different values of it](volumes.md#copies-in-other-zones)"),
 
         // The policy of release 0.11.0 lacks these three, so FailoverPolicy reads their labels.
         Key.Create("failover", Failover, null, (p, _) => p, "`manual`, or the settings of an [automatic failover](volumes.md#failover)"),

@@ -23,6 +23,8 @@ public static class VolumeLabelValidation
             "standby copies need data that follows its task, but data is 'local': remove one of the two");
         found.When(labels.ContainsKey(VolumeLabels.Every) && !labels.ContainsKey(VolumeLabels.Copies), VolumeLabels.Every,
             "it is the time between two standby copies, and the volume has none: set copies too");
+        found.When(labels.ContainsKey(VolumeLabels.Spread) && !labels.ContainsKey(VolumeLabels.Copies), VolumeLabels.Spread,
+            "it places standby copies, and the volume has none: set copies too");
         CheckFailover(found, labels);
         if (labels.Keys.Any(label => label.StartsWith(VolumeLabels.BackupPrefix, StringComparison.Ordinal)))
             CheckBackup(found, labels);

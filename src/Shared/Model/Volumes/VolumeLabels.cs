@@ -13,6 +13,7 @@ public static class VolumeLabels
     public const string Data = "orch.data";
     public const string Copies = "orch.copies";
     public const string Every = "orch.every";
+    public const string Spread = "orch.spread";
     public const string Failover = "orch.failover";
     public const string FailoverMaxAge = Failover + ".max_age";
     public const string FailoverAfter = Failover + ".after";
@@ -25,6 +26,9 @@ public static class VolumeLabels
 
     /// <summary>Release 0.11.0 takes these settings for plain labels.</summary>
     public static bool IsFailover(string label) => label is Failover or FailoverMaxAge or FailoverAfter;
+
+    /// <summary>The setting has a meaning only beside <see cref="Copies"/>.</summary>
+    public static bool NeedsCopies(string label) => label is Every or Spread || IsFailover(label);
 
     public static bool NamesService(string label) => label is BackupPrefix + "before.service" or BackupPrefix + "dump.service";
 

@@ -283,6 +283,9 @@ internal sealed class ContainerTaskExecutor(
         }
     }
 
+    public Task<MetricOutput> RunMetricAsync(TaskAssignment task, IReadOnlyList<string> command, CancellationToken stop) =>
+        MetricCommand.RunAsync(containers, TaskContainerPlan.NameOf(task.Task), command, stop);
+
     public async Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop) =>
         containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is { IsRunning: true } found
             ? await networks.ListListeningPortsAsync(found.Id, stop)

@@ -71,6 +71,10 @@ internal interface ITaskExecutor
     /// <summary>Runs a readiness check in the task's container once; null when the container does not run.</summary>
     Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop);
 
+    /// <summary>Runs a metric's command in the task's container, like a check: it is no exec, and makes no events.</summary>
+    /// <exception cref="OperationCanceledException">The command was killed because the call was cancelled.</exception>
+    Task<MetricOutput> RunMetricAsync(TaskAssignment task, IReadOnlyList<string> command, CancellationToken stop);
+
     /// <summary>
     /// The ports on which the task's program can be reached from outside its container; null when the container does not run.
     /// </summary>
@@ -165,6 +169,11 @@ internal sealed record TaskHealth(HealthState State, string? FailureOutput)
 /// <summary>The result of one run of a readiness check.</summary>
 /// <param name="FailureOutput">Null if it passed.</param>
 internal sealed record ProbeResult(string? FailureOutput);
+
+/// <summary>The beginning of what a metric's command has printed.</summary>
+/// <param name="ExitCode">Negative if it could not be started.</param>
+/// <param name="Error">The standard error, or the reason why it could not be started.</param>
+internal sealed record MetricOutput(int ExitCode, string Output, string Error);
 
 /// <summary>A task cannot go on; the message is the error that <c>service ps</c> shows.</summary>
 internal sealed class TaskFailedException(string message, Exception? inner = null) : Exception(message, inner)

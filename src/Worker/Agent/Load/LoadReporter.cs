@@ -25,6 +25,7 @@ internal sealed class LoadReporter(AgentOptions options, TimeProvider time, ILog
 
     /// <summary>The services with a request since the last report. That may be longer ago than the window of the samples.</summary>
     private readonly HashSet<ServiceId> used = [];
+    private readonly SortedDictionary<ServiceId, MetricSample> metrics = [];
     private LoadReport? latest;
     private LoadReport? reported;
     private (Action SendNow, TimeSpan Spread)? session;
@@ -56,17 +57,33 @@ internal sealed class LoadReporter(AgentOptions options, TimeProvider time, ILog
             session = (sendNow, spread);
     }
 
+    /// <param name="sample">Null: the service's metric is no longer read here.</param>
+    internal void SetMetric(ServiceId service, MetricSample? sample)
+    {
+        Action? sendNow = null;
+        lock (guard)
+        {
+            metrics.Remove(service, out var before);
+            if (sample is not null)
+                metrics[service] = sample;
+            if (sample?.Value != before?.Value && session is var (send, spread) && Now >= nextEarlyReport)
+                (sendNow, nextEarlyReport) = (send, Now + LoadReport.MinReportDelay(spread));
+        }
+
+        sendNow?.Invoke();
+    }
+
     /// <summary>The report for a heartbeat; null if the node samples nothing.</summary>
     internal LoadReport? Take()
     {
         lock (guard)
         {
             reported = latest;
-            if (used.Count == 0)
+            if (used.Count + metrics.Count == 0)
                 return latest;
             var load = latest ?? new();
             var others = used.Except(load.Routes.Select(route => route.ServiceId)).Select(service => new RequestRate(service, 0));
-            load = load with { Routes = [.. load.Routes, .. others] };
+            load = load with { Routes = [.. load.Routes, .. others], Metrics = metrics.Count == 0 ? null : [.. metrics.Values] };
             used.Clear();
             return load;
         }

@@ -37,6 +37,20 @@ public sealed class RebalancePlanTests
     }
 
     [Fact]
+    public void No_move_parts_services_that_run_together_or_joins_those_that_are_apart()
+    {
+        var scene = new PlacementScene(2);
+        scene.Run(
+            Scene.Spec("cache"), State.PeerAdmissionTests.Placed("web", "cache", null, 4), Scene.Spec("api", 4),
+            State.PeerAdmissionTests.Placed("batch", null, "api", 4));
+        scene.Join(3);
+        var preview = scene.Preview();
+        Assert.Contains(Assert.Single(preview.Moves.Select(move => move.ServiceName).Distinct()), (string[])["api", "batch"]);
+        Assert.StartsWith("service web runs with it", preview.Stays.Single(stay => stay.ServiceName == "cache").Reason);
+        Assert.EndsWith("placement not satisfied on 1 node: with cache", preview.Stays.Single(stay => stay.ServiceName == "web").Reason);
+    }
+
+    [Fact]
     public void Zones_count_before_nodes()
     {
         var scene = new PlacementScene(3);

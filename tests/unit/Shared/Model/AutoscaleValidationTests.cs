@@ -18,6 +18,16 @@ public sealed class AutoscaleValidationTests
     [InlineData("min=0 max=1", "autoscaling's min 0 needs a route")]
     [InlineData("max=3 cpu=70% cooldown=0", "label 'orch.autoscale.cooldown' must be a duration from 1s")]
     [InlineData("max=3 cpu=70% mem=1g", "label 'orch.autoscale.mem' is unknown")]
+    [InlineData("max=3 metric.command=llen", "autoscaling's metric needs a target")]
+    [InlineData("max=3 metric.target=5", "autoscaling's metric needs a command")]
+    [InlineData("max=3 metric.command=llen metric.target=5 metric.service=web", "autoscaling's metric.service names the service itself")]
+    [InlineData("min=0 max=3 metric.command=llen metric.target=5", "autoscaling's min 0 needs a route, a schedule, or a metric in another")]
+    [InlineData("max=3 cpu=70% schedule=@daily", "label 'orch.autoscale.schedule' must be a list of mappings")]
+    [InlineData("""max=3 schedule=[{"from":"@daily","min":2}]""", "window 1: to is missing")]
+    [InlineData("""max=3 schedule=[{"from":"@daily","to":"@daily","min":2}]""", "window 1: from and to are the same")]
+    [InlineData("""max=3 schedule=[{"from":"@daily","to":"noon","min":2}]""", "window 1: to: invalid schedule 'noon'")]
+    [InlineData("""max=3 schedule=[{"from":"@daily","to":"@hourly","min":4}]""", "window 1: min 4 is above autoscaling's max 3")]
+    [InlineData("""max=3 schedule=[{"from":"@daily","to":"@hourly","min":-1}]""", "window 1: min must be a whole number from 1")]
     public void Labels_that_cannot_work_are_refused_with_the_reason(string labels, string reason) => Refused(Labelled(labels), reason);
 
     [Fact]

@@ -45,7 +45,7 @@ internal static class VolumeDefaultsPlan
         }
     }
 
-    private static bool IsOfCopies(string label) => label is VolumeLabels.Copies or VolumeLabels.Every || VolumeLabels.IsFailover(label);
+    private static bool IsOfCopies(string label) => label is VolumeLabels.Copies || VolumeLabels.NeedsCopies(label);
 
     /// <summary>A path says <c>data: follow</c> to become a volume, which is no reason to leave it unprotected.</summary>
     private static bool HasOwnSettings(Mount mount) =>

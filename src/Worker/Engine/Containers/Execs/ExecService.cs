@@ -148,10 +148,10 @@ internal sealed class ExecService : IAsyncDisposable
 
     /// <summary>Runs a check once, as a health check runs: it is not listed among the execs and makes no events.</summary>
     /// <exception cref="ContainerNotFoundException">There is no such container.</exception>
-    internal async Task<HealthProbe> ProbeAsync(string container, HealthCheck check, CancellationToken stop)
+    internal async Task<HealthProbe> ProbeAsync(string container, HealthCheck check, CancellationToken stop, ProbeOutput? stdout = null)
     {
         var launch = await LaunchAsync(new Exec("", container, new() { Cmd = check.Command }), [], detached: false, stop);
-        return await new ProbeRunner(services.Runtime, services.Time).RunAsync(container, launch.Process, check.Timeout, stop);
+        return await new ProbeRunner(services.Runtime, services.Time).RunAsync(container, launch.Process, check.Timeout, stop, stdout);
     }
 
     /// <exception cref="ContainerConflictException">The program has ended, or nobody starts it.</exception>

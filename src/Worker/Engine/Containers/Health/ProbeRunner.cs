@@ -14,8 +14,10 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
     /// </summary>
     private static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
+    /// <param name="stdout">Receives the standard output; null: it is in the result, with the standard error.</param>
     /// <exception cref="OperationCanceledException">The caller has cancelled the probe.</exception>
-    internal async Task<HealthProbe> RunAsync(string container, OciProcess process, TimeSpan timeout, CancellationToken stop)
+    internal async Task<HealthProbe> RunAsync(
+        string container, OciProcess process, TimeSpan timeout, CancellationToken stop, ProbeOutput? stdout = null)
     {
         var start = time.GetUtcNow();
         var output = new ProbeOutput();
@@ -26,7 +28,8 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
             var launch = new ExecLaunch { ExecId = Guid.NewGuid().ToString("N"), Process = process, Stdout = true, Stderr = true };
             await using var session = await runtime.ExecAsync(container, launch, deadline.Token);
             using var reads = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token);
-            var reading = Task.WhenAll(output.ReadAsync(session.Output, reads.Token), output.ReadAsync(session.Error, reads.Token));
+            var reading = Task.WhenAll(
+                (stdout ?? output).ReadAsync(session.Output, reads.Token), output.ReadAsync(session.Error, reads.Token));
             try
             {
                 code = (await session.Ended.WaitAsync(deadline.Token)).ExitCode;
