@@ -162,7 +162,7 @@ public static partial class ProblemTypes
         "the copies of volume {name} need different values of {attribute}, but are on {nodes}")
     {
         Advice = "label the nodes, or add an active node in another zone that satisfies the constraints of its services",
-        Command = "orch node ls", Remedies = "nodes volume", Delay = TimeSpan.FromMinutes(1),
+        Remedies = "nodes volume", Delay = TimeSpan.FromMinutes(1),
     });
 
     public static ProblemType StandbyStale { get; } = Volume(
