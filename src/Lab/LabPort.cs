@@ -14,6 +14,9 @@ public sealed record LabPort(string Host, string Segment, ImmutableArray<LabAddr
 {
     public const int DefaultMtu = 1500;
 
+    /// <summary>The address from which the link's MAC address is made; null: the first. A new address keeps the MAC address.</summary>
+    public IPAddress? MacSource { get; init; }
+
     /// <summary>The MTU of the host's link.</summary>
     public int Mtu { get; init; } = DefaultMtu;
 

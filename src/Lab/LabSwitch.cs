@@ -59,7 +59,8 @@ public sealed class LabSwitch(SafeFileHandle ns, IReadOnlyList<LabPort> ports)
         await InAsync(ns, route =>
         {
             var bridge = Index(route, port.Segment);
-            route.Execute(Batch(b => b.CreateVeth(new(host, bridge, HostLink, Mac(port.Addresses[0].Address), port.Mtu), hostNs)));
+            var mac = Mac(port.MacSource ?? port.Addresses[0].Address);
+            route.Execute(Batch(b => b.CreateVeth(new(host, bridge, HostLink, mac, port.Mtu), hostNs)));
             route.Execute(Batch(b =>
             {
                 if (port.PathMtu is { } narrow)
@@ -85,6 +86,20 @@ public sealed class LabSwitch(SafeFileHandle ns, IReadOnlyList<LabPort> ports)
             }));
         });
     }
+
+    /// <summary>Replaces the first address of a running host with that of its port, as a DHCP client does.</summary>
+    public Task ReaddressAsync(string host, SafeFileHandle hostNs, IPAddress former) => InAsync(hostNs, route =>
+    {
+        var (own, link) = (ports.Single(port => port.Host == host).Addresses[0], Index(route, HostLink));
+        var present = route.List(b => b.DumpAddresses(former.AddressFamily), RouteParsers.Address);
+        route.Execute(Batch(b =>
+        {
+            foreach (var address in present.Where(one => one.Link == link && one.Address.Equals(former) && !former.Equals(own.Address)))
+                b.DeleteAddress(address);
+            b.AddAddress(link, own.Address, own.Network.PrefixLength, Broadcast(own.Address, own.Network.PrefixLength));
+            b.SetDefaultRoute(own.Gateway);
+        }), Errno.EEXIST);
+    });
 
     /// <summary>Removes a host's port, if it has one.</summary>
     public Task UnplugAsync(string host) => InAsync(ns, route =>

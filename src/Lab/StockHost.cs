@@ -30,7 +30,7 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
     private static readonly ImmutableArray<(byte Protocol, int Port)> DocumentedPorts =
     [
         (NftExpressions.Tcp, 2376), (NftExpressions.Tcp, 2377), (NftExpressions.Tcp, 2378), (NftExpressions.Udp, 4789),
-        (NftExpressions.Udp, 51820), (NftExpressions.Udp, 51821),
+        (NftExpressions.Udp, 51820), (NftExpressions.Udp, 51821), (NftExpressions.Udp, 2377),
     ];
 
     /// <summary>Whether a firewall drops all that is forwarded, and all that comes in except to the documented ports.</summary>

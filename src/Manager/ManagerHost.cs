@@ -92,7 +92,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         cluster = new(options.Random.Number(), options.Logs.CreateLogger<Cluster>(), options.Step);
         work = new("manager", options.Time, log);
         GossipCalls = new(node => peers!.ChannelOptions(node));
-        peers = new(() => cluster.Current, options.StoredManagers, options.Connect, options.Time);
+        peers = new(() => cluster.Current, options.StoredManagers, options.Connect, options.Time) { Locate = options.Locate };
         this.network = network
             ?? (rpc = new RpcPeerNetwork(
                 peers.ChannelOptions, options.Time, options.Logs.CreateLogger<RpcPeerNetwork>(), () => options.Random.Fraction())
@@ -111,8 +111,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
         cluster.SetReleaseSource(MemberStatuses);
         forwarding = new(cluster, self, raft, new ControlLink(peers.Control), options.Time);
         var leader = new ControlCaller(() => [.. peers.All.OrderBy(IsAway)], peers.Control, options.Time);
-        admission = new(new() { NodeId = options.NodeId, Member = self.Value, Address = options.Address }, cluster, managers, leader,
-            new(options.Time, log)) { Renew = RenewAsync };
+        admission = new(() => new() { NodeId = options.NodeId, Member = self.Value, Address = options.Address() }, cluster, managers,
+            leader, new(options.Time, log)) { Renew = RenewAsync };
         LeadershipTransfer = new(options.NodeId, managers, leader, options.Time, log) { Announce = () => gossip?.Leave() };
         Certificates = new CertificateService(cluster, options.Time, options.Logs.CreateLogger<CertificateService>());
         Registry = new RegistryCatalog(cluster, options.Time);
@@ -258,6 +258,9 @@ public sealed partial class ManagerHost : IAsyncDisposable
         ManagerMetrics.Raft(to, raft, options.Commits, cluster);
         ManagerMetrics.Dispatcher(to, dispatcher.Sessions);
     }
+
+    /// <summary>The managers that this one knows, with their addresses.</summary>
+    public IReadOnlyList<ManagerPeer> ListManagers() => peers.All;
 
     /// <summary>The addresses of the other managers.</summary>
     internal PeerDirectory PeerDirectory => peers;

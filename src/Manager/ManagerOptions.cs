@@ -62,8 +62,11 @@ public sealed record ManagerOptions
     /// <summary>The command that is a client of this node's daemon. The leader runs a DNS provider's image with it.</summary>
     public IReadOnlyList<string> OwnClient { get; init; } = [];
 
-    /// <summary>The address at which other nodes reach this one, <c>host:port</c>.</summary>
-    public string Address { get; init; } = "";
+    /// <summary>Returns the present address at which other nodes reach this one, <c>host:port</c>.</summary>
+    public Func<string> Address { get; init; } = static () => "";
+
+    /// <summary>Returns a manager of the state with a newer address, if this node knows one.</summary>
+    public Func<ManagerPeer, ManagerPeer> Locate { get; init; } = static peer => peer;
 
     /// <summary>Opens a connection to a manager; null if there are no others.</summary>
     public Func<ManagerPeer, RpcConnect>? Connect { get; init; }

@@ -10,6 +10,7 @@ namespace Orchestrator.Manager;
 /// <summary>
 /// The addresses of the other managers. They come from the state, from the list that this node has stored, which is newer while its state
 /// lags, and from managers that have contacted this one, so that it can answer a new leader that neither of the two names yet.
+/// An address only says where to connect: the certificate there has to name the manager's node.
 /// </summary>
 /// <param name="storedManagers">Returns the managers that the node has stored.</param>
 /// <param name="connect">
@@ -24,23 +25,19 @@ internal sealed class PeerDirectory(
     // One for each node: the address and the number that it sent last.
     private readonly ConcurrentDictionary<NodeId, ManagerPeer> heard = new();
 
+    /// <inheritdoc cref="ManagerOptions.Locate"/>
+    internal Func<ManagerPeer, ManagerPeer> Locate { get; init; } = static peer => peer;
+
     /// <summary>Every manager whose address is known.</summary>
-    internal IReadOnlyList<ManagerPeer> All
-    {
-        get
-        {
-            var stored = ManagerPeers.From(state());
-            return [.. stored, .. storedManagers().Where(t => !stored.Any(s => s.Address == t.Address))];
-        }
-    }
+    internal IReadOnlyList<ManagerPeer> All => [.. Listed.DistinctBy(peer => (peer.NodeId, peer.Address))];
+
+    private IEnumerable<ManagerPeer> Listed => ManagerPeers.From(state()).Select(Locate).Concat(storedManagers());
 
     /// <summary>The manager with this member number. One that was removed and admitted again has another number.</summary>
-    internal ManagerPeer? Find(PeerId peer) =>
-        ManagerPeers.From(state()).Concat(storedManagers()).Concat(heard.Values).FirstOrDefault(p => Is(p, peer));
+    internal ManagerPeer? Find(PeerId peer) => Listed.Concat(heard.Values).FirstOrDefault(p => Is(p, peer));
 
     /// <summary>Whether the number belongs to another node than the sender. What managers say of themselves does not count here.</summary>
-    internal bool IsAnothers(PeerId peer, NodeId speaker) =>
-        ManagerPeers.From(state()).Concat(storedManagers()).Any(p => Is(p, peer) && p.NodeId != speaker);
+    internal bool IsAnothers(PeerId peer, NodeId speaker) => Listed.Any(p => Is(p, peer) && p.NodeId != speaker);
 
     /// <summary>Records the address of a manager that has contacted this one.</summary>
     /// <param name="peer">The member number that it uses.</param>
@@ -84,7 +81,7 @@ internal sealed class PeerDirectory(
         {
             var channel = new RpcChannel(new()
             {
-                Connect = stop => open(All.FirstOrDefault(p => p.Address == at) ?? new() { NodeId = default, Address = at })(stop),
+                Connect = stop => open(ManagerPeer.At(at, All))(stop),
                 ConnectTimeout = TimeSpan.FromSeconds(2),
                 KeepAlive = TimeSpan.FromSeconds(3),
                 Time = time,

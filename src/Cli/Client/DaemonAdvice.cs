@@ -15,7 +15,8 @@ internal static class DaemonAdvice
         {
             var others = address.Fallbacks.Count > 0 ? " or at the token's other addresses" : "";
             return $"Cannot connect to a manager at {address.Url}{others}: {error.Message}. Managers open port {manager.Port} while the "
-                + $"cluster has a user; your firewall must allow that port";
+                + $"cluster has a user; your firewall must allow that port. If the managers have new addresses, set "
+                + $"ORCH_HOST=tcp://HOST:{manager.Port}";
         }
 
         if (address.Tcp is { } tcp)

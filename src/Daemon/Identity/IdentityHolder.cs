@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Identity;
@@ -6,29 +7,40 @@ namespace Orchestrator.Daemon.Identity;
 /// <summary>A member's identity, in memory and in its file.</summary>
 internal sealed class IdentityHolder(NodeIdentityFile file, NodeIdentity first)
 {
+    private readonly Lock guard = new();
     private volatile NodeIdentity current = first;
+
+    /// <summary>Signalled when <see cref="FollowAddresses"/> has changed the identity.</summary>
+    internal Wakeup Followed { get; } = new();
 
     internal NodeIdentity Current => current;
 
     /// <summary>Writes the file first. If that fails, the identity has not changed, and the caller can try again.</summary>
     internal void Change(NodeIdentity next)
     {
-        file.Write(next);
-        current = next;
+        lock (guard)
+        {
+            file.Write(next);
+            current = next;
+        }
     }
 
     /// <summary>Follows this host's present addresses, in memory first: a full disk must not keep the node from its managers.</summary>
     internal NodeIdentity FollowAddresses()
     {
-        var next = OwnAddressPlan.Follow(current, NodeAddresses.Read(), TowardManagers);
-        next = BoundAddressPlan.Follow(
-            next, NodeAddresses.IsOnInterface,
-            remote => ClusterEndpoints.SourceAddressFor(new IPEndPoint(remote, ClusterEndpoints.DefaultPort)));
-        if (next == current)
+        lock (guard)
+        {
+            var next = OwnAddressPlan.Follow(current, NodeAddresses.Read(), TowardManagers);
+            next = BoundAddressPlan.Follow(
+                next, NodeAddresses.IsOnInterface,
+                remote => ClusterEndpoints.SourceAddressFor(new IPEndPoint(remote, ClusterEndpoints.DefaultPort)));
+            if (next == current)
+                return next;
+            current = next;
+            Followed.Set();
+            file.Write(next);
             return next;
-        current = next;
-        file.Write(next);
-        return next;
+        }
     }
 
     private IPAddress? TowardManagers() =>
@@ -38,8 +50,20 @@ internal sealed class IdentityHolder(NodeIdentityFile file, NodeIdentity first)
     /// <summary>Stores the managers' addresses, so that the node finds a manager after a restart.</summary>
     internal void KeepManagers(IReadOnlyList<ManagerPeer> known)
     {
-        if (known.Count > 0 && !known.SequenceEqual(current.Managers))
-            Change(current with { Managers = known });
+        lock (guard)
+        {
+            if (known.Count > 0 && !known.SequenceEqual(current.Managers))
+                Change(current with { Managers = known });
+        }
+    }
+
+    internal void KeepPeers(IReadOnlyList<string> peers)
+    {
+        lock (guard)
+        {
+            if (!peers.SequenceEqual(current.Peers))
+                Change(current with { Peers = peers });
+        }
     }
 
     /// <summary>
@@ -48,7 +72,10 @@ internal sealed class IdentityHolder(NodeIdentityFile file, NodeIdentity first)
     /// </summary>
     internal void ClearForceNewCluster()
     {
-        current = current with { ForceNewCluster = false };
-        file.Write(current);
+        lock (guard)
+        {
+            current = current with { ForceNewCluster = false };
+            file.Write(current);
+        }
     }
 }

@@ -49,6 +49,12 @@ public sealed record NodeIdentity
     /// <summary>Whether <c>--advertise-addr</c> has set <see cref="Address"/>. Releases before 0.11.0 did not record it.</summary>
     public bool IsAddressNamed { get; init; }
 
+    /// <summary>The address that <c>--advertise-addr</c> has set, while the host lacks it and the node has another one.</summary>
+    public string? NamedAddress { get; init; }
+
+    /// <summary>The <see cref="ClusterAddr"/> before the host's address last changed; null if it never has.</summary>
+    public string? FormerAddr { get; init; }
+
     /// <summary>Whether this node is a worker. Otherwise it is a manager.</summary>
     public bool Worker { get; init; }
 
@@ -70,7 +76,14 @@ public sealed record NodeIdentity
     /// <summary>The last known managers.</summary>
     public IReadOnlyList<ManagerPeer> Managers { get; init => field = value ?? []; } = [];
 
-    internal bool KnowsOtherManagers() => Managers.Any(manager => manager.NodeId != NodeId && manager.Address != ClusterAddr);
+    /// <summary>The last known addresses of some other nodes, without ports. A manager may have one of them next.</summary>
+    public IReadOnlyList<string> Peers { get; init => field = value ?? []; } = [];
+
+    internal bool KnowsOtherManagers() => !Managers.All(IsSelf);
+
+    /// <summary>The address counts only if the node is not known: this host may have got another manager's former address.</summary>
+    internal bool IsSelf(ManagerPeer manager) =>
+        manager.NodeId.Value is { Length: > 0 } ? manager.NodeId == NodeId : manager.Address == ClusterAddr;
 }
 
 /// <summary>

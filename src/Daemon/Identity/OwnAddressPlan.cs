@@ -4,28 +4,35 @@ using Orchestrator.Shared.Model.Formats;
 namespace Orchestrator.Daemon.Identity;
 
 /// <summary>
-/// Follows a worker's own addresses: a host that comes back may have got another one, for example from DHCP. An address that the host never
-/// had, such as that of a router in front of it, stays as it was set. A manager's address is known to the other managers and does not
-/// change here.
+/// Follows a node's own addresses: a host may get another one, for example from DHCP. An address that the host never had, such as that of a
+/// router in front of it, stays as it was set.
 /// </summary>
 internal static class OwnAddressPlan
 {
+    /// <summary>A DHCP client may take such an address until it has a lease (RFC 3927).</summary>
+    private static readonly IPNetwork LinkLocal = IPNetwork.Parse("169.254.0.0/16");
+
     /// <param name="addresses">This host's addresses by interface.</param>
     /// <param name="toward">The address that this host uses to reach the managers; null: there is no route.</param>
     internal static NodeIdentity Follow(
         NodeIdentity own, IReadOnlyList<(string Interface, IPAddress Address)> addresses, Func<IPAddress?> toward)
     {
-        if (!own.Worker)
-            return own;
         own = own with
         {
             AddressLink = own.AddressLink.Length > 0 ? own.AddressLink : LinkOf(own.Address),
             DataPathLink = own.DataPathLink.Length > 0 ? own.DataPathLink : LinkOf(own.DataPathAddr),
         };
-        // A link that the operator named may be the private one, and may come up after the daemon. No other link replaces it.
-        if ((OnLink(own.AddressLink, own.Address) ?? (own.IsAddressNamed ? null : Substitute())) is { } address)
+        // The link of a named address, or of a manager's, may be the private one and come up after the daemon. No other link replaces it.
+        var next = own is { Worker: true, IsAddressNamed: false }
+            ? OnLink(own.AddressLink, own.Address) ?? Substitute()
+            : Find(own.NamedAddress) ?? Find(own.Address) ?? OnLink(own.AddressLink, own.Address);
+        if (next is { } address && address.ToString() != own.Address)
             own = Moved(own, address);
-        return OnLink(own.DataPathLink, own.DataPathAddr) is { } path ? own with { DataPathAddr = path.ToString() } : own;
+        return (Find(own.DataPathAddr) ?? OnLink(own.DataPathLink, own.DataPathAddr)) is { } path
+            ? own with { DataPathAddr = path.ToString() }
+            : own;
+
+        IPAddress? Find(string? known) => addresses.Select(a => a.Address).FirstOrDefault(a => a.ToString() == known);
 
         string LinkOf(string known) => addresses.Where(a => a.Address.ToString() == known).Select(a => a.Interface).FirstOrDefault() ?? "";
 
@@ -33,13 +40,15 @@ internal static class OwnAddressPlan
         IPAddress? OnLink(string link, string known)
         {
             var there = addresses.Where(a => a.Interface == link && IsSameFamily(a.Address, known)).Select(a => a.Address).ToList();
-            return there.Count == 0 || there.Exists(a => a.ToString() == known) ? null
-                : toward() is { } used && there.Contains(used) ? used : there[0];
+            if (there.Exists(a => a.ToString() == known))
+                return null;
+            there.RemoveAll(LinkLocal.Contains);
+            return there.Count > 1 && toward() is { } used && there.Contains(used) ? used : there.FirstOrDefault();
         }
 
         IPAddress? Substitute() =>
             own.AddressLink.Length > 0 && LinkOf(own.Address).Length == 0 && toward() is { } used && !IPAddress.IsLoopback(used)
-            && IsSameFamily(used, own.Address)
+            && !LinkLocal.Contains(used) && IsSameFamily(used, own.Address)
                 ? used
                 : null;
     }
@@ -48,7 +57,12 @@ internal static class OwnAddressPlan
 
     private static NodeIdentity Moved(NodeIdentity own, IPAddress now)
     {
-        return own with { Address = now.ToString(), ClusterAddr = Replace(own.ClusterAddr), ListenAddr = Replace(own.ListenAddr) };
+        var named = own.NamedAddress ?? own.Address;
+        return own with
+        {
+            Address = now.ToString(), ClusterAddr = Replace(own.ClusterAddr), ListenAddr = Replace(own.ListenAddr),
+            FormerAddr = own.ClusterAddr, NamedAddress = own.IsAddressNamed && named != now.ToString() ? named : null,
+        };
 
         string Replace(string endpoint) =>
             AddressText.TryReadEndPoint(endpoint, out var former) && former.Address.ToString() == own.Address

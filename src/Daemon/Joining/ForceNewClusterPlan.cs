@@ -27,6 +27,7 @@ internal static class ForceNewClusterPlan
         {
             Address = endpoints.Address,
             AddressLink = endpoints.Address == own.Address ? own.AddressLink : "",
+            NamedAddress = request.AdvertiseAddr is null or "" ? own.NamedAddress : null,
             ClusterAddr = endpoints.Advertised,
             Managers = [new() { NodeId = own.NodeId, Address = endpoints.Advertised, Member = own.Member }],
             ForceNewCluster = true,

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Builds;
+using Orchestrator.Daemon.Discovery;
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roles;
@@ -36,12 +37,13 @@ internal sealed class ActiveNode : IAsyncDisposable
     private readonly RoleReconciler roles;
     private readonly RemoteCatalog catalog;
     private readonly ManagerCertificates authority;
+    private readonly NodeDiscovery discovery;
     private readonly RemovedNodes removed = new();
     private readonly CancellationTokenSource leaving = new();
     private volatile TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool ready;
-    private ClusterListener? listener;
+    private (ClusterListener Port, string Address)? listener;
     private Task watching = Task.CompletedTask;
 
     internal ActiveNode(SwarmParts parts, NodeFiles files, NodeIdentity identity, NodeCredentials credentials)
@@ -67,6 +69,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         renewal = new(Credentials, files.Credentials, authority, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
         catalog = new(Manager, Managers);
         Registry = new(parts, Credentials, catalog);
+        discovery = new(Identity, Credentials, Managers, Manager, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
         roles = new(files, Identity, Manager, renewal, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
     }
 
@@ -125,15 +128,17 @@ internal sealed class ActiveNode : IAsyncDisposable
     internal async Task OpenAsync(AsyncLock changeLock, TaskCompletionSource failed, CancellationToken stop)
     {
         var own = Identity.FollowAddresses();
-        if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
-            throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
         var services = new ClusterPortServices(parts, Manager, Managers, Registry, removed);
         DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, Engines.Links, node, token));
-        listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
+        DiscoveryRpc.Map(services.Rpc, discovery.Search.Respond);
+        await UseAddressAsync(services, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
-        parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
         loops.Start("agent", RunAgentAsync, LoopFailurePolicy.Restart);
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
+        var addresses = new AddressWatch(Identity, new(parts.Time, log));
+        loops.Start("addresses", token => addresses.RunAsync(own, ends => MoveAsync(services, ends), token), LoopFailurePolicy.Restart);
+        loops.Start("manager search", discovery.Search.RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("link query", discovery.Link.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);
@@ -213,13 +218,40 @@ internal sealed class ActiveNode : IAsyncDisposable
         stopped.TrySetResult();
         await watching;
         if (this.listener is { } listener)
-            await ShutdownWatchdog.WatchAsync(listener.DisposeAsync().AsTask(), () => "the cluster port", parts.Time, log);
+            await ShutdownWatchdog.WatchAsync(listener.Port.DisposeAsync().AsTask(), () => "the cluster port", parts.Time, log);
         if (Manager.Host is { } manager)
             await ShutdownWatchdog.WatchAsync(manager.DisposeAsync().AsTask(), () => "the manager", parts.Time, log);
         catalog.Dispose();
         authority.Dispose();
         Managers.Dispose();
         leaving.Dispose();
+    }
+
+    /// <summary>Opens the cluster port, or opens it again if it listens on an address that has changed.</summary>
+    private async Task UseAddressAsync(ClusterPortServices services, CancellationToken stop)
+    {
+        var own = Identity.Current;
+        if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
+            throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
+        if (listener is { } former && former.Address != own.ListenAddr)
+        {
+            listener = null;
+            await former.Port.DisposeAsync();
+        }
+
+        listener ??= (await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop), own.ListenAddr);
+        parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
+        discovery.ListenIfMoved();
+    }
+
+    /// <summary>The host has got another address while the daemon runs. A clone may get its first lease only then.</summary>
+    private async Task MoveAsync(ClusterPortServices services, CancellationToken stop)
+    {
+        await UseAddressAsync(services, stop);
+        Managers.EndOutdatedSession();
+        Managers.SearchDue.Set();
+        if (await RefusedClone.FindsOriginalAtFormerAddressAsync(this, parts.Time, stop))
+            Refused(this);
     }
 
     private async Task RunAgentAsync(CancellationToken stop)
@@ -241,6 +273,8 @@ internal sealed class ActiveNode : IAsyncDisposable
             Encryption = WireGuardProgress.Describe(overlay.WireGuard?.Status);
         removed.Apply(message);
         roles.Observe(message);
+        if (discovery.Observe(message))
+            roles.Wake(); // its loop stores them
         heard.TrySetResult();
     }
 
@@ -251,6 +285,7 @@ internal sealed class ActiveNode : IAsyncDisposable
             using var heldLock = await changeLock.AcquireAsync(stop);
             Identity.KeepManagers(Managers.Known);
             await roles.StepAsync(stop);
+            Identity.KeepPeers(discovery.Peers);
         }
     }
 
@@ -285,7 +320,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         var backups = Backups = new(manager, repository, new(manager.Dispatcher, own.NodeId, parts.Time), parts.Worker.Conditions);
         WithManager("swarm backups",
             stop => manager.WhileLeadingAsync("swarm backups", term => backups.RunAsync(parts.Time, log, term), stop));
-        UserPort = new(manager, own, parts);
+        UserPort = new(manager, Identity, parts);
         WithManager("users' port", UserPort.RunAsync);
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
         WithManager("failed disk", stop => manager.LeadershipTransfer.FollowDiskAsync(parts.Worker.Conditions, manager.Cluster, stop));

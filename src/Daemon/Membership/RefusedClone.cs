@@ -1,6 +1,8 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Identity;
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
@@ -50,13 +52,22 @@ internal sealed class RefusedClone : IAsyncDisposable
     internal string Reason { get; }
 
     /// <summary>
-    /// Whether another host responds with this manager's certificate at its advertised address. Call it before the cluster port opens. A
-    /// manager cannot wait for a leader's verdict: it may be needed to elect one, or would elect itself.
+    /// Whether another host responds with this manager's certificate at its advertised or its former address. Call it before the cluster
+    /// port opens. A manager cannot wait for a leader's verdict: it may be needed to elect one, or would elect itself.
     /// </summary>
-    internal static async Task<bool> FindsOriginalAsync(ActiveNode member, TimeProvider time, CancellationToken stop)
+    internal static async Task<bool> FindsOriginalAsync(ActiveNode member, TimeProvider time, CancellationToken stop) =>
+        member.Boot.HasMoved && (await FindsOriginalAtFormerAddressAsync(member, time, stop)
+            || await RespondsAsync(member, ClusterEndpoints.Parse(member.Identity.Current.ClusterAddr), time, stop));
+
+    /// <summary>The same for the former address alone, also while the cluster port is open.</summary>
+    internal static async Task<bool> FindsOriginalAtFormerAddressAsync(ActiveNode member, TimeProvider time, CancellationToken stop) =>
+        ClusterEndpoints.Parse(member.Identity.Current.FormerAddr ?? "") is IPEndPoint former
+        && !NodeAddresses.IsOnInterface(former.Address) && await RespondsAsync(member, former, time, stop);
+
+    private static async Task<bool> RespondsAsync(ActiveNode member, EndPoint? endpoint, TimeProvider time, CancellationToken stop)
     {
         var own = member.Identity.Current;
-        if (own.Worker || !member.Boot.HasMoved || ClusterEndpoints.Parse(own.ClusterAddr) is not { } endpoint)
+        if (own.Worker || endpoint is null)
             return false;
         using var deadline = new Deadline(HandshakeTimeout, time, stop);
         try

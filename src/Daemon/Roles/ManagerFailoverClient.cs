@@ -12,7 +12,7 @@ namespace Orchestrator.Daemon.Roles;
 internal sealed class ManagerFailoverClient<TService>(
     LocalManager own, ManagerLinks managers, Func<ManagerHost, TService> here, Func<RpcChannel, TService> there, bool keep) : IDisposable
 {
-    private readonly ConcurrentDictionary<string, RpcChannel> kept = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<ManagerPeer, RpcChannel> kept = new();
 
     /// <summary>The manager that answered last. It is asked first, so that one that is down delays one call only.</summary>
     private volatile string? preferred;
@@ -62,7 +62,7 @@ internal sealed class ManagerFailoverClient<TService>(
     private async Task<T> AskAsync<T>(ManagerPeer peer, Func<TService, Task<T>> ask)
     {
         if (keep)
-            return await ask(there(kept.GetOrAdd(peer.Address, static (_, to) => to.Links.Open(to.Peer), (Links: managers, Peer: peer))));
+            return await ask(there(kept.GetOrAdd(peer, managers.Open)));
         using var channel = managers.Open(peer);
         return await ask(there(channel));
     }

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Net.Security;
 using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Daemon.Discovery;
 using Orchestrator.Daemon.Identity;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -19,6 +21,9 @@ internal sealed class ManagerLinks : IDisposable
     private readonly CredentialHolder credentials;
     private readonly TimeProvider time;
 
+    /// <summary>The identity whose addresses the last request for a session had.</summary>
+    private volatile NodeIdentity? registered;
+
     /// <param name="identity">This node, which is not called over the network.</param>
     /// <param name="credentials">The certificate for new connections.</param>
     /// <param name="local">The dispatcher of this process's own manager.</param>
@@ -30,24 +35,40 @@ internal sealed class ManagerLinks : IDisposable
         this.identity = identity;
         this.credentials = credentials;
         this.time = time;
+        Found = new(time);
         Dispatcher = new(new()
         {
             Managers = identity.Current.Managers,
             Dial = peer => IsSelf(peer) ? new(local, Channel: null) { AcceptedAt = time.GetTimestamp } : Dial(peer),
             Complete = request =>
             {
-                var own = identity.FollowAddresses();
+                var own = registered = identity.FollowAddresses();
                 return request with { Address = own.ClusterAddr, DataAddress = own.DataPathAddr, BoundAddress = own.BoundAddr };
             },
-            OnMessage = heard,
+            OnMessage = message =>
+            {
+                if (message.Managers is { } listed)
+                    Found.Forget(listed);
+                heard(message);
+                EndOutdatedSession();
+            },
+            OnEnd = SearchDue.Set,
+            Locate = peer => peer.NodeId == identity.Current.NodeId
+                ? peer with { Address = identity.Current.ClusterAddr }
+                : Found.Locate(peer) ?? peer,
             Jitter = SwarmParts.Jitter,
             Time = time,
         });
-        Control = new(() => Others, address => new OneCall(() => Open(Find(address))), time);
+        Control = new(() => Others, address => new OneCall(() => Open(ManagerPeer.At(address, Known))), time);
     }
 
     /// <summary>The agent's session with the leading manager.</summary>
     internal ClusterDispatcher Dispatcher { get; }
+
+    internal FoundManagers Found { get; }
+
+    /// <summary>Wakes the <see cref="ManagerSearch"/>.</summary>
+    internal Wakeup SearchDue { get; } = new();
 
     /// <summary>The node's own calls to the leading manager.</summary>
     internal ControlCaller Control { get; }
@@ -61,6 +82,21 @@ internal sealed class ManagerLinks : IDisposable
     /// <summary>The managers as registries: they are asked for an image before its own registry is.</summary>
     internal ImmutableArray<RegistryEndpoint> ImageSources =>
         [.. Others.Select(peer => RegistryEndpoint.ForManager(peer.Address, Connect(peer, MutualTls.Http11)))];
+
+    /// <summary>
+    /// A manager of this node's state, with its newest address. The session's list is newer than a state that lags, and that state can
+    /// catch up only if this node replies to the leader.
+    /// </summary>
+    internal ManagerPeer Locate(ManagerPeer stored) =>
+        Known.FirstOrDefault(peer => peer.NodeId == stored.NodeId && peer.Member == stored.Member) ?? Found.Locate(stored) ?? stored;
+
+    /// <summary>The leader learns a node's addresses only when a session begins.</summary>
+    internal void EndOutdatedSession()
+    {
+        if (registered is { } sent && identity.Current is var own
+            && (sent.ClusterAddr, sent.DataPathAddr, sent.BoundAddr) != (own.ClusterAddr, own.DataPathAddr, own.BoundAddr))
+            Dispatcher.EndSession("this node has a new address");
+    }
 
     /// <summary>Connects to any member of the cluster.</summary>
     internal RpcConnect ToNode(string node, string address) => MutualTls.Client(
@@ -83,9 +119,7 @@ internal sealed class ManagerLinks : IDisposable
     private static PeerExpectation Expect(ManagerPeer peer) =>
         new(NodeRole.Manager, peer.NodeId.Value is { Length: > 0 } ? peer.NodeId : null);
 
-    private bool IsSelf(ManagerPeer peer) => peer.NodeId == identity.Current.NodeId || peer.Address == identity.Current.ClusterAddr;
-
-    private ManagerPeer Find(string address) => Known.FirstOrDefault(m => m.Address == address) ?? new() { Address = address };
+    private bool IsSelf(ManagerPeer peer) => identity.Current.IsSelf(peer);
 
     /// <summary>Opens a channel to a manager. The caller disposes it.</summary>
     internal RpcChannel Open(ManagerPeer peer) => new(new() { Connect = Connect(peer), ConnectTimeout = ConnectTimeout, Time = time });

@@ -87,9 +87,7 @@ internal sealed class RoleReconciler(
     {
         log.RoleChanges(identity.Current.NodeId.Value, "worker");
 
-        // As at a worker's start, the links of its addresses are recorded. By them the next start finds new addresses.
-        var worker = identity.Current with { Worker = true, Joined = true, Member = null };
-        identity.Change(OwnAddressPlan.Follow(worker, NodeAddresses.Read(), toward: () => null));
+        identity.Change(identity.Current with { Worker = true, Joined = true, Member = null });
         await manager.StopAsync();
         files.DropJournal();
         await renewal.RenewAsync(stop);

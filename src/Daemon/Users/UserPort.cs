@@ -19,7 +19,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Users;
 
 /// <summary>The port at which a manager serves the Engine API to users. It is open while the cluster has a user.</summary>
-internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts parts)
+internal sealed class UserPort(ManagerHost manager, IdentityHolder identity, SwarmParts parts)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
@@ -31,7 +31,10 @@ internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts
     private string? issuedFor;
     private HttpHost? host;
 
-    private IPEndPoint Endpoint => field ??= ClusterEndpoints.Parse(own.ListenAddr) is IPEndPoint cluster
+    /// <summary>The identity with which the port was opened.</summary>
+    private NodeIdentity own = identity.Current;
+
+    private IPEndPoint Endpoint => ClusterEndpoints.Parse(own.ListenAddr) is IPEndPoint cluster
         ? new(cluster.Address, UserToken.PortFor(cluster.Port))
         : throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
 
@@ -60,6 +63,9 @@ internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts
 
     private async Task<bool> TryUpdateAsync(ClusterState state, CancellationToken stop)
     {
+        if (identity.Current.ListenAddr != own.ListenAddr)
+            await CloseAsync();
+        own = identity.Current;
         if (UserIssuer.FindPin(state) is not { } pin)
         {
             await CloseAsync();

@@ -27,6 +27,9 @@ public sealed class NetlinkMonitor : IDisposable
     /// <param name="own">Sockets whose changes need no notification. The kernel does not name the cause of every change.</param>
     public static NetlinkMonitor OpenRoute(params ReadOnlySpan<NetlinkSocket> own) => Open(NetlinkFamily.Route, [1, 3, 5, 7, 8, 24], own);
 
+    /// <summary>Subscribes to changes of IPv4 and IPv6 addresses.</summary>
+    public static NetlinkMonitor OpenAddresses() => Open(NetlinkFamily.Route, [5, 9], []);
+
     /// <summary>Subscribes to changes in nf_tables.</summary>
     public static NetlinkMonitor OpenNftables(params ReadOnlySpan<NetlinkSocket> own) => Open(NetlinkFamily.Netfilter, [7], own);
 

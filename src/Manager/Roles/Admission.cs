@@ -10,7 +10,8 @@ namespace Orchestrator.Manager.Roles;
 /// <summary>
 /// Asks the leader to admit this manager to the Raft group until it has a vote. Runs at each start, so a crash loses nothing.
 /// </summary>
-internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers managers, ControlCaller leader, LoopServices services)
+internal sealed class Admission(
+    Func<AdmitRequest> request, Cluster cluster, IManagers managers, ControlCaller leader, LoopServices services)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -83,7 +84,7 @@ internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers
 
     private bool MayRenew => renewed is not { } last || time.GetElapsedTime(last) >= MinRenewalInterval;
 
-    private bool Votes => managers.View.Find(request.NodeId) is { Votes: true };
+    private bool Votes => managers.View.Find(request().NodeId) is { Votes: true };
 
     /// <remarks>
     /// A demotion revokes the manager's certificate. A node that was promoted again before it heard of the demotion still uses that one.
@@ -92,13 +93,13 @@ internal sealed class Admission(AdmitRequest request, Cluster cluster, IManagers
     {
         try
         {
-            await leader.CallAsync((control, token) => control.AdmitAsync(request, token), timeout, stop);
+            await leader.CallAsync((control, token) => control.AdmitAsync(request(), token), timeout, stop);
         }
         catch (RpcException refused) when (refused.Status == RpcStatus.PermissionDenied && MayRenew)
         {
             renewed = time.GetTimestamp();
             await Renew(stop);
-            await leader.CallAsync((control, token) => control.AdmitAsync(request, token), timeout, stop);
+            await leader.CallAsync((control, token) => control.AdmitAsync(request(), token), timeout, stop);
         }
     }
 

@@ -9,6 +9,9 @@ internal static class ManagerPeers
     internal static ImmutableArray<ManagerPeer> From(ClusterState state) =>
     [
         .. state.NodeIndex.Managers.Values.Where(n => n.ManagerStatus is { Addr.Length: > 0 })
-            .Select(n => new ManagerPeer { NodeId = n.Id, Address = n.ManagerStatus!.Addr, Member = n.ManagerStatus.Member }),
+            .Select(n => new ManagerPeer
+            {
+                NodeId = n.Id, Address = n.ManagerStatus!.Addr, Member = n.ManagerStatus.Member, Hostname = n.Description?.Hostname,
+            }),
     ];
 }

@@ -12,6 +12,6 @@ internal static class LabCommands
         LabInfoCommands.Env(shell),
         LabPowerCommands.Cut(shell), LabPowerCommands.Heal(shell), LabPowerCommands.Stop(shell),
         LabPowerCommands.Shutdown(shell), LabPowerCommands.Start(shell),
-        LabPowerCommands.Restart(shell),
+        LabPowerCommands.Restart(shell), LabAddressCommand.Create(shell),
         LabInfoCommands.Logs(shell), LabInfoCommands.Load(shell));
 }

@@ -144,6 +144,22 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
             await OnSwitchAsync(lan => lan.DropAsync(LabCutPlan.Drops(cuts)));
     }
 
+    /// <summary>Gives the hosts the addresses that they have in the next state. Their names follow, as in a router's DNS.</summary>
+    internal async Task ReaddressAsync(LabState next)
+    {
+        var before = State;
+        file.Change(_ => next);
+        foreach (var host in next.Hosts.Where(h => h.Holder?.Process.IsAlive == true))
+        {
+            LabEtc.Write(paths, next, host.Name);
+            if (before.Host(host.Name).Address is var former && former != host.Address)
+            {
+                await OnSwitchAsync(lan =>
+                    LabHost.InNetworkAsync(host.Holder!.Process, ns => lan.ReaddressAsync(host.Name, ns, IPAddress.Parse(former))));
+            }
+        }
+    }
+
     private async Task WaitForDaemonAsync(string name, CancellationToken stop)
     {
         var daemon = State.Host(name).Daemon!;

@@ -100,8 +100,10 @@ internal static class LabTopologyPlan
     {
         var (v4, v6) = (Ipv4(state.Network, host.Provider, number), Ipv6(host.Provider, number));
         var segment = state.Hosts.All(other => other.Provider == 0) ? "lan" : $"provider{host.Provider + 1}";
+        var first = state.Ipv6 == Only ? v6 : v4;
+        var own = first with { Address = IPAddress.Parse(host.Address) };
         var port = host.Nat == LabNat.None
-            ? new LabPort(host.Name, segment, state.Ipv6 switch { Only => [v6], Dual => [v4, v6], _ => [v4] })
+            ? new LabPort(host.Name, segment, state.Ipv6 switch { Dual => [own, v6], _ => [own] }) { MacSource = first.Address }
             : new LabPort(host.Name, $"nat{number}", [Private(number)]) { PublicAddress = LabUpPlan.AddressOf(PublicRange, number) };
         return port with { Mtu = host.Mtu ?? LabPort.DefaultMtu, PathMtu = host.PathMtu, IsOutboundOnly = host.Nat == LabNat.OutboundOnly };
     }

@@ -32,7 +32,6 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
     private string? lost;
     private FormerTables tables = FormerTables.None;
 
-    /// <summary>The last <see cref="HeartbeatReply.Spread"/>, in ticks.</summary>
     private long spreadTicks;
     private bool hasSearched;
 
@@ -42,27 +41,33 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
         elections = new(options, elected =>
         {
             if (current is { } session && session.Peer.Address != elected.Address)
-                session.Abandon();
+                session.Abandon("another manager was elected");
         });
     }
 
     /// <summary>The last known managers.</summary>
-    public IReadOnlyList<ManagerPeer> Managers => managers;
+    public IReadOnlyList<ManagerPeer> Managers => [.. managers.Select(options.Locate)];
 
     /// <summary>The manager that holds the session; null without a session.</summary>
     public ManagerPeer? Leader => current?.Peer;
+
+    /// <summary>The last <see cref="HeartbeatReply.Spread"/>.</summary>
+    public TimeSpan Spread => TimeSpan.FromTicks(Volatile.Read(ref spreadTicks));
+
+    /// <summary>Ends the present session, if there is one. The agent then opens another.</summary>
+    public void EndSession(string reason) => current?.Abandon(reason);
 
     /// <summary>Takes over a list of managers from elsewhere, for example from the reply to a join.</summary>
     public void SetManagers(IReadOnlyList<ManagerPeer> known) => managers = known.Count > 0 ? known : managers;
 
     public async IAsyncEnumerable<Assignments> SessionAsync(SessionRequest request, [EnumeratorCancellation] CancellationToken stop)
     {
-        var spread = TimeSpan.FromTicks(Volatile.Read(ref spreadTicks));
+        var spread = Spread;
         if (spread > TimeSpan.Zero)
             await elections.WaitAsync(spread * options.Jitter() / (hasSearched ? 4 : 1), stop);
 
         // A call that is open may have lost its connection without notice, so a second search asks all managers.
-        var candidates = hasSearched ? managers : [.. managers.Where(peer => !elections.IsFollower(peer))];
+        var candidates = hasSearched ? Managers : [.. Managers.Where(peer => !elections.IsFollower(peer))];
         hasSearched = true;
         var found = await FindAsync(
             options.Complete(request) with { AcceptsDifferences = true, Tables = tables.Digest() }, candidates, spread, stop);
@@ -94,6 +99,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
         finally
         {
             current = null;
+            options.OnEnd();
             await found.DisposeAsync();
             Forget([found], kept: null);
         }
@@ -104,7 +110,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
         var (session, began) = (Current(), options.Time.GetTimestamp());
 
         // Thousands of nodes that give up on a busy leader and connect again would keep it busy.
-        var timeout = heartbeatTimeout.Current + (TimeSpan.FromTicks(Volatile.Read(ref spreadTicks)) / 2);
+        var timeout = heartbeatTimeout.Current + (Spread / 2);
         using var deadline = new Deadline(timeout, options.Time, stop);
         try
         {
@@ -156,7 +162,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
     private void WatchFollowers(NodeId node, SessionAttempt session)
     {
         if (options.WatchesElections && current == session)
-            elections.Follow(node, managers, session.Peer, TimeSpan.FromTicks(Volatile.Read(ref spreadTicks)));
+            elections.Follow(node, managers, session.Peer, Spread);
     }
 
     /// <summary>Asks managers until one sends its first message.</summary>
@@ -181,7 +187,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
             {
                 stop.ThrowIfCancellationRequested();
                 var (now, end) = (Now(), asked.Exists(IsAccepted) ? timeout + HandshakeTime : timeout);
-                if (now >= end)
+                if (now >= end || HasFoundElsewhere(candidates))
                     throw None(asked, reasons);
                 if (elections.Take() is { } elected)
                     Prefer(elected);
@@ -266,6 +272,9 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
         }
     }
 
+    /// <summary>A search knows each manager by its address, so a new address needs a new search.</summary>
+    private bool HasFoundElsewhere(IReadOnlyList<ManagerPeer> candidates) => candidates.Any(peer => options.Locate(peer) != peer);
+
     private static RpcException None(List<SessionAttempt> silent, SortedDictionary<string, string> reasons)
     {
         foreach (var search in silent)
@@ -309,7 +318,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
     private void Forget(IEnumerable<SessionAttempt> searches, SessionAttempt? kept)
     {
         var dead = searches.Where(s => s.IsDead).Select(s => s.Peer.Address).ToHashSet(StringComparer.Ordinal);
-        foreach (var gone in links.Keys.Where(a => a != kept?.Peer.Address && (dead.Contains(a) || !managers.Any(m => m.Address == a)))
+        foreach (var gone in links.Keys.Where(a => a != kept?.Peer.Address && (dead.Contains(a) || !Managers.Any(m => m.Address == a)))
             .ToList())
             Drop(gone);
     }

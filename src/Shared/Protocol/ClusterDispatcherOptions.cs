@@ -24,6 +24,12 @@ public sealed record ClusterDispatcherOptions
     /// <summary>Receives every message of a session before the agent does. The node handles the managers, role and roots in it.</summary>
     public Action<Assignments> OnMessage { get; init; } = _ => { };
 
+    /// <summary>Called when a session has ended.</summary>
+    public Action OnEnd { get; init; } = () => { };
+
+    /// <summary>Returns the manager with the address at which it was found, if that is not the listed one.</summary>
+    public Func<ManagerPeer, ManagerPeer> Locate { get; init; } = peer => peer;
+
     /// <summary>Whether a node of a large cluster keeps a connection to each follower. See <see cref="ElectionWatch"/>.</summary>
     public bool WatchesElections { get; init; } = true;
 

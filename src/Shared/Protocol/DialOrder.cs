@@ -22,7 +22,7 @@ internal sealed class DialOrder
     {
         this.again = again;
         this.jitter = jitter;
-        var order = managers.DistinctBy(m => m.Address).Select(m => (Peer: m, Rank: m.Address == last ? 2 : jitter()))
+        var order = managers.GroupBy(m => m.Address, ManagerPeer.At).Select(m => (Peer: m, Rank: m.Address == last ? 2 : jitter()))
             .OrderBy(m => m.Rank).Select(m => m.Peer);
         foreach (var peer in order)
             candidates.Add(peer.Address, new(peer) { Due = hedge * candidates.Count });

@@ -41,6 +41,17 @@ public sealed record ManagerPeer
 
     /// <summary>The manager's number in Raft; null: not known, or derived from its node's id.</summary>
     public ulong? Member { get; init; }
+
+    /// <summary>A node that has lost the manager looks this name up. Releases before 0.15.0 neither send nor read it.</summary>
+    public string? Hostname { get; init; }
+
+    /// <summary>
+    /// The manager to expect at an address. While addresses are being swapped, two managers may be listed with one, and either will do.
+    /// </summary>
+    public static ManagerPeer At(string address, IEnumerable<ManagerPeer> managers) =>
+        managers.Where(peer => peer.Address == address).DistinctBy(peer => peer.NodeId).ToList() is [var only]
+            ? only
+            : new() { Address = address };
 }
 
 /// <summary>

@@ -9,6 +9,7 @@ internal sealed class SessionAttempt : IAsyncDisposable
     private readonly CancellationTokenSource ends;
     private readonly CancellationToken ended;
     private bool isDisposed;
+    private string endReason = "";
 
     internal SessionAttempt(ManagerPeer peer, DispatcherLink link, SessionRequest request, TimeSpan until, CancellationToken stop)
     {
@@ -49,14 +50,14 @@ internal sealed class SessionAttempt : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the session from any thread, because another manager leads.</summary>
-    internal void Abandon()
+    /// <summary>Ends the session from any thread.</summary>
+    internal void Abandon(string reason)
     {
         lock (guard)
         {
             if (isDisposed)
                 return;
-            IsDead = true;
+            (IsDead, endReason) = (true, reason);
             ends.Cancel();
         }
     }
@@ -70,7 +71,7 @@ internal sealed class SessionAttempt : IAsyncDisposable
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested && !stop.IsCancellationRequested)
         {
-            throw new RpcException(RpcStatus.Unavailable, "another manager was elected");
+            throw new RpcException(RpcStatus.Unavailable, endReason);
         }
     }
 

@@ -92,7 +92,7 @@ internal sealed class SimulatedManager
         {
             NodeId = Node,
             Member = Peer.Value,
-            Address = Node.Value,
+            Address = () => Node.Value,
             DataRoot = "/nowhere",
             Logs = NullLoggerFactory.Instance,
             Time = new SkewedTime(world.Time, Skew, process),
@@ -115,7 +115,7 @@ internal sealed class SimulatedManager
         var starting = new TaskCompletionSource();
         var incarnation = Instance = new(process, host, journal, peers, starting.Task);
         var admission = RequestsAdmission
-            ? new Admission(Request, (Cluster)host.Cluster, host.Managers, leader, new(options.Time, NullLogger.Instance))
+            ? new Admission(() => Request, (Cluster)host.Cluster, host.Managers, leader, new(options.Time, NullLogger.Instance))
             {
                 Renew = options.Renew,
             }

@@ -101,7 +101,7 @@ public sealed partial class LayeringTests
     /// <summary>The module's own files come before its folders. A folder includes those below it.</summary>
     [Theory]
     [InlineData("Orchestrator.Daemon",
-        "Roots Settings Identity Joining ApiForwarding Volumes Routes Roles Registry Users Backups Builds Membership "
+        "Roots Settings Identity Discovery Joining ApiForwarding Volumes Routes Roles Registry Users Backups Builds Membership "
         + "Api Conditions Metrics Tracing Usage Diagnosis Offline Host")]
     [InlineData("Orchestrator.Worker.Network",
         "Plan Overlay State Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Resets Setup Drivers Sandboxes "

@@ -54,6 +54,18 @@ public sealed class PeerDirectoryTests
         Assert.False(directory.IsAnothers(new(5), B));
     }
 
+    [Fact]
+    public void A_newer_address_takes_the_place_of_the_one_in_the_state()
+    {
+        using var directory = new PeerDirectory(() => state, () => announced, connect: null, TimeProvider.System)
+        {
+            Locate = peer => peer with { Address = "b:2" },
+        };
+        Knows(new() { Addr = "b:1", Member = 2 });
+        Assert.Equal("b:2", directory.Find(new(2))?.Address);
+        Assert.Equal(["b:2"], directory.All.Select(p => p.Address));
+    }
+
     private PeerDirectory NewDirectory() => new(() => state, () => announced, connect: null, TimeProvider.System);
 
     private void Knows(ManagerStatus status) =>

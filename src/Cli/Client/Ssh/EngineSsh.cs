@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Client.Ssh;
 
@@ -107,8 +108,9 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
                 login?.Dispose();
         }
 
-        return own ?? throw new EngineUnreachableException(string.Join('\n', failures) + (candidates.Count > 1
-            ? $"\nNo manager of the context {context!.Name} responds. If one runs at another address: orch setup USER@HOST"
+        return own ?? throw new EngineUnreachableException(string.Join('\n', failures) + (context is { Cluster: not null }
+            ? $"\nNo manager of the context {context.Name} responds. If one has a new address: orch context update "
+                + $"{ShellQuoting.Quote(context.Name)} --docker host=ssh://USER@HOST"
             : ""));
 
         DaemonLogin? TryLogIn(SshAddress candidate)

@@ -24,8 +24,8 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
     private long droppedBefore;
     private volatile bool disposed;
 
-    /// <summary>This manager's own address, <c>host:port</c>, which it sends to its peers. Empty: it sends none.</summary>
-    internal string Address { get; init; } = "";
+    /// <summary>Returns this manager's own address, <c>host:port</c>, which it sends to its peers. Empty: it sends none.</summary>
+    internal Func<string> Address { get; init; } = static () => "";
 
     /// <summary>
     /// Called with the sender, once for each stream: a new leader has to be answered even if the state does not have its address yet.
@@ -124,9 +124,9 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
         }
     }
 
-    private RpcCallOptions Introduction() => Address.Length == 0
-        ? RpcCallOptions.Default
-        : new() { Metadata = RpcMetadata.Empty.With(RaftMethods.AddressHeader, Address) };
+    private RpcCallOptions Introduction() => Address() is { Length: > 0 } address
+        ? new() { Metadata = RpcMetadata.Empty.With(RaftMethods.AddressHeader, address) }
+        : RpcCallOptions.Default;
 
     private void TakeDown(PeerId peer, bool gently)
     {

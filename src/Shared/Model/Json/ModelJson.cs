@@ -62,7 +62,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(Protocol.RepositoryLockReply), typeof(BackupSnapshotList), typeof(SnapshotListRequest), typeof(IReadOnlyList<BackupSnapshot>),
     typeof(SwarmSnapshotRequest), typeof(SwarmSnapshotReply), typeof(Protocol.ProposeRequest), typeof(Protocol.ProposeReply),
     typeof(Protocol.AdmitRequest), typeof(Protocol.AdmitReply), typeof(Protocol.DialBackRequest), typeof(Protocol.DialBackReply),
-    typeof(Protocol.LeaveRequest), typeof(Protocol.LeaveReply))]
+    typeof(Protocol.NodeContact), typeof(Protocol.LeaveRequest), typeof(Protocol.LeaveReply))]
 public static partial class ModelJson
 {
     /// <summary>Absent is the same as empty. A component's own types that contain model types have the same rules.</summary>

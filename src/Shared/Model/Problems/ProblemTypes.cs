@@ -37,8 +37,8 @@ public static partial class ProblemTypes
         "it reaches {reachable} of {managers} managers[majority?, but hears from no leader]" + SlowCause)
     {
         Advice = "[majority!without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other "
-            + "managers, or continue without them with \"orch swarm init --force-new-cluster\"][majority?the other managers may have a "
-            + "leader. Check that they reach this one at its advertised address]",
+            + "managers. Only if they are lost for good, continue without them with \"orch swarm init --force-new-cluster\"]"
+            + "[majority?the other managers may have a leader. Check that they reach this one at its advertised address]",
         Remedies = "nodes", Aspect = "leader",
     });
 

@@ -188,8 +188,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
     }
 
     internal static NetworkException AddressMissing(IPAddress local) => new(
-        $"no link of this host has the tunnel address {local}. Give the host that address again, and the tunnels start. A worker can "
-        + "also leave the cluster and join again with --data-path-addr ADDRESS");
+        $"no link of this host has the tunnel address {local}. The tunnels start when the link that had it is up and has an address, "
+        + "and the leader has stored that address");
 
     private static int DeviceMtu(int tunnelMtu, LinkInfo? bridge) => Math.Min(tunnelMtu, bridge?.Mtu ?? int.MaxValue);
 

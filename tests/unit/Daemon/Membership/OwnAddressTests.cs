@@ -50,12 +50,38 @@ public sealed class OwnAddressTests
     }
 
     [Fact]
-    public void An_address_that_the_host_never_had_stays_and_so_does_a_manager_s()
+    public void An_address_that_the_host_never_had_stays() => Assert.Equal(
+        "192.0.2.7", OwnAddressPlan.Follow(Worker, Host("172.16.0.2", "10.0.0.7"), () => IPAddress.Parse("172.16.0.2")).Address);
+
+    [Fact]
+    public void A_manager_follows_its_own_link_but_not_to_another_link_or_a_link_local_address()
     {
-        Assert.Equal(
-            "192.0.2.7", OwnAddressPlan.Follow(Worker, Host("172.16.0.2", "10.0.0.7"), () => IPAddress.Parse("172.16.0.2")).Address);
-        var manager = Worker with { Worker = false, AddressLink = "eth0" };
-        Assert.Equal(manager, OwnAddressPlan.Follow(manager, Host("192.0.2.99", "10.0.0.99"), () => null));
+        var manager = OwnAddressPlan.Follow(Worker with { Worker = false }, Host("192.0.2.7", "10.0.0.7"), () => null);
+        var moved = OwnAddressPlan.Follow(manager, Host("192.0.2.99", "10.0.0.7"), () => null);
+        Assert.Equal(("192.0.2.99:4377", "192.0.2.7:4377"), (moved.ClusterAddr, moved.FormerAddr));
+
+        var open = IPAddress.Parse("198.51.100.3");
+        Assert.Equal(manager, OwnAddressPlan.Follow(manager, [("wlan0", open)], () => open));
+        Assert.Equal(manager, OwnAddressPlan.Follow(manager, Host("169.254.3.4", "10.0.0.7"), () => null));
+    }
+
+    [Fact]
+    public void A_named_address_is_used_whenever_any_link_has_it()
+    {
+        var named = OwnAddressPlan.Follow(Worker with { IsAddressNamed = true }, Host("192.0.2.7", "10.0.0.7"), () => null);
+        (string, IPAddress)[] both = [.. Host("192.0.2.99", "10.0.0.7"), ("br0", IPAddress.Parse("192.0.2.7"))];
+        Assert.Equal(named, OwnAddressPlan.Follow(named, both, () => null));
+
+        var without = OwnAddressPlan.Follow(named, Host("192.0.2.99", "10.0.0.7"), () => null);
+        Assert.Equal("192.0.2.99", without.Address);
+        Assert.Equal(named with { FormerAddr = without.ClusterAddr }, OwnAddressPlan.Follow(without, both, () => null));
+    }
+
+    [Fact]
+    public void The_manager_whose_address_this_host_has_got_is_another_node()
+    {
+        Assert.False(Worker.IsSelf(new() { NodeId = new("other"), Address = Worker.ClusterAddr }));
+        Assert.True(Worker.IsSelf(new() { NodeId = Worker.NodeId, Address = "192.0.2.8:4377" }));
     }
 
     private static (string Interface, IPAddress Address)[] Host(string first, string second) =>
