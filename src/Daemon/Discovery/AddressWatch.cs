@@ -1,6 +1,7 @@
 using Orchestrator.Daemon.Identity;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Daemon.Discovery;
 
@@ -35,7 +36,7 @@ internal sealed class AddressWatch(IdentityHolder identity, LoopServices service
 
     private static (string, string, string?) Addresses(NodeIdentity own) => (own.ClusterAddr, own.DataPathAddr, own.BoundAddr);
 
-    /// <summary>Returns whether an address may have changed that a node can have. Containers' links have link-local ones.</summary>
+    /// <summary>Returns whether the node's address may have changed. Containers' links have link-local ones.</summary>
     private async Task<bool> WaitAsync(NetlinkMonitor monitor, CancellationToken stop)
     {
         using (var ends = CancellationTokenSource.CreateLinkedTokenSource(stop))
@@ -47,8 +48,13 @@ internal sealed class AddressWatch(IdentityHolder identity, LoopServices service
         await Task.Delay(SettleTime, services.Time, stop);
         var hasChanged = false;
         var isComplete = monitor.Drain(message => hasChanged |= !IsLinkScope(message.Body));
-        return hasChanged || !isComplete;
+        return (hasChanged || !isComplete) && LacksAddress(identity.Current);
     }
+
+    /// <summary>Costs less than reading all links, of which a host with many containers has thousands.</summary>
+    private static bool LacksAddress(NodeIdentity own) => own.NamedAddress is not null
+        || new[] { own.BoundAddr ?? own.Address, own.DataPathAddr }
+            .Any(text => AddressText.TryRead(text, out var address) && !NodeAddresses.IsOnInterface(address));
 
     /// <summary>Reads <c>ifa_scope</c> of a new or a deleted address, rtnetlink(7).</summary>
     private static bool IsLinkScope(ReadOnlySpan<byte> body) => body is [_, _, _, 253, ..];

@@ -1,4 +1,3 @@
-using Orchestrator.Daemon.Identity;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Discovery;
@@ -11,18 +10,4 @@ internal interface IDiscoveryNetwork
 
     /// <summary>Returns the addresses, with these ports, of the hosts on this node's link that claim to be managers.</summary>
     Task<IReadOnlyList<string>> QueryLinkAsync(IReadOnlyList<int> ports, CancellationToken stop);
-}
-
-/// <summary>The facts from which one round of a search begins.</summary>
-/// <param name="Managers">The managers on other nodes, with their last known addresses.</param>
-internal sealed record SearchView(NodeIdentity Own, bool HasSession, IReadOnlyList<ManagerPeer> Managers)
-{
-    /// <summary>See <see cref="HeartbeatReply.Spread"/>.</summary>
-    internal TimeSpan Spread { get; init; }
-
-    /// <summary>The cluster ports of the other nodes in this node's state. Empty on a worker.</summary>
-    internal IEnumerable<string> Nodes { get; init; } = [];
-
-    /// <summary>Those of them that have fallen silent.</summary>
-    internal IEnumerable<string> SilentNodes { get; init; } = [];
 }

@@ -37,7 +37,7 @@ internal sealed class ActiveNode : IAsyncDisposable
     private readonly RoleReconciler roles;
     private readonly RemoteCatalog catalog;
     private readonly ManagerCertificates authority;
-    private readonly NodeDiscovery discovery;
+    private readonly ManagerDiscovery discovery;
     private readonly RemovedNodes removed = new();
     private readonly CancellationTokenSource leaving = new();
     private volatile TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);

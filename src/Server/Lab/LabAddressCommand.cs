@@ -10,7 +10,7 @@ internal static class LabAddressCommand
     {
         var flags = new LabFlags();
         var changes = new Argument<string[]>("HOST=ADDRESS") { Arity = ArgumentArity.OneOrMore };
-        return new Command("address", "Give hosts new addresses, as a DHCP server does; a host that is off gets its address at its start")
+        return new Command("address", "Give hosts new addresses, as DHCP does, at once or at their next start")
             .WithAction(shell, flags.With(changes), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var before = file.Current!;

@@ -9,14 +9,14 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Membership;
 
 /// <summary>A member's search for its managers, with the facts that it needs from the session and the state.</summary>
-internal sealed class NodeDiscovery
+internal sealed class ManagerDiscovery
 {
     private readonly IdentityHolder identity;
     private readonly ManagerLinks managers;
     private readonly LocalManager manager;
     private volatile IReadOnlyList<string> peers;
 
-    internal NodeDiscovery(
+    internal ManagerDiscovery(
         IdentityHolder identity, CredentialHolder credentials, ManagerLinks managers, LocalManager manager, LoopServices services)
     {
         (this.identity, this.managers, this.manager, peers) = (identity, managers, manager, identity.Current.Peers);
