@@ -32,7 +32,7 @@ internal sealed class Voter : IAsyncDisposable
             peer => new RpcChannelOptions { Connect = RpcConnects.Tcp(new IPEndPoint(IPAddress.Loopback, ports[peer])) },
             TimeProvider.System, NullLogger.Instance, () => 0.5)
         {
-            Address = $"voter-{id}:2377",
+            Address = () => $"voter-{id}:2377",
             Heard = (peer, call) => Spoke[peer] = call.Metadata[RaftMethods.AddressHeader],
         };
         Node = new(options, new(journal, network, Machine, TimeProvider.System, NullLogger.Instance), RandomNumberGenerator.GetInt32);

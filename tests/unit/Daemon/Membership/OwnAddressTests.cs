@@ -46,7 +46,9 @@ public sealed class OwnAddressTests
         var before = OwnAddressPlan.Follow(Worker, Host("192.0.2.7", "10.0.0.7"), () => null);
         var without = OwnAddressPlan.Follow(OwnAddressPlan.Follow(before, [open], () => open.Item2), [open], () => open.Item2);
         Assert.Equal(("198.51.100.3", "10.0.0.7"), (without.Address, without.DataPathAddr));
-        Assert.Equal(before, OwnAddressPlan.Follow(without, [open, .. Host("192.0.2.7", "10.0.0.7")], () => open.Item2));
+        Assert.Equal(
+            before with { FormerAddr = without.ClusterAddr },
+            OwnAddressPlan.Follow(without, [open, .. Host("192.0.2.7", "10.0.0.7")], () => open.Item2));
     }
 
     [Fact]
