@@ -13,12 +13,12 @@ public sealed class ManagerSearchTests
     {
         for (var seed = 0; seed < 40; seed++)
         {
-            var (random, managers) = (new Random(seed), 1 + (seed % 3 * 2));
+            var (random, managers) = (new SeededRandom((ulong)seed), 1 + (seed % 3 * 2));
             var lan = new SimulatedLan(seed, managers, workers: 2) { HasBroadcast = broadcast, HasNames = names };
             var addresses = Enumerable.Range(1, managers + 2 + spare).OrderBy(_ => random.Next()).ToList();
             foreach (var node in Enumerable.Range(1, managers + 2).OrderBy(_ => random.Next()))
             {
-                lan.Run(random.NextDouble() * 3);
+                lan.Run(random.Below(30) / 10.0);
                 lan.Boot(node, addresses[node - 1]);
             }
 

@@ -14,13 +14,13 @@ namespace Orchestrator.Tests.Simulation.Discovery;
 internal sealed class SimulatedLan
 {
     private readonly World world = new();
-    private readonly Random random;
+    private readonly SeededRandom random;
     private readonly List<ManagerPeer> listed;
 
     /// <summary>Host n has had the address 10.0.0.n. All are off.</summary>
     internal SimulatedLan(int seed, int managers, int workers)
     {
-        random = new(seed);
+        random = new((ulong)seed);
         listed =
         [
             .. Enumerable.Range(1, managers)
@@ -73,7 +73,8 @@ internal sealed class SimulatedLan
         internal Host(SimulatedLan lan, NodeIdentity own)
         {
             (this.lan, this.own, found) = (lan, own, new(lan.world.Time));
-            Search = new(View, this, found, new Wakeup(), new(lan.world.Time, NullLogger.Instance) { Jitter = lan.random.NextDouble });
+            var services = new LoopServices(lan.world.Time, NullLogger.Instance) { Jitter = () => lan.random.Below(1000) / 1000.0 };
+            Search = new(View, this, found, new Wakeup(), services);
         }
 
         internal ManagerSearch Search { get; }
@@ -93,7 +94,7 @@ internal sealed class SimulatedLan
         {
             lan.Packets++;
             var host = lan.Hosts.Find(one => one.own.ClusterAddr == address || (lan.HasNames && $"{one.own.NodeId}:2377" == address));
-            await Task.Delay(TimeSpan.FromMilliseconds(host is null ? 1200 : 1 + lan.random.Next(200)), lan.world.Time, stop);
+            await Task.Delay(TimeSpan.FromMilliseconds(host is null ? 1200 : 1 + lan.random.Below(200)), lan.world.Time, stop);
             return host is null ? null : new(address, host.own.NodeId, host.Search.Respond(own.NodeId, contact));
         }
 
