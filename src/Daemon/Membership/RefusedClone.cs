@@ -40,7 +40,11 @@ internal sealed class RefusedClone : IAsyncDisposable
         });
         var heartbeat = new HeartbeatRequest { NodeId = node, SessionId = "none", CloneBoot = member.Boot.Current };
         loops = new(time, log, SwarmParts.Jitter);
-        foreach (var manager in member.Managers.Known)
+        // The original may lead, and the list has this host's address for it.
+        ManagerPeer[] original = member.Identity.Current is { Worker: false, FormerAddr: { } former }
+            ? [new() { NodeId = node, Address = former }]
+            : [];
+        foreach (var manager in member.Managers.Known.Concat(original))
         {
             loops.Start(
                 $"clone's calls to {manager.Address}", stop => CallAsync(member.Managers, manager, heartbeat, time, stop),
