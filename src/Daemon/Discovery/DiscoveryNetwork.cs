@@ -29,9 +29,10 @@ internal sealed class DiscoveryNetwork(CredentialHolder credentials, LinkQuery l
             var contact = await DiscoveryRpc.CallAsync(channel, own, deadline.Token);
             return new(address, peer!.NodeId, contact);
         }
-        catch (RpcException unknown) when (unknown.Status == RpcStatus.Unimplemented && peer is not null)
+        catch (RpcException refusal) when (peer is not null
+            && refusal.Status is RpcStatus.Unimplemented or RpcStatus.PermissionDenied or RpcStatus.Unauthenticated)
         {
-            return new(address, peer.NodeId, new("")); // an older release: it is there, but says nothing about its journal
+            return new(address, peer.NodeId, new("")); // it is there, but has an older release or refuses this node
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException && !stop.IsCancellationRequested)
         {
