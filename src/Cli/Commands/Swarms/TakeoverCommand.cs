@@ -77,7 +77,7 @@ internal static class TakeoverCommand
         var up = (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop))
             .Where(node => node.Status.State != NodeState.Down).Select(node => node.Id).Append(self).ToHashSet();
         var all = await call.Client.OwnedVolumesOrFailAsync(stop);
-        return (self, all.Where(one => one.Volume.Users.Count > 0 && !up.Contains(one.Volume.Primary)));
+        return (self, all.Where(one => one.Volume.IsUsed && !up.Contains(one.Volume.Primary)));
     }
 
     /// <summary>A promotion takes the volume's whole group along, so the records are read again after each. False: interrupted.</summary>

@@ -84,7 +84,7 @@ internal sealed class PeerAdmission(ClusterState state, IReadOnlyList<ServiceSpe
         select written.Source).FirstOrDefault();
 
     private static bool IsOnOneNode(ServiceSpec service, Mount mount) => VolumeMounts.IsOwnable(mount) && VolumeMounts.HasFixedName(mount)
-        && VolumeMounts.Policy(mount).Data != VolumeDataMode.Local && ReplicaSharing.FitsOneNode(service);
+        && !mount.IsSharedFolder && VolumeMounts.Policy(mount).Data != VolumeDataMode.Local && ReplicaSharing.FitsOneNode(service);
 
     private ServiceSpec? Find(string key) =>
         requested.FirstOrDefault(other => other.Name == StackPeers.FullName(spec, key) && StackPeers.AreInOneStack(spec, other))

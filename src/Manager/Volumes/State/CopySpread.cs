@@ -20,7 +20,7 @@ internal static class CopySpread
     /// <summary>Only complete copies count, so the problem lasts until a better standby has the data.</summary>
     internal static ClusterProblem? FindProblem(ClusterState state, OwnedVolume volume)
     {
-        if (FindAttribute(volume) is not { } attribute || volume is not { Users.Count: > 0, IsChanging: false })
+        if (FindAttribute(volume) is not { } attribute || !volume.IsUsed || volume.IsChanging)
             return null;
         var nodes = volume.Standbys.Where(node => volume.CopyOn(node) is not null).Prepend(volume.Primary).ToList();
         var zones = nodes.Where((node, i) => AddsZone(state, attribute, node, nodes.Take(i))).Count();

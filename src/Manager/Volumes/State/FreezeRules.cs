@@ -23,7 +23,7 @@ internal static class FreezeRules
     [
         .. from name in lost.SelectMany(state.VolumeIndex.OnNode).Distinct(StringComparer.Ordinal)
            let volume = state.Volumes[name]
-           where volume is { NeedsLease: true, Users.Count: > 0 } && volume.Standbys.Any(lost.Contains)
+           where volume.NeedsLease && volume.IsUsed && volume.Standbys.Any(lost.Contains)
            where !lost.Contains(volume.Primary) && volume.PrimaryIfUp(state) is not null
            select volume,
     ];

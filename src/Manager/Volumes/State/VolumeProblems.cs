@@ -53,7 +53,7 @@ internal static class VolumeProblems
     }
 
     private static ClusterProblem? FindFreezeRisk(ClusterState state, OwnedVolume volume) =>
-        volume is { Users.Count: > 0, NeedsLease: true } && FreezeRules.FindVitalStandby(state, volume) is { } manager
+        volume.IsUsed && volume.NeedsLease && FreezeRules.FindVitalStandby(state, volume) is { } manager
             ? VolumeMayFreeze.On(Subject(volume), ("node", Hostname(state, manager)), ("primary", Hostname(state, volume.Primary)))
             : null;
 

@@ -66,7 +66,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(TakeoverRequest), typeof(TakeoverReply), typeof(Protocol.TakeoverQuery), typeof(Protocol.TakeoverStatus),
     typeof(Protocol.StateCopy), typeof(Protocol.StoreStateRequest),
     typeof(Protocol.AdmitRequest), typeof(Protocol.AdmitReply), typeof(Protocol.DialBackRequest), typeof(Protocol.DialBackReply),
-    typeof(Protocol.LeaveRequest), typeof(Protocol.LeaveReply))]
+    typeof(Protocol.NodeContact), typeof(Protocol.LeaveRequest), typeof(Protocol.LeaveReply))]
 public static partial class ModelJson
 {
     /// <summary>Absent is the same as empty. A component's own types that contain model types have the same rules.</summary>

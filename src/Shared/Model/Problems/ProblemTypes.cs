@@ -38,8 +38,8 @@ public static partial class ProblemTypes
     {
         Advice = "[frozen?the tasks of a volume whose standby is on a missing manager are frozen. Otherwise, ]"
             + "[majority!without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other "
-            + "managers, or continue without them with \"orch swarm init --force-new-cluster\"][majority?the other managers may have a "
-            + "leader. Check that they reach this one at its advertised address]"
+            + "managers. Only if they are lost for good, continue without them with \"orch swarm init --force-new-cluster\"]"
+            + "[majority?the other managers may have a leader. Check that they reach this one at its advertised address]"
             + "[pair?. \"orch swarm takeover\" does that, and also promotes this node's standby copies]",
         Remedies = "nodes", Aspect = "leader",
     });

@@ -88,6 +88,13 @@ public sealed record OwnedVolume
     [JsonIgnore]
     public bool IsActive => Status.ActiveEpoch == Epoch;
 
+    /// <summary>Some service mounts it, as a user or as a shared folder.</summary>
+    [JsonIgnore]
+    public bool IsUsed => Users.Count > 0 || Share is not null;
+
+    [JsonIgnore]
+    public IEnumerable<ServiceId> Services => Users.Select(user => user.ServiceId).Union(Share?.Services ?? []);
+
     /// <summary>Null: it is external, or was not made by a deploy.</summary>
     [JsonIgnore]
     public string? Stack => Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { Length: > 0 } stack ? stack : null;

@@ -41,12 +41,4 @@ public static class SharedFolders
     {
         public bool IsSharedFolder => mount is { Type: "volume", VolumeOptions.Labels: var labels } && AreNamedBy(labels);
     }
-
-    extension(OwnedVolume volume)
-    {
-        /// <summary>Some service mounts it, as a user or as a shared folder.</summary>
-        public bool IsUsed => volume.Users.Count > 0 || volume.Share is not null;
-
-        public IEnumerable<ServiceId> Services => volume.Users.Select(user => user.ServiceId).Union(volume.Share?.Services ?? []);
-    }
 }

@@ -166,7 +166,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         foreach (var name in former.Keys.Union(next.Keys, StringComparer.Ordinal))
         {
             var fault = next.GetValueOrDefault(name);
-            services.Conditions.Set(ConditionTypes.SharedFolderFailing, name, Now - fault?.Since >= ReportDelay ? fault.Text : null);
+            services.Conditions.Set(ConditionTypes.SharedFolderFailing, name, Now - fault?.Since >= ReportDelay ? fault?.Text : null);
         }
 
         if (next.Any(mount => !former.TryGetValue(mount.Key, out var known) || known != mount.Value))
