@@ -27,10 +27,8 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.Volumes.Csi;
-using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Manager.Webhooks;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -249,18 +247,6 @@ public sealed partial class ManagerHost : IAsyncDisposable
     public string? JournalProblem => options.Outage.Reason;
 
     public TaskFailures Failures { get; } = new();
-
-    /// <summary>Writes the metrics of this manager and of the cluster's state.</summary>
-    public void WriteMetrics(MetricList to)
-    {
-        ManagerMetrics.Cluster(to, cluster.Current, Failures);
-        var report = Finder.Report();
-        ManagerMetrics.Problems(to, report.Problems);
-        VolumeMetrics.Write(to, report);
-        CertificateMetrics.Write(to, cluster.Current, options.Time.GetUtcNow());
-        ManagerMetrics.Raft(to, raft, options.Commits, cluster);
-        ManagerMetrics.Dispatcher(to, dispatcher.Sessions);
-    }
 
     /// <summary>The managers that this one knows, with their addresses.</summary>
     public IReadOnlyList<ManagerPeer> ListManagers() => peers.All;

@@ -15,6 +15,13 @@ public sealed partial class WorkerHost
     public void UseNodeCredentials(CredentialHolder credentials, IPEndPoint clusterPort) =>
         OwnedVolumes.Services.Shares!.Host.Node = (credentials, clusterPort);
 
+    /// <summary>Kills the servers of shared folders, while no agent runs that would start them again.</summary>
+    public Task StopSharedFoldersAsync()
+    {
+        var servers = OwnedVolumes.Services.Shares!.Host.Servers;
+        return Task.WhenAll(servers.List().Select(servers.StopAsync));
+    }
+
     private SharingHost CreateSharingHost(ContainerServices services)
     {
         var (paths, group) = (new SharePaths(options.ExecRoot), $"{InstanceGroup}/{ShimPaths.SharesGroupName}");

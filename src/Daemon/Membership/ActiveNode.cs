@@ -254,6 +254,7 @@ internal sealed class ActiveNode : IAsyncDisposable
 
         listener ??= (await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop), own.ListenAddr);
         parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
+        parts.Worker.UseNodeCredentials(Credentials, listen);
         discovery.ListenIfMoved();
     }
 

@@ -71,7 +71,8 @@ internal static class PrivateCaIssuer
         if (former.Extensions[NameConstraintsOid]?.RawData.AsSpan().SequenceEqual(NameConstraints(address).RawData) == true)
             return null;
         using var key = EcKeys.Load(ca.Key);
-        using var root = RequestRoot(former.SubjectName, key, address).CreateSelfSigned(former.NotBefore.ToUniversalTime(), ca.NotAfter);
+        var notBefore = new DateTimeOffset(former.NotBefore.ToUniversalTime());
+        using var root = RequestRoot(former.SubjectName, key, address).CreateSelfSigned(notBefore, ca.NotAfter);
         return ca with { Certificate = root.ExportCertificatePem() + "\n" };
     }
 

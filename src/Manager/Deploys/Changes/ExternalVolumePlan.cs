@@ -20,7 +20,7 @@ internal sealed class ExternalVolumePlan(ClusterState before, ClusterState after
         .. from change in after.Nodes.Count > 1 ? after.Services.ChangesSince(before.Services) : []
            where change.After is { PendingDelete: false }
            where !ReferenceEquals(change.Before?.Spec.TaskTemplate, change.After!.Spec.TaskTemplate)
-           from mount in VolumeMounts.All(change.After.Spec.TaskTemplate).DistinctBy(mount => mount.Source)
+           from mount in VolumeMounts.All(change.After!.Spec.TaskTemplate).DistinctBy(mount => mount.Source)
            where VolumeMounts.IsOwnable(mount) && !mount.Source!.Contains("{{", StringComparison.Ordinal)
            where PathMounts.Label(mount, StackSpec.NamespaceLabel) is null
            select (change.After, mount, change.Before),

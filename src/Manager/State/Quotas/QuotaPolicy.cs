@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Quotas;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Quotas;
 
@@ -26,9 +27,17 @@ internal static class QuotaPolicy
         return
         [
             .. unlimited.Where(one => one.Missing.Count > 0).Select(one => DescribeUnlimited(name, one.Service, one.Missing)),
+            .. changes.Where(change => HasDiskLimit(quota) && GainsSharedFolder(change.Before, change.After)).Select(change => new Problem(
+                "", $"service {change.After!.Spec.Name} cannot have a shared folder, because the disk quota of user {name} does not hold "
+                + "for writers on other nodes: remove \"data: shared\"")),
             .. QuotaResource.ListLimits(quota).Select(one => CheckLimit(name, one, used, wanted, command)).OfType<Problem>(),
         ];
     }
+
+    private static bool HasDiskLimit(QuotaAmounts quota) => QuotaResource.ListLimits(quota).Any(one => one.Item1 == QuotaResource.Disk);
+
+    private static bool GainsSharedFolder(Service? old, Service? next) => next is not null
+        && SharedFolders.Names(next.Spec.TaskTemplate).Except(SharedFolders.Names(old?.Spec.TaskTemplate ?? new())).Any();
 
     /// <summary>The service of which the command starts containers without changing its spec.</summary>
     private static Service? FindStarted(ClusterState state, Command command) => command switch

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.Dispatch.Autoscaling;
 using Orchestrator.Manager.Dispatch.Quotas;
-using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
