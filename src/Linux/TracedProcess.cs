@@ -71,7 +71,7 @@ public sealed unsafe partial class TracedProcess
         Transfer(SetRegisters, GeneralRegisters, original.AsSpan());
     }
 
-    /// <summary>Lets a thread run until it is about to call readv(2), and holds it there. One that waits in that call begins it again.</summary>
+    /// <summary>Holds a thread before its next call of readv(2). One that waits in that call begins it again.</summary>
     /// <inheritdoc cref="CollectChildren"/>
     public void RunUntilReadv(Func<bool> mayWait)
     {

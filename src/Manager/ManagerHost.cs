@@ -29,6 +29,7 @@ using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.Volumes.Csi;
 using Orchestrator.Manager.Webhooks;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -247,6 +248,14 @@ public sealed partial class ManagerHost : IAsyncDisposable
     public string? JournalProblem => options.Outage.Reason;
 
     public TaskFailures Failures { get; } = new();
+
+    /// <summary>Writes the metrics of this manager and of the cluster's state.</summary>
+    public void WriteMetrics(MetricList to)
+    {
+        ManagerMetrics.ClusterAndProblems(to, cluster.Current, Failures, Finder, options.Time.GetUtcNow());
+        ManagerMetrics.Raft(to, raft, options.Commits, cluster);
+        ManagerMetrics.Dispatcher(to, dispatcher.Sessions);
+    }
 
     /// <summary>The managers that this one knows, with their addresses.</summary>
     public IReadOnlyList<ManagerPeer> ListManagers() => peers.All;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Problems;
@@ -7,6 +8,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -17,6 +19,16 @@ namespace Orchestrator.Manager;
 /// <summary>Writes a manager's metrics. Those that a Docker Swarm has, too, have its names, so that its dashboards work.</summary>
 internal static class ManagerMetrics
 {
+    internal static void ClusterAndProblems(
+        MetricList to, ClusterState state, TaskFailures failures, ProblemFinder finder, DateTimeOffset now)
+    {
+        Cluster(to, state, failures);
+        var report = finder.Report();
+        Problems(to, report.Problems);
+        VolumeMetrics.Write(to, report);
+        CertificateMetrics.Write(to, state, now);
+    }
+
     /// <summary>Every manager writes the same numbers. Alerts use those of single services, so previews have none.</summary>
     internal static void Cluster(MetricList to, ClusterState state, TaskFailures failures)
     {

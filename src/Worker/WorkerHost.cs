@@ -120,10 +120,11 @@ public sealed partial class WorkerHost : IAsyncDisposable
         Containers = new ContainerHost(services);
         var suspension = OpenSuspension(options, new(shim));
         var freezer = new FreezerShimClient(shim) { Suspension = suspension };
+        SharedFolders = new(this, options, services, networks);
         OwnedVolumes = new VolumeAgent(new(
             Volumes, new ContainerAccess(Containers), freezer, conditions, Path.Combine(agentRoot, "volumes"),
             new(options.DataRoot, options.Time), BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()) { Folders = Folders },
-            CreateSharingHost(services));
+            SharedFolders.Host);
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = Plugins.ListHttpPlugins;
@@ -148,6 +149,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     public FolderVolumes Folders { get; }
     public VolumeAgent OwnedVolumes { get; }
+    public SharedFolderAccess SharedFolders { get; }
     public InstalledPlugins Plugins { get; }
     public ICsiController CsiController => new CsiController(clusterVolumes.Plugins);
     public INetworks Networks => networks;
@@ -163,6 +165,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>The proxy's ports on this host.</summary>
     public ProxyPortAccess ProxyPorts => new(networks);
+    public ClusterPortAccess ClusterPort => new(networks);
     public FloatingAddressAccess Floating => field ??= new(networks);
 
     /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
@@ -211,6 +214,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
         return host;
     }
+
+    /// <summary>The names of the plugins that are drivers of networks and answer now.</summary>
+    public async Task<IReadOnlyList<string>> NetworkPluginsAsync(CancellationToken stop) =>
+        [.. (await plugins.ListAsync(Network.Drivers.NetworkPluginClient.Kind, stop)).Select(plugin => plugin.Name)];
 
     /// <summary>Puts new settings into effect. Transfers that have begun go on with the former ones.</summary>
     public void Use(EngineSettings next)
@@ -278,7 +285,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var log = logs.CreateLogger<NodeAgent>();
         var executor = Executor(log, CreateTaskImages(log, (image, _, _) => throw ImageException.NotFound(image))); // it starts no task
         var work = new LoopWork("leaving the cluster", options.Time, log);
-        SetBehindNat(false);
+        ClusterPort.SetBehindNat(false);
         DiskQuotas.Use([]);
         (string Operation, Func<Task> Do)[] steps =
         [

@@ -253,8 +253,8 @@ internal sealed class ActiveNode : IAsyncDisposable
         }
 
         listener ??= (await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop), own.ListenAddr);
-        parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
-        parts.Worker.UseNodeCredentials(Credentials, listen);
+        parts.Worker.ClusterPort.Use(own.Address, own.BoundAddr, listen.Port);
+        parts.Worker.SharedFolders.UseNode(Credentials, listen);
         discovery.ListenIfMoved();
     }
 
@@ -369,5 +369,5 @@ internal sealed class ActiveNode : IAsyncDisposable
             failed.TrySetException(failure.InnerExceptions);
     }
 
-    private DialBack CreateDialBack() => new(Identity, Managers, parts.Worker.SetBehindNat, parts.Time);
+    private DialBack CreateDialBack() => new(Identity, Managers, parts.Worker.ClusterPort.SetBehindNat, parts.Time);
 }

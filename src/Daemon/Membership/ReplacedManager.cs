@@ -121,7 +121,7 @@ internal sealed class ReplacedManager(
         parts.Log.WasReplaced(successor.Address);
         await member.StopLoopsAsync();
         await work.TryAsync("killing the tasks", () => parts.Worker.KillTasksAsync(CancellationToken.None), CancellationToken.None);
-        await work.TryAsync("stopping shared folders", parts.Worker.StopSharedFoldersAsync, CancellationToken.None);
+        await work.TryAsync("stopping shared folders", parts.Worker.SharedFolders.StopServersAsync, CancellationToken.None);
         work.Try("storing the takeover", () => own.WriteRecord(new() { ReplacedBy = successor }));
         (former, membership.Damage) = (member, reason);
         parts.Worker.Conditions.Set(ConditionTypes.ManagerReplaced, "", reason);

@@ -81,6 +81,7 @@ internal sealed record ExampleScenario(params ExampleStep[] Steps)
         {
             Hosts = 3, Image = "postgres:17", Check = ("orch exec pg_standby psql -qAtc 'delete from orders returning id'", "^7$"),
         },
+        ["queue.yml"] = new(Looks("service ls", "0/0"), Looks("llen done", "^50$")) { Image = "redis" },
         ["rabbitmq.yml"] = new(Looks("cluster_status", @"Running Nodes\S*(\s+rabbit@rabbit-\d){3}")),
         ["rebalance.yml"] = new(
             new("--with-data", "site_notes") { Asks = true }, new("orch rebalance", "site_web") { Asks = true },

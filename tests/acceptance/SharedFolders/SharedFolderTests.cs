@@ -49,7 +49,7 @@ public sealed class SharedFolderTests
     public async Task No_call_fails_and_no_task_restarts_through_a_move_and_a_crash_of_all_daemons()
     {
         await using var lab = await LabCluster.UpAsync(3);
-        using var app = await DeploySharedAsync(lab, "{data: shared, copies: 1}");
+        using var app = await DeploySharedAsync(lab, "{data: shared}");
         var (tasks, first) = (await app.Orch.RunAsync($"{Running} -q"), await PrimaryAsync(lab));
 
         var stored = await UploadDuringAsync(lab, app, async () =>
@@ -107,7 +107,7 @@ public sealed class SharedFolderTests
         await lab.Inside("host1").RunAsync($"sh -c 'echo old >{Mount}/row'");
         await app.Orch.RunAsync("volume backup app_uploads");
         await lab.Inside("host2").RunAsync($"sh -c 'echo new >{Mount}/row; touch {Mount}/later'");
-        await app.Orch.RunAsync("volume restore --yes app_uploads");
+        await app.Orch.RunAsync("volume restore app_uploads");
 
         foreach (var host in lab.Hosts)
             Assert.Equal("old", await lab.Inside(host).EventuallyAsync($"sh -c 'test ! -e {Mount}/later && cat {Mount}/row'"));

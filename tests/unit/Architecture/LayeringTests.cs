@@ -141,6 +141,7 @@ public sealed partial class LayeringTests
             "Orchestrator.Daemon.Host.DaemonHost", "Orchestrator.Daemon.DaemonException",
             "Orchestrator.Daemon.Settings", "Orchestrator.Daemon.Offline", "Orchestrator.Daemon.Diagnosis",
             "Orchestrator.Daemon.Roots.InstanceRoots", "Orchestrator.Shim.ShimHost", "Orchestrator.Shim.RuntimeHost",
+            "Orchestrator.Daemon.ShareRelay",
         ];
         Assert.Empty(Server
             .Where(m => (m.RefersTo("Orchestrator.Daemon") || m.RefersTo("Orchestrator.Shim"))

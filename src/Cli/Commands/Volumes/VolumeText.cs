@@ -24,7 +24,8 @@ internal static class VolumeText
         .Select(user => $"{NameOf(overview, user.ServiceId)}.{user.Slot}")
         .Concat((overview.Volume.Share?.Services ?? []).Select(service => $"{NameOf(overview, service)}(shared)")));
 
-    private static string NameOf(VolumeOverview overview, ServiceId service) => overview.Names.GetValueOrDefault(service.Value, service.Value);
+    private static string NameOf(VolumeOverview overview, ServiceId service) =>
+        overview.Names.GetValueOrDefault(service.Value, service.Value);
 
     /// <summary>The standby copies that could take over, of those that are wanted, and the age of the newest.</summary>
     internal static string Copies(VolumeOverview overview, DateTimeOffset now) => overview.Volume is not { Policy.Copies: > 0 } volume ? ""

@@ -155,7 +155,6 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         return null;
     }
 
-    /// <param name="keys">A setting's mapping, and then its keys.</param>
     /// <summary>A mapping follows its keys, because the first row that fits counts.</summary>
     private static IEnumerable<(string Member, string[] Keys)> Locate<T>(ServiceSetting<T> table)
         where T : class =>

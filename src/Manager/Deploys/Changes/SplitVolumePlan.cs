@@ -149,7 +149,8 @@ internal sealed class SplitVolumePlan(ClusterState before, ClusterState after, C
 
     /// <summary>The service has had a volume on each node before, and was only scaled down in between.</summary>
     private bool WasSpread(ReplicaMount use, OwnedVolume? volume) =>
-        !use.WasSharedFolder && IsSingle(use.Old!) && ReplicaSharing.FindSpreadSetting(use.Old!.Spec) is not null && IsOnOtherNodes(use, volume);
+        !use.WasSharedFolder && IsSingle(use.Old!) && ReplicaSharing.FindSpreadSetting(use.Old!.Spec) is not null
+        && IsOnOtherNodes(use, volume);
 
     /// <summary>The node's response counts, and without one the record.</summary>
     private static bool HasData(OwnedVolume volume, IReadOnlyList<PathReport> reports) =>

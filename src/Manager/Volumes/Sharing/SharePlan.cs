@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Volumes.Sharing;
 /// <summary>Makes the record of a shared folder, and keeps its <see cref="VolumeShare"/> in line with the services and their tasks.</summary>
 internal static class SharePlan
 {
-    /// <summary>For a name without a record. It needs no task, so a one-off command finds the folder of a service without replicas.</summary>
+    /// <summary>For a name without a record. It needs no task, so a service without replicas can run a one-off command.</summary>
     internal static VolumeDecision Create(ClusterState state, string name, IdSource ids)
     {
         if (SharedFolderRules.ListServices(state, name).FirstOrDefault() is not { } service)

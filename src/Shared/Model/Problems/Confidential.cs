@@ -67,6 +67,7 @@ public static class Confidential
             // The errors of backups and restores name the repository, and that of a start the options of drivers.
             "Error" or "RetentionError" or "RepositoryError"
                 when owner == typeof(BackupStatus) || owner == typeof(VolumeStatus) || owner == typeof(VolumeRestore) => (_, _) => Hidden,
+            "DatabaseFile" when owner == typeof(VolumeStatus) => (_, _) => Hidden,
             "Problem" or "Error" when owner == typeof(BackupReport) || owner == typeof(ContainerStateReply) =>
                 (_, value) => value is "" ? "" : Hidden,
             "Status" when owner == typeof(ServiceTask) =>

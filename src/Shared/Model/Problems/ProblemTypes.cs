@@ -83,7 +83,7 @@ public static partial class ProblemTypes
         Warning, "several nodes hold the floating address {name}", "{nodes} do not receive each other's VRRP advertisements")
     {
         Advice = "let multicast and IP protocol 112 pass between these nodes", Command = "orch node ls", Remedies = "nodes",
-        Aspect = "floating-address", Delay = TimeSpan.FromMinutes(1),
+        Aspect = "floating-address", Delay = TimeSpan.FromSeconds(10),
     });
 
     public static ProblemType TooManyProblems { get; } = Add(new(

@@ -56,7 +56,9 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                 var source = mount.Source;
                 if (mount.Type == "volume")
                 {
-                    source = await (mount.IsSharedFolder ? BindSharedAsync(container, mount, layers) : MountAsync(container, mount, layers));
+                    source = mount.IsSharedFolder
+                        ? await BindSharedAsync(container, mount, layers)
+                        : await MountAsync(container, mount, layers);
                     if (mount.Subpath is not null)
                     {
                         source = store.Pin(mount.Name, source, mount.Subpath, container.Id, pins.Count);

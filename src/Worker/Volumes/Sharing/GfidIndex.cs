@@ -25,7 +25,7 @@ internal sealed class GfidIndex(string data)
     /// Makes the index match the files, while no server runs. The server would do that at the next lookup by name, which is too late for
     /// a client that has the file open.
     /// </summary>
-    internal void Rebuild(CancellationToken stop)
+    internal Task RebuildAsync(CancellationToken stop) => Task.Run(() =>
     {
         using var top = FileOps.OpenDirectory(brick);
         if (FileOps.Status(data)?.Device != FileOps.Status(top).Device)
@@ -33,22 +33,22 @@ internal sealed class GfidIndex(string data)
         using var index = OpenOrCreate(top, Name);
         Prune(index, keepsDirectories: false, stop);
         Add(index, top, Path.GetFileName(data), RootId, stop);
-    }
+    }, stop);
 
-    /// <summary>Frees the space of the files that were deleted or replaced without the server, as by a deploy. The server may run.</summary>
-    internal void Prune(CancellationToken stop)
+    /// <summary>Frees the files that were deleted or replaced without the server, as by a deploy. The server may run.</summary>
+    internal Task PruneAsync(CancellationToken stop) => Task.Run(() =>
     {
         using var index = FileOps.OpenDirectory(Folder);
         Prune(index, keepsDirectories: true, stop);
-    }
+    }, stop);
 
     /// <summary>Leaves a plain folder. The index goes last, so that its presence says that work is left.</summary>
-    internal void Remove(CancellationToken stop)
+    internal Task RemoveAsync(CancellationToken stop) => Task.Run(() =>
     {
         using var top = FileOps.OpenDirectory(brick);
         RemoveAttributes(top, Path.GetFileName(data), stop);
         FileTree.Delete(top, Name);
-    }
+    }, stop);
 
     private static void Prune(SafeFileHandle index, bool keepsDirectories, CancellationToken stop)
     {
@@ -77,7 +77,7 @@ internal sealed class GfidIndex(string data)
         var id = ExtendedAttributes.Get(file, IdAttribute) is { Length: IdBytes } bytes ? new Guid(bytes, bigEndian: true) : Guid.Empty;
 
         // Two files with one id, as after "cp -a" on the host, would be one file to the clients.
-        while (id == Guid.Empty || !TryLink(index, id.ToString(), parent, name, status, parentId))
+        while (id == Guid.Empty || !TryLink(index, id.ToString(), (parent, parentId), name, status))
         {
             id = Guid.NewGuid();
             ExtendedAttributes.Set(file, IdAttribute, id.ToByteArray(bigEndian: true));
@@ -90,16 +90,17 @@ internal sealed class GfidIndex(string data)
             Add(index, file, child, id.ToString(), stop);
     }
 
-    private static bool TryLink(SafeFileHandle index, string id, SafeFileHandle parent, string name, FileStatus status, string parentId)
+    private static bool TryLink(
+        SafeFileHandle index, string id, (SafeFileHandle Handle, string Id) parent, string name, FileStatus status)
     {
         using var outer = OpenOrCreate(index, id[..2]);
         using var inner = OpenOrCreate(outer, id[2..4]);
         if (FileOps.Status(inner, id) is { } linked)
             return linked.Inode == status.Inode;
         if (status.Kind == FileKind.Directory)
-            FileOps.MakeSymlink($"../../{parentId[..2]}/{parentId[2..4]}/{parentId}/{name}", inner, id);
+            FileOps.MakeSymlink($"../../{parent.Id[..2]}/{parent.Id[2..4]}/{parent.Id}/{name}", inner, id);
         else
-            FileOps.MakeHardLink(parent, name, inner, id);
+            FileOps.MakeHardLink(parent.Handle, name, inner, id);
         return true;
     }
 

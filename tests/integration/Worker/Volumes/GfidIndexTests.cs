@@ -3,70 +3,74 @@ using Orchestrator.Worker.Volumes.Sharing;
 
 namespace Orchestrator.Tests.Integration.Worker.Volumes;
 
-public sealed class GfidIndexTests : IDisposable
+public sealed class GfidIndexTests : IAsyncLifetime
 {
     private const string Attribute = "trusted.gfid";
 
     private readonly TemporaryDirectory brick = new();
-    private readonly GfidIndex index;
 
-    public GfidIndexTests()
+    private GfidIndex Index => new(brick["_data"]);
+
+    public async ValueTask InitializeAsync()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can set trusted attributes");
         Directory.CreateDirectory(brick["_data/2026"]);
         File.WriteAllText(brick["_data/2026/photo"], "cat");
-        index = new(brick["_data"]);
-        index.Rebuild(TestContext.Current.CancellationToken);
+        await Index.RebuildAsync(TestContext.Current.CancellationToken);
     }
 
-    public void Dispose() => brick.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        brick.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
-    public void A_copy_without_the_index_gets_the_same_handles_also_after_a_rename()
+    public async Task A_copy_without_the_index_gets_the_same_handles_also_after_a_rename()
     {
         var (folder, photo) = (Handle("2026"), Handle("2026/photo"));
         FileTree.Delete(brick[".glusterfs"]);
-        index.Rebuild(TestContext.Current.CancellationToken);
+        await Index.RebuildAsync(TestContext.Current.CancellationToken);
         Directory.Move(brick["_data/2026"], brick["_data/old"]);
 
-        index.Rebuild(TestContext.Current.CancellationToken);
+        await Index.RebuildAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal("cat", File.ReadAllText(photo));
         Assert.EndsWith($"/{Path.GetFileName(Handle(""))}/old", FileOps.ReadLink(folder), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_file_that_was_copied_with_its_id_gets_another_and_a_hard_link_keeps_it()
+    public async Task A_file_that_was_copied_with_its_id_gets_another_and_a_hard_link_keeps_it()
     {
         var photo = Handle("2026/photo");
         File.WriteAllText(brick["_data/copy"], "dog");
         ExtendedAttributes.Set(brick["_data/copy"], Attribute, ExtendedAttributes.Get(brick["_data/2026/photo"], Attribute));
         FileOps.MakeHardLink(brick["_data/2026/photo"], brick["_data/link"]);
 
-        index.Rebuild(TestContext.Current.CancellationToken);
+        await Index.RebuildAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal([photo, photo], [Handle("2026/photo"), Handle("link")]);
         Assert.Equal("dog", File.ReadAllText(Handle("copy")));
     }
 
     [Fact]
-    public void A_prune_frees_a_file_that_was_deleted_without_the_server_and_keeps_the_directories()
+    public async Task A_prune_frees_a_file_that_was_deleted_without_the_server_and_keeps_the_directories()
     {
         var photo = Handle("2026/photo");
         File.Delete(brick["_data/2026/photo"]);
 
-        index.Prune(TestContext.Current.CancellationToken);
+        await Index.PruneAsync(TestContext.Current.CancellationToken);
 
         Assert.Null(FileOps.Status(photo));
         Assert.Equal(FileKind.Symlink, FileOps.Status(Handle("2026"))?.Kind);
     }
 
     [Fact]
-    public void The_removal_leaves_the_files_and_their_other_attributes()
+    public async Task The_removal_leaves_the_files_and_their_other_attributes()
     {
         ExtendedAttributes.Set(brick["_data/2026/photo"], "trusted.orch.sent", "1"u8);
 
-        index.Remove(TestContext.Current.CancellationToken);
+        await Index.RemoveAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(["_data"], FileTree.Names(brick.Path));
         Assert.Equal(["trusted.orch.sent"], ExtendedAttributes.List(brick["_data/2026/photo"]));

@@ -18,7 +18,10 @@ internal static class RelayPlan
     [
         .. from role in roles
            where role is { IsPrimary: true, Record.Share: not null } && serving.Contains(role.Record.Name)
-           select new ServedFolder(role.Record.Id, paths.ServerSocket(role.Record.Name), [role.Node, .. role.Record.Share!.Clients]),
+           select new ServedFolder(role.Record.Id, paths.ServerSocket(role.Record.Name))
+           {
+               Clients = [role.Node, .. role.Record.Share!.Clients],
+           },
     ];
 
     /// <param name="listen">The address of this node's relay.</param>

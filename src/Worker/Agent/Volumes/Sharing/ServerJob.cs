@@ -46,7 +46,7 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
         await agent.StopServerAsync(name);
         volume.Report(status => status with { IsServerStopped = record.Share is not null });
         if (record.Share is null)
-            await Task.Run(() => index.Remove(stop), stop);
+            await index.RemoveAsync(stop);
     }
 
     private async Task ServeAsync(GfidIndex index, CancellationToken stop)
@@ -64,7 +64,7 @@ internal sealed class ServerJob(ActiveVolume volume, SharedFolderAgent agent)
                 if (error is not null || !isDue)
                     continue;
                 (prunedAt, prunedFiles) = (services.Time.GetTimestamp(), volume.Observed.Files?.Image);
-                await Task.Run(() => index.Prune(stop), stop);
+                await index.PruneAsync(stop);
             }
         }
         finally

@@ -97,14 +97,14 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
     {
         using var heldLock = await relayLock.AcquireAsync(stop);
         var roles = listRoles().Where(RelayPlan.Mounts).ToList();
-        host.AdmitPort(roles.Exists(role => role.IsPrimary) ? RelayPlan.PortBeside(host.Node!.Value.ClusterPort).Port : null);
+        host.AdmitPort(roles.Exists(role => role.IsPrimary) ? RelayPlan.PortBeside(host.Node!.ClusterPort).Port : null);
         if (roles.Count == 0)
         {
             host.Relay.Stop();
             return new(ListenError: null);
         }
 
-        var (own, listen) = (host.Node!.Value.Credentials.Current, RelayPlan.PortBeside(host.Node.Value.ClusterPort));
+        var (own, listen) = (host.Node!.Credentials.Current, RelayPlan.PortBeside(host.Node.ClusterPort));
         var serving = host.Servers.List().Except(stopping.Keys, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
         var config = new RelayConfig(own.SecretPem(), own.RootsPem, listen.ToString())
         {

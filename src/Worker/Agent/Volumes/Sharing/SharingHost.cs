@@ -14,6 +14,9 @@ internal sealed record SharingHost(SharePaths Paths, FolderServers Servers, Fold
     /// <summary>Lets connections to the port pass the host's firewall; null: to none.</summary>
     public required Action<int?> AdmitPort { get; init; }
 
-    /// <summary>The node's certificate, and the address of its cluster port. Set before the agent runs.</summary>
-    internal (CredentialHolder Credentials, IPEndPoint ClusterPort)? Node { get; set; }
+    /// <summary>Set before the agent runs, and when the node's address changes.</summary>
+    internal SharingNode? Node { get; set; }
 }
+
+/// <summary>The node's certificate, and the address of its cluster port.</summary>
+internal sealed record SharingNode(CredentialHolder Credentials, IPEndPoint ClusterPort);

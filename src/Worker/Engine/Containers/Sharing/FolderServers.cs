@@ -37,7 +37,7 @@ internal sealed class FolderServers(ContainerServices services, SharePaths paths
         await StopAsync(volume);
         var (id, store) = (SharePaths.ServerId(volume), services.Volumes);
         var request = Prepare(volume, Path.GetDirectoryName(store.MountpointOf(volume))!);
-        await Task.Run(() => new GfidIndex(store.MountpointOf(volume)).Rebuild(stop), stop);
+        await new GfidIndex(store.MountpointOf(volume)).RebuildAsync(stop);
         await store.HoldAsync(new() { Name = volume }, id, CancellationToken.None);
         try
         {

@@ -18,7 +18,7 @@ internal sealed class SharedFolderBinds(SharePaths paths, TimeProvider time)
         : throw new VolumeException(
             VolumeFault.Conflict, $"the shared folder {volume} is not mounted on this node, which runs no task of its services");
 
-    /// <summary>Copies the image's content into an empty folder. The tasks that start on other nodes meanwhile wait for all of it.</summary>
+    /// <summary>Copies the image's content into an empty folder. The tasks of other nodes wait for all of it.</summary>
     internal async Task FillAsync(string volume, Func<string, bool> fill)
     {
         var folder = Find(volume);

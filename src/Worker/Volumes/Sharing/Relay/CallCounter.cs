@@ -20,7 +20,7 @@ internal sealed class CallCounter
     internal bool HasHandshake => handshake > 0 && replies >= handshake;
 
     /// <summary>The number of calls if all have their reply; else null.</summary>
-    internal int? Answered => calls is var made && made == replies ? made : null;
+    internal int? Completed => calls is var made && made == replies ? made : null;
 
     internal void AddFromClient(ReadOnlySpan<byte> bytes)
     {

@@ -160,9 +160,9 @@ internal sealed class MountLink : IAsyncDisposable
 
     private async Task<bool> IsQuietAsync(CallCounter calls, CancellationToken stop)
     {
-        var before = calls.Answered;
+        var before = calls.Completed;
         await Task.Delay(QuietTime, time, stop);
-        return before is not null && calls.Answered == before;
+        return before is not null && calls.Completed == before;
     }
 
     private void Resume() => Interlocked.Exchange(ref pause, null)?.End();

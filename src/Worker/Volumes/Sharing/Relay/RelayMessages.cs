@@ -17,7 +17,10 @@ internal sealed record RelayConfig(string Certificate, string Roots, string List
 /// <summary>A folder whose server runs on this node.</summary>
 /// <param name="Id">The id of the volume's record.</param>
 /// <param name="Socket">The server listens there.</param>
-internal sealed record ServedFolder(string Id, string Socket, IReadOnlyList<NodeId> Clients);
+internal sealed record ServedFolder(string Id, string Socket)
+{
+    public IReadOnlyList<NodeId> Clients { get; init => field = value ?? []; } = [];
+}
 
 /// <summary>A folder that this node mounts.</summary>
 /// <param name="Socket">The mount's client connects there.</param>

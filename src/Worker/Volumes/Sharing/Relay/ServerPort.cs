@@ -20,7 +20,7 @@ internal sealed class ServerPort(CredentialHolder credentials, TimeProvider time
     private volatile IReadOnlyList<ServedFolder> served = [];
     private (string Address, Socket Socket)? listener;
 
-    /// <summary>Returns when no client is left on a folder that is no longer served. The result is the reason if it cannot listen.</summary>
+    /// <summary>Waits for the clients of the folders that are no longer served. Returns the reason if it cannot listen.</summary>
     internal async Task<string?> ApplyAsync(string address, IReadOnlyList<ServedFolder> folders)
     {
         served = folders;

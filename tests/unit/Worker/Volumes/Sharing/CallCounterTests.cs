@@ -12,7 +12,7 @@ public sealed class CallCounterTests
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(1000)]
-    public void Calls_are_answered_when_the_last_byte_of_the_last_reply_has_passed_however_the_stream_is_cut(int chunk)
+    public void Calls_are_complete_when_the_last_byte_of_the_last_reply_has_passed_however_the_stream_is_cut(int chunk)
     {
         var counter = new CallCounter();
         byte[] inTwoFragments = [.. Words(8, 2, Call), .. Words(Last | 12, 2, Files, 99)];
@@ -22,9 +22,9 @@ public sealed class CallCounterTests
 
         foreach (var bytes in replies[..^1].Chunk(chunk))
             counter.AddFromServer(bytes);
-        Assert.Null(counter.Answered);
+        Assert.Null(counter.Completed);
         counter.AddFromServer(replies.AsSpan(^1));
-        Assert.Equal(2, counter.Answered);
+        Assert.Equal(2, counter.Completed);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class CallCounterTests
 
         counter.AddFromServer(Record(Call, 52743234));
 
-        Assert.Null(counter.Answered);
+        Assert.Null(counter.Completed);
     }
 
     [Fact]

@@ -1,15 +1,15 @@
-namespace Orchestrator.Worker;
+namespace Orchestrator.Worker.Network.Host;
 
-/// <summary>The daemon's questions about the host's network, and its settings for it.</summary>
-public sealed partial class WorkerHost
+/// <summary>Tells the host's network how other nodes reach this one.</summary>
+public sealed class ClusterPortAccess
 {
-    /// <summary>The names of the plugins that are drivers of networks and answer now.</summary>
-    public async Task<IReadOnlyList<string>> NetworkPluginsAsync(CancellationToken stop) =>
-        [.. (await plugins.ListAsync(Network.Drivers.NetworkPluginClient.Kind, stop)).Select(plugin => plugin.Name)];
+    private readonly HostNetworks networks;
+
+    internal ClusterPortAccess(HostNetworks networks) => this.networks = networks;
 
     /// <summary>Sets the address and port at which other nodes connect to this one, which the host's firewall has to let pass.</summary>
     /// <param name="bound">The host's address that a router translates the advertised one to; null without NAT.</param>
-    public void UseClusterPort(string advertised, string? bound, int port)
+    public void Use(string advertised, string? bound, int port)
     {
         networks.Firewall.UseClusterPort(bound ?? advertised, port);
         networks.PublicAddress.Use(advertised, bound);
