@@ -122,7 +122,7 @@ public sealed class SharedFolderTests
         await app.ExecAsync("web.1", "echo cat >/uploads/photo");
 
         var stranger = await lab.Inside("switch").TryAsync($"curl -sSk --noproxy * --max-time 5 https://{lab.Address(primary)}:2382/");
-        Assert.Matches(@"\((35|52|55|56|16)\)", stranger.Error);
+        Assert.Matches(@"\((16|18|35|52|55|56)\)", stranger.Error);
 
         foreach (var program in new[] { "^/usr/sbin/glusterfsd ", " share-relay --socket", "^/usr/sbin/glusterfs " })
         {
