@@ -15,7 +15,7 @@ public sealed class QuotaTests
         var token = await admin.RunAsync("user create ann --role deployer --stack shop --quota memory=100m,cpus=1,replicas=4,disk=40m");
         var ann = lab.Inside("switch").With($"env -C {work.Path} HOME={work.Path} no_proxy=* ORCH_TOKEN={token} '{OrchBinary.Path}'");
 
-        await ann.WithInput(Stack("")).RefusedAsync("stack deploy -c - shop", "add \"mem_limit: 256m\" and \"cpus: 0.5\"");
+        await ann.WithInput(Stack("")).RefusedAsync("stack deploy -c - shop", "add \"mem_limit: 50m\" and \"cpus: 0.5\"");
         await ann.WithInput(Stack("mem_limit: 32m, cpus: 0.25,")).RunAsync("stack deploy -c - shop");
         await ann.RefusedAsync("service scale shop_db=3", @"Asked: 64MiB more, in use: 64MiB \(shop 64MiB\), allowed: 100MiB");
         await MemoryAndCpuHoldAsync(ann);

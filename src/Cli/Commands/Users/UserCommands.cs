@@ -140,7 +140,8 @@ internal static class UserCommands
                     new("ExpiresAt", "EXPIRES", user => DescribeExpiry(user, call.Now)),
                     new("Quota", "QUOTA", user => QuotaFlag.Describe(user.Quota, use)),
                 ],
-                ["Name", "Role", "Stacks", "Grants", "ExpiresAt", .. use is null ? [] : (string[])["Quota"]]);
+                ["Name", "Role", "Stacks", "Grants", "ExpiresAt", .. use is null ? [] : (string[])["Quota"]])
+            { Terminal = new() { Sentences = ["Quota"] } };
             await call.WriteAsync(listing, [self], call.FormatOf(null, format));
             return 0;
         });
@@ -163,5 +164,6 @@ internal static class UserCommands
             },
             new("Quota", "QUOTA", user => QuotaFlag.Describe(user.Spec.Quota, user.QuotaUse)),
         ],
-        ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt", "LastUse", .. further]);
+        ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt", "LastUse", .. further])
+    { Terminal = new() { Sentences = ["Quota"] } };
 }

@@ -26,7 +26,7 @@ internal static class QuotaPolicy
             unlimited = [(started, QuotaCount.ListUnlimited(quota, started.Spec.TaskTemplate))];
         return
         [
-            .. unlimited.Where(one => one.Missing.Count > 0).Select(one => DescribeUnlimited(name, one.Service, one.Missing)),
+            .. unlimited.Where(one => one.Missing.Count > 0).Select(one => DescribeUnlimited(name, quota, one.Service, one.Missing)),
             .. changes.Where(change => HasDiskLimit(quota) && GainsSharedFolder(change.Before, change.After)).Select(change => new Problem(
                 "", $"service {change.After!.Spec.Name} cannot have a shared folder, because the disk quota of user {name} does not hold "
                 + "for writers on other nodes: remove \"data: shared\"")),
@@ -61,11 +61,14 @@ internal static class QuotaPolicy
             : missing;
     }
 
-    private static Problem DescribeUnlimited(string user, Service service, List<QuotaResource> missing)
+    private static Problem DescribeUnlimited(string user, QuotaAmounts quota, Service service, List<QuotaResource> missing)
     {
+        // An example takes half of the quota at most, so that it can be typed as it stands.
+        string Fit(QuotaResource resource, long usual) => resource.Format(Math.Clamp(resource.In(quota) / 2, resource.Min, usual));
+        var (memory, cpus) = (Fit(QuotaResource.Memory, 256L << 20), Fit(QuotaResource.Cpus, 500_000_000));
         var examples = missing.ConvertAll(resource => resource == QuotaResource.Memory
-            ? (Key: "mem_limit: 256m", Flag: "--limit-memory 256m")
-            : (Key: "cpus: 0.5", Flag: "--limit-cpu 0.5"));
+            ? (Key: $"mem_limit: {memory}", Flag: $"--limit-memory {memory}")
+            : (Key: $"cpus: {cpus}", Flag: $"--limit-cpu {cpus}"));
         return new("", $"service {service.Spec.Name} has no limit of {string.Join(" and ", missing.Select(resource => resource.Key))}, "
             + $"which the quota of user {user} needs: add {string.Join(" and ", examples.Select(one => $"\"{one.Key}\""))} to the service "
             + $"in its stack file, or pass {string.Join(' ', examples.Select(one => one.Flag))} to \"orch service create\" or \"update\"");

@@ -61,7 +61,7 @@ public sealed class QuotaTests
         await scene.SucceedAsync("ci", "PUT", Deploy, Stack(Web(0, 3)));
         await scene.SucceedAsync("ci", "PUT", Deploy, Stack(Web(0, 2)));
         await scene.RefusedAsync("PUT", Deploy, Stack(Web(0, 3)), "shop_web has no limit of memory");
-        await scene.RefusedAsync("PUT", Deploy, Stack(Web(0, 2).Replace("web:1", "web:2", StringComparison.Ordinal)), "mem_limit: 256m");
+        await scene.RefusedAsync("PUT", Deploy, Stack(Web(0, 2).Replace("web:1", "web:2", StringComparison.Ordinal)), "mem_limit: 200m");
         await scene.SucceedAsync("ci", "PUT", Deploy, Stack(Web(100, 2)));
         await scene.RefusedAsync("PUT", Deploy, Stack(Web(0, 1)), "shop_web has no limit of memory");
     }
