@@ -47,6 +47,7 @@ internal sealed class GfidIndex(string data)
     {
         using var top = FileOps.OpenDirectory(brick);
         RemoveAttributes(top, Path.GetFileName(data), stop);
+        RemoveAttributes(top);
         FileTree.Delete(top, Name);
     }, stop);
 
@@ -117,13 +118,18 @@ internal sealed class GfidIndex(string data)
         using var file = Inodes.Pin(parent, name);
         if (file is null)
             return;
-        foreach (var attribute in ExtendedAttributes.List(file).Where(IsOwn))
-            ExtendedAttributes.Remove(file, attribute);
+        RemoveAttributes(file);
         if (FileOps.Status(file).Kind != FileKind.Directory)
             return;
         FileTree.EnsureStackSpace(name);
         foreach (var child in FileTree.Names(file))
             RemoveAttributes(file, child, stop);
+    }
+
+    private static void RemoveAttributes(SafeFileHandle file)
+    {
+        foreach (var attribute in ExtendedAttributes.List(file).Where(IsOwn))
+            ExtendedAttributes.Remove(file, attribute);
 
         static bool IsOwn(string attribute) => attribute == IdAttribute || attribute.StartsWith(OwnAttributes, StringComparison.Ordinal);
     }

@@ -69,12 +69,14 @@ public sealed class GfidIndexTests : IAsyncLifetime
     public async Task The_removal_leaves_the_files_and_their_other_attributes()
     {
         ExtendedAttributes.Set(brick["_data/2026/photo"], "trusted.orch.sent", "1"u8);
+        ExtendedAttributes.Set(brick.Path, Attribute, new byte[16]);
 
         await Index.RemoveAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(["_data"], FileTree.Names(brick.Path));
         Assert.Equal(["trusted.orch.sent"], ExtendedAttributes.List(brick["_data/2026/photo"]));
         Assert.Empty(ExtendedAttributes.List(brick["_data"]));
+        Assert.Empty(ExtendedAttributes.List(brick.Path));
         Assert.Equal(1u, FileOps.Status(brick["_data/2026/photo"])?.Links);
     }
 
