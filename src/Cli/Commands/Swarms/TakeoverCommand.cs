@@ -105,8 +105,9 @@ internal static class TakeoverCommand
 
         foreach (var volume in begun)
         {
-            if (await VolumeFollower.UntilEpochAsync(call, volume, "promotion", "promoted", stop) is null)
+            if (await VolumeFollower.UntilEpochAsync(call, volume, "promotion", "promoted", stop) is not { } ended)
                 return false;
+            await call.WarnAsync(VolumeText.Warnings([ended]));
         }
 
         return true;

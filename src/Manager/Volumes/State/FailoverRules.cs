@@ -47,7 +47,11 @@ internal static class FailoverRules
     {
         var name = VolumeReasons.Hostname(state, standby.Id);
         if (!NodeFit.TakesVolumes(standby) || unit.Exists(volume => volume.UnfitStandbys.Contains(standby.Id)))
-            return $"node {name}, which has the copy, cannot run its tasks: check its availability, its resources and their constraints";
+        {
+            return $"node {name}, which has the copy, cannot run its tasks: check its availability, its resources, their constraints, "
+                + "and the services that \"with\" or \"apart\" names";
+        }
+
         if (unit.Select(volume => FindMissingImage(state, volume, standby.Id)).FirstOrDefault(image => image is not null) is { } image)
             return $"node {name}, which has the copy, cannot get the image {ImageNames.Shorten(image)}";
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)

@@ -13,7 +13,8 @@ public static partial class ProblemTypes
     private const string OnLostNode =
         Title + " is on node {node}, which [removed?was removed][removed!is down][disk? for this volume, because its disk has failed]";
 
-    private const string BringBack = "[rejoin?join its host again and run \"orch volume move {name} NODE\" with the id of the new node]"
+    private const string BringBack =
+        "[rejoin?join its host again and run \"orch volume move {name} NODE\" if that makes it a new node, with the new id]"
         + "[rejoin!bring the node back]";
 
     private const string GiveUp = "[backup?restore a backup with \"orch volume restore {name}\", or ]"
