@@ -69,6 +69,7 @@ image_archive() {
     page() { printf '#!/bin/sh\necho\n%s 2>&1\n' "$2" | install /dev/stdin "$tree/www/cgi-bin/$1"; }
     page fetch 'busybox timeout 10 busybox wget -q -O - "http://$QUERY_STRING/"'
     page profile 'busybox cat /proc/self/attr/current'
+    page append '{ echo "$QUERY_STRING" >>/www/uploads/log && echo hello; }'
     page api '/usr/bin/curl -sS --unix-socket /var/run/docker.sock http://orch/services'
     tar -C "$tree" -c .
 }
