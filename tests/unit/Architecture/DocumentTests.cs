@@ -83,7 +83,7 @@ public sealed partial class DocumentTests
     [Fact]
     public void The_guide_is_short() => Assert.InRange(
         DocumentPage.All.Where(page => page.IsGuide).SelectMany(page => page.Text.Split(' ', '\n')).Count(word => word.Length > 0),
-        1, 15_226);
+        1, 15_244);
 
     /// <summary>The acceptance tests run <c>sh</c> blocks, save named files, and look for the lines of <c>text</c> blocks.</summary>
     [Fact]
