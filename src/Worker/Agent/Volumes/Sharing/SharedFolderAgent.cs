@@ -33,8 +33,9 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
     internal void Wake() => changed.Set();
 
     /// <summary>The reason why a task with the folder has to wait with its start; null: it need not.</summary>
-    internal string? WaitReason(string volume) =>
-        mounts.TryGetValue(volume, out var fault) ? fault?.Text : $"the shared folder {volume} is not mounted on this node yet";
+    internal string? WaitReason(string volume) => mounts.TryGetValue(volume, out var fault) && fault is not { IsLasting: false }
+        ? fault?.Text
+        : $"the shared folder {volume} is not mounted on this node yet";
 
     internal async Task StartServerAsync(string volume, CancellationToken stop)
     {
@@ -74,7 +75,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         var relay = await ConfigureRelayAsync(stop);
         var next = ImmutableDictionary.CreateBuilder<string, MountFault?>(StringComparer.Ordinal);
         foreach (var (name, role) in roles)
-            next[name] = await MountAsync(role, relay, stop) is { } text ? new(text, mounts.GetValueOrDefault(name)?.Since ?? Now) : null;
+            next[name] = await MountAsync(role, relay, stop) is { } text ? Fault(name, text) : null;
         Publish(next.ToImmutable());
 
         // A role can be missing for a moment, as after a restore of the managers, and no container gets an ended mount back.
@@ -82,10 +83,16 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
             host.Mounts.Forget(volume);
         if (roles.Count + host.Mounts.List().Count == 0)
             return null;
-        return next.Values.Any(fault => Now - fault?.Since < ReportDelay) ? WaitInterval : CheckInterval;
+        return next.Values.Any(fault => fault is { IsLasting: false }) ? WaitInterval : CheckInterval;
     }
 
     private TimeSpan Now => services.BootTime();
+
+    private MountFault Fault(string volume, string text)
+    {
+        var since = mounts.GetValueOrDefault(volume)?.Since ?? Now;
+        return new(text, since, IsLasting: Now - since >= ReportDelay);
+    }
 
     private AsyncLock LockOf(string volume) => serverLocks.GetOrAdd(volume, _ => new());
 
@@ -148,7 +155,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
     private async Task<string> RemoveBrokenAsync(string volume, CancellationToken stop)
     {
         var reason = $"the client of the shared folder {volume} has ended: {host.Mounts.LastError(volume)}";
-        mounts = mounts.SetItem(volume, new(reason, mounts.GetValueOrDefault(volume)?.Since ?? Now));
+        mounts = mounts.SetItem(volume, Fault(volume, reason));
         foreach (var container in ListContainers(volume).ToList())
         {
             services.Log.KillingContainerOfMount(container, reason);
@@ -166,7 +173,7 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
         foreach (var name in former.Keys.Union(next.Keys, StringComparer.Ordinal))
         {
             var fault = next.GetValueOrDefault(name);
-            services.Conditions.Set(ConditionTypes.SharedFolderFailing, name, Now - fault?.Since >= ReportDelay ? fault?.Text : null);
+            services.Conditions.Set(ConditionTypes.SharedFolderFailing, name, fault is { IsLasting: true } ? fault.Text : null);
         }
 
         if (next.Any(mount => !former.TryGetValue(mount.Key, out var known) || known != mount.Value))
@@ -174,5 +181,6 @@ internal sealed class SharedFolderAgent(SharingHost host, VolumeServices service
     }
 
     /// <param name="Since">The boot time since which the mount has not worked.</param>
-    private sealed record MountFault(string Text, TimeSpan Since);
+    /// <param name="IsLasting">Only then is the text shown: every start and move has a moment without a server.</param>
+    private sealed record MountFault(string Text, TimeSpan Since, bool IsLasting);
 }
