@@ -4,6 +4,11 @@ namespace Orchestrator.Shared.Model.Json;
 /// Gives a static partial class a <see cref="JsonType{T}"/> for each listed type. src/Generator writes them, and the contracts of all types
 /// that these contain.
 /// </summary>
+/// <remarks>
+/// The framework's JsonPropertyName, JsonIgnore, JsonDerivedType, JsonPolymorphic and JsonStringEnumMemberName apply, and so do the
+/// attributes of this file. An initialiser gives an absent member its value. For null too, which Go's clients send for an empty list, use
+/// an accessor (<c>init => field = value ?? []</c>) or JsonNullAsAbsent. A further type of the framework needs a method in JsonScalars.
+/// </remarks>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class JsonTypesAttribute(params Type[] types) : Attribute
 {
