@@ -45,7 +45,7 @@ internal sealed record UserClients(CommandRunner Outside, CommandRunner Admin, s
     internal Task<string> ReadEverythingAsync(string token)
     {
         var routes = Directory.EnumerateFiles(Checkout.At("docs"), "permissions.md", SearchOption.AllDirectories).SelectMany(File.ReadLines)
-            .Where(line => line.StartsWith("| `GET /", StringComparison.Ordinal)).Select(line => line.Split('`')[1][4..].Split('/'))
+            .Where(line => line.StartsWith("- `GET /", StringComparison.Ordinal)).Select(line => line.Split('`')[1][4..].Split('/'))
             .ToList();
         Assert.NotEmpty(routes);
         var urls =

@@ -21,14 +21,14 @@ internal static partial class ProblemPage
             : "The cluster, nodes, services and routes");
         return Markdown.Title("Problems")
             + "These are the codes that [`orch problems`](alerts.md) shows. Words in capitals are placeholders. ERROR is the error\n"
-            + "message of a node or a program.\n\n"
+            + "message of a node or a program. Where the table shows only a summary, the command prints that message too.\n\n"
             + "- A problem in the section Tasks is critical while its service gets no traffic.\n"
-            + "- A problem marked *past* reports something that has already happened. You clear it with `orch problems ack`.\n"
+            + "- A problem marked *past* reports something that has already happened. `orch problems ack CODE NAME` clears it.\n"
             + "- An *event* is a past problem that is announced only once.\n\n"
             + "[Monitoring](monitoring.md#conditions) says when a node raises each condition.\n\n"
             + string.Concat(groups.OrderBy(group => group.Key, StringComparer.Ordinal).Select(
                 group => $"## {group.Key}\n\n"
-                    + Markdown.Table(["code", "severity", "summary", "message", "advice", "command"], group.Select(Row))));
+                    + Markdown.Table(["code", "severity", "what it says", "what to do"], group.Select(Row))));
     }
 
     private static string[] Row(ProblemType type)
@@ -41,13 +41,24 @@ internal static partial class ProblemPage
                 .Concat(Options).Append("error").Select(name => (name, (object?)name.ToUpperInvariant())),
         ];
         var problem = type.On(new("", "", "NAME"), arguments).Rendered();
+        var command = problem.Command ?? "";
+        var isAck = command.StartsWith("orch problems ack ", StringComparison.Ordinal); // the page's introduction has that command
+        string[] remedy = [Markdown.Escape(problem.Advice), isAck || command.Length == 0 ? "" : $"`{command}`"];
         return
         [
             $"`{type.Code}`", type.Severity.ToWireName() + (type.IsEvent ? ", event" : type.IsPast ? ", past" : ""),
-            Markdown.Escape(problem.Summary), Markdown.Escape(problem.Message), Markdown.Escape(problem.Advice),
-            problem.Command is { } command ? $"`{command}`" : "",
+            Markdown.Escape(Describe(problem.Summary ?? "", problem.Message ?? "")),
+            string.Join(": ", remedy.Where(part => part.Length > 0)),
         ];
     }
+
+    /// <summary>A long message that names its subject says all that the summary says.</summary>
+    private static string Describe(string summary, string message) => message switch
+    {
+        "ERROR" => summary,
+        _ when message.Length > summary.Length && message.Contains("NAME", StringComparison.Ordinal) => message,
+        _ => $"{summary}: {message}",
+    };
 
     [GeneratedRegex(@"\{(\w+)\}")]
     private static partial Regex Argument();

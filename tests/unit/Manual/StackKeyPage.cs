@@ -13,6 +13,9 @@ internal static class StackKeyPage
 {
     private const string MeaningsFile = "tests/unit/Manual/stack-keys.txt";
 
+    /// <summary>The meaning of a key that the page only lists.</summary>
+    private const string AsInCompose = "as in Compose";
+
     /// <summary>The rows of the tables of settings, by the path of their section.</summary>
     internal static readonly Dictionary<string, SettingKey[]> Tables = new(StringComparer.Ordinal)
     {
@@ -36,7 +39,8 @@ internal static class StackKeyPage
         return Markdown.Title("Keys of a stack file") + """
             All keys that `orch stack deploy` recognizes. Any other key is an error, unless it begins with `x-`. In the headings,
             `NAME` is a name that you choose, and `[]` is an item of a list. [Stack files](compose.md) explains variables,
-            templates and multiple files. Durations are written as `1m30s`, and amounts of memory as `512M`.
+            templates and multiple files. Durations are written as `1m30s`, and amounts of memory as `512M`. Keys that mean what
+            [the Compose specification](https://compose-spec.io) says are only listed.
 
 
             """ + text;
@@ -85,12 +89,19 @@ internal static class StackKeyPage
                 problems.Add($"add the meaning of {path}");
         }
 
-        return section.Rows.Count == 0 ? "" : $"## {(first.Length == 0 ? "Top level" : Markdown.CodeList(section.Paths))}\n\n"
-            + Markdown.Table(["key", "value", "meaning"], section.Rows.Select(row =>
+        if (section.Rows.Count == 0)
+            return "";
+        var isListed = section.Rows.ToLookup(row => row.Meaning == AsInCompose);
+        var heading = first.Length == 0 ? "Top level" : Markdown.CodeList(section.Paths);
+        return $"## {heading}\n\n"
+            + Markdown.Table(["key", "value", "meaning"], isListed[false].Select(row =>
                 new[] { $"`{row.Key}`", Value(Form(StackKeyProbe.Join(first, row.Key))), row.Meaning }))
-            + (ignored.Count > 0 ? $"Ignored with a warning: {Markdown.CodeList(ignored)}.\n\n" : "")
+            + ListKeys("As in Compose", [.. isListed[true].Select(row => row.Key)])
+            + ListKeys("Ignored with a warning", ignored)
             + Markdown.Table(["refused key", "error"], refused);
     }
+
+    private static string ListKeys(string title, List<string> keys) => keys.Count > 0 ? $"{title}: {Markdown.CodeList(keys)}.\n\n" : "";
 
     private static string Form(string path) =>
         Tables.SelectMany(table => table.Value.Where(key => $"{table.Key}.{key.Name}" == path)).FirstOrDefault() is { } row

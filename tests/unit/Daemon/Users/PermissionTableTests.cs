@@ -9,21 +9,25 @@ namespace Orchestrator.Tests.Unit.Daemon.Users;
 public sealed class PermissionTableTests
 {
     private const string Page = "docs/reference/permissions.md";
-    private const string Head = "| route | permission | viewer | deployer | admin |\n| --- | --- | --- | --- | --- |\n";
+    private const string Head = "| permission | viewer | deployer | admin |\n| --- | --- | --- | --- |\n";
 
     /// <summary>Each cell is the router's response to a call of that role. <c>ORCH_REFERENCE=write</c> writes the table.</summary>
     [Fact]
     public async Task The_page_has_every_route_against_every_role()
     {
-        var rows = new List<string>();
-        foreach (var route in RouteList.All().OrderBy(Path, StringComparer.Ordinal).ThenBy(route => route.Method, StringComparer.Ordinal))
+        var (rows, lists) = (new List<string>(), new List<string>());
+        var routes = RouteList.All().OrderBy(Path, StringComparer.Ordinal).ThenBy(route => route.Method, StringComparer.Ordinal);
+        foreach (var group in routes.GroupBy(route => route.Permission).OrderBy(group => group.Key))
         {
-            var cells = await Task.WhenAll(Enum.GetValues<UserRole>().Select(role => CellAsync(route, role)));
-            rows.Add($"| `{route.Method} {Path(route)}` | {route.Permission} | {string.Join(" | ", cells)} |\n");
+            var responses = new HashSet<string>(StringComparer.Ordinal);
+            foreach (var route in group)
+                responses.Add(string.Join(" | ", await Task.WhenAll(Enum.GetValues<UserRole>().Select(role => CellAsync(route, role)))));
+            rows.Add($"| {group.Key} | {Assert.Single(responses)} |\n");
+            lists.Add($"\n## {group.Key}\n\n{string.Concat(group.Select(route => $"- `{route.Method} {Path(route)}`\n"))}");
         }
 
         var page = await File.ReadAllTextAsync(Checkout.At(Page), TestContext.Current.CancellationToken);
-        var expected = page[..page.IndexOf(Head, StringComparison.Ordinal)] + Head + string.Concat(rows);
+        var expected = page[..page.IndexOf(Head, StringComparison.Ordinal)] + Head + string.Concat(rows.Concat(lists));
         if (Environment.GetEnvironmentVariable("ORCH_REFERENCE") == "write")
             await File.WriteAllTextAsync(Checkout.At(Page), expected, TestContext.Current.CancellationToken);
         else
