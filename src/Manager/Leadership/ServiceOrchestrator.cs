@@ -7,7 +7,6 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -94,8 +93,6 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             queue.AddAfter(Resource.Volumes, new SlotKey(work.Id, slot.Id));
         if (slot.Tasks.Any(static task => SlotVolumes.AreMountedBy(task)))
             queue.Add(new VolumeUserKey(new(work.Id, slot.Id.Number)), now);
-        if (slot.Tasks is [.., var last] && SharedFolders.AreMountedBy(last.Spec))
-            SharedFolders.Names(last.Spec).ToList().ForEach(queue.Volumes.Add); // a new leader may find the folder without a record
 
         // After the key of the full pass, this is how the queue learns of tasks that were waiting already.
         foreach (var task in slot.Live)

@@ -7,6 +7,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Leadership;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -170,7 +171,10 @@ internal sealed class WorkQueue
         busy.Clear();
         (Unaddressed, Unplaced, AreNetworksDirty, AreAttachmentsDirty) = (new(), new(), true, true);
         (Volumes, IsRebalanceDirty) = (new(), true);
-        foreach (var name in State.Volumes.Keys)
+
+        // A new leader may find a shared folder without a record.
+        var shared = State.Services.Values.Select(service => service.Spec.TaskTemplate).Where(SharedFolders.AreMountedBy);
+        foreach (var name in State.Volumes.Keys.Concat(shared.SelectMany(SharedFolders.Names)))
             Volumes.Add(name);
         foreach (var id in State.Services.Keys)
             Dirty(id, busy).Add(new SlotRangeKey(id));

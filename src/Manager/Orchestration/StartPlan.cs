@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Orchestration;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -22,6 +23,7 @@ internal static class StartPlan
         {
             if (task.DesiredState != TaskState.Ready || task.Status.State.IsTerminal())
                 continue;
+            waitsForVolumes |= SharedFolders.AreMountedBy(task.Spec); // the record of a shared folder names no slot to wake
             if (task.NotBefore > context.Now)
             {
                 wake = Decision.Earlier(wake, task.NotBefore);

@@ -148,7 +148,7 @@ internal static class FailoverProblems
     private static List<Service> ListServices(ClusterState state, NodeId node, List<ClusterProblem> losses)
     {
         var (from, until) = (losses.Max(loss => TimeOf(loss, "from")), losses.Max(loss => TimeOf(loss, "until")));
-        var users = losses.SelectMany(loss => state.Volumes.GetValueOrDefault(loss.SubjectId)?.Users ?? []).Select(user => user.ServiceId);
+        var users = losses.SelectMany(loss => state.Volumes.GetValueOrDefault(loss.SubjectId)?.Services ?? []);
         var displaced = state.Tasks.OnNode(node).Take(MaxRead)
             .Where(task => task.RunningSince < until && (!task.Status.State.IsTerminal() || task.UpdatedAt >= from));
         var statuses = new ServiceStatuses(state);

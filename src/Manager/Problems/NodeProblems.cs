@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
 namespace Orchestrator.Manager.Problems;
@@ -123,7 +124,7 @@ internal static class NodeProblems
         if (problem.Code != ConditionTypes.DiskFailed)
             return problem;
         var waiting = state.VolumeIndex.OnNode(node.Id).Select(name => state.Volumes[name])
-            .Where(volume => volume.Primary == node.Id && volume is { LeaseRevokedAt: null, Reset: null, Users.Count: > 0 })
+            .Where(volume => volume.Primary == node.Id && volume is { LeaseRevokedAt: null, Reset: null, IsUsed: true })
             .FirstOrDefault(volume => volume.IsOnFailedDisk(state) && FailoverRules.Candidates(state, volume).Any(NodeFit.TakesVolumes));
         if (waiting is null)
             return problem;
@@ -139,7 +140,7 @@ internal static class NodeProblems
             return problem;
         var moves = from name in state.VolumeIndex.OnNode(node.Id)
                     let volume = state.Volumes[name]
-                    where volume.Primary == node.Id && volume is { Move: null, Policy.Copies: > 0, Users.Count: > 0 }
+                    where volume.Primary == node.Id && volume is { Move: null, Policy.Copies: > 0, IsUsed: true }
                     let members = new VolumeGroup(state, volume)
                     from standby in FullDiskRules.Targets(members).Take(1)
                     orderby members.Wanted.All(task => task.IsServing && task.EarlierFailures is null)

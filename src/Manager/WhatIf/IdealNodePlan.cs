@@ -66,9 +66,10 @@ internal static class IdealNodePlan
         var files = volume.Files is { } order && (order.Number != volume.Status.Files?.Number || volume.Status.Files.Image is null)
             ? new VolumeFilesStatus { Number = order.Number, Image = order.Image, HasTrialCopy = order.Trial is not null }
             : volume.Status.Files;
-        if (volume.IsActive && progress == volume.Progress && ReferenceEquals(files, volume.Status.Files))
+        var stopsServer = SharedFolderRules.MayServeWrites(volume, state.Nodes[volume.Primary]);
+        if (volume.IsActive && progress == volume.Progress && ReferenceEquals(files, volume.Status.Files) && !stopsServer)
             return null;
-        var status = volume.Status with { ActiveEpoch = volume.Epoch, Move = progress, Files = files };
+        var status = volume.Status with { ActiveEpoch = volume.Epoch, Move = progress, Files = files, IsServerStopped = stopsServer };
         return new(volume.Primary, new() { Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = status });
     }
 }

@@ -51,13 +51,15 @@ internal sealed class WhatIfRun
 
     internal string Hostname(NodeId node) => VolumeReasons.Hostname(Before, node);
 
-    /// <returns>Whether every slot that had to leave its node serves on another one.</returns>
+    /// <returns>Whether every slot that had to leave its node serves on another one, and no shared folder awaits a failover.</returns>
     private bool Observe(ClusterState state)
     {
         var serving = CountServing(state);
         foreach (var service in Leaving.Select(task => task.ServiceId).Distinct())
             lowest[service] = Math.Min(serving(service), lowest.GetValueOrDefault(service, int.MaxValue));
-        return Scenario.Scaled.Count == 0 && Leaving.All(task => task.Slot == 0
+        var awaitsFolder = Scenario.Lost.SelectMany(state.VolumeIndex.OnNode).Select(name => state.Volumes[name])
+            .Any(volume => volume.Share is not null && Scenario.Lost.Contains(volume.Primary));
+        return Scenario.Scaled.Count == 0 && !awaitsFolder && Leaving.All(task => task.Slot == 0
             || (state.Tasks.InSlot(task.ServiceId, SlotId.For(task)).RemoveAll(t => !t.IsLive) is [var only]
                 && only.IsServing && only.NodeId != task.NodeId));
     }

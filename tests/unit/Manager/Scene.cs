@@ -187,6 +187,7 @@ internal sealed class Scene
         {
             Hostname = $"host-{number}",
             Engine = new() { EngineVersion = Release.Version },
+            HasGlusterFs = true,
             Platform = new() { Os = "linux", Architecture = "x86_64" },
             Resources = new() { NanoCpus = 2_000_000_000, MemoryBytes = 1L << 30 },
         },

@@ -56,7 +56,7 @@ internal static class LostEmptyVolumes
     }
 
     /// <summary>No task has written it, or its last backup has found no files.</summary>
-    private static bool WasEmpty(OwnedVolume volume) => volume is { IsListed: true, Reset: null, Users.Count: > 0 }
+    private static bool WasEmpty(OwnedVolume volume) => volume is { IsListed: true, Reset: null, IsUsed: true }
         && volume.Status is { IsWritten: false }
             or { Backup: { SnapshotTime: not null, Snapshot: null, MissingSnapshot: null, Error: null } };
 

@@ -115,7 +115,7 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
         var same = Sources.Find(volume => volume.Name == Rename(use.Volume.Name) && PathOf(volume.Options) == path);
         if (same is not null || path is null)
             return same ?? FindByTarget(use);
-        return Sources.Where(volume => PathOf(volume.Options) == path).MaxBy(volume => volume.Users.Count);
+        return Sources.Where(volume => PathOf(volume.Options) == path).MaxBy(volume => (volume.IsUsed, volume.Users.Count));
     }
 
     /// <summary>For a volume whose name does not show its key in the file: it has <c>name:</c>, or is anonymous.</summary>

@@ -175,7 +175,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
         {
             if (StatusOf(volume) is { Held: [_, ..] names })
                 yield return $"WARNING: volume {volume.Name} keeps {string.Join(", ", names)}, which may be the application's data";
-            var others = volume.Users.Select(user => user.ServiceId).Except(changed.Select(service => service.Id))
+            var others = volume.Services.Except(changed.Select(service => service.Id))
                 .Select(id => after.Services.GetValueOrDefault(id)?.Spec.Name).OfType<string>().ToList();
             if (command is not RestoreStack && others.Count > 0 && FindRollback(volume) is not null)
                 yield return $"WARNING: the files in volume {volume.Name} go back for {string.Join(", ", others)} too";

@@ -86,7 +86,7 @@ internal sealed class SourceChangePlan(ClusterState state, IReadOnlyList<Service
             return true;
         if (next is not { Volume: { } volume, NodePath: { } path })
             return false;
-        var isStale = state.Volumes.GetValueOrDefault(volume) is { IsUnwritten: false, Users.Count: 0 };
+        var isStale = state.Volumes.GetValueOrDefault(volume) is { IsUnwritten: false, IsUsed: false };
         return !isStale && Path.Join(path.TrimEnd('/'), next.FileName is null ? next.Users[0].Subpath : "", inside) == data;
     }
 }

@@ -60,7 +60,7 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
         return
         [
             .. from volume in state.Volumes.Values
-               where volume is { Users.Count: > 0, Policy.Backup: not null } && !restoredWith.ContainsKey(volume.Name)
+               where volume is { IsUsed: true, Policy.Backup: not null } && !restoredWith.ContainsKey(volume.Name)
                group volume by volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) into stack
                where stack.Key is { Length: > 0 } && !state.Volumes.ContainsKey(stack.Key) && stack.Count() > 1 && stack.All(HasSnapshots)
                select stack.Key!,

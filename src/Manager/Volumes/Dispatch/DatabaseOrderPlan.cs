@@ -53,7 +53,7 @@ internal sealed class DatabaseOrderPlan(ClusterState state)
         return new(volume.Name) { Schedule = policy.Schedule, RequestedSet = requested, TakenSet = status.Backup?.TakenSet };
     }
 
-    private static bool HasBackups(OwnedVolume volume) => volume is { Stack: not null, Policy.Backup: not null, Users.Count: > 0 };
+    private static bool HasBackups(OwnedVolume volume) => volume is { Stack: not null, Policy.Backup: not null, IsUsed: true };
 
     private static bool IsDump(OwnedVolume volume) => volume.Policy.Backup?.Dump is not null;
 

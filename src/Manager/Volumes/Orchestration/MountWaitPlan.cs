@@ -54,7 +54,7 @@ internal static class MountWaitPlan
         if (SharedFolders.Names(task.Spec).FirstOrDefault(name => !SharedFolderRules.IsReadyFor(state, task, name)) is not { } awaited)
             return null;
         var volume = state.Volumes.GetValueOrDefault(awaited);
-        return new(volume is null ? null : VolumeReasons.Explain(state, volume) ?? ExplainFiles(volume), IsForOthers: true);
+        return new(volume is null ? null : VolumeReasons.Explain(state, volume) ?? ExplainFiles(volume));
     }
 
     private static WaitReason? ExplainFiles(OwnedVolume volume) =>

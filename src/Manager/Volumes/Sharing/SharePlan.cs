@@ -30,15 +30,20 @@ internal static class SharePlan
     {
         var wanted = SharedFolderRules.ListServices(state, volume.Name).Select(service => service.Id).ToList();
         var tasks = SharedFolderRules.ListTasks(state, volume.Name, wanted.Union(volume.Share?.Services ?? []))
-            .Where(task => task.OccupiesNode && state.Nodes.ContainsKey(task.NodeId)).ToList();
+            .Where(task => IsOnNode(state, task) || MayStartAgain(task)).ToList();
         if (wanted.Count + tasks.Count == 0)
             return null;
         return new()
         {
             Services = [.. wanted.Union(tasks.Select(task => task.ServiceId)).Order()],
-            Clients = [.. tasks.Select(task => task.NodeId).Distinct().Order()],
+            Clients = [.. tasks.Where(task => IsOnNode(state, task)).Select(task => task.NodeId).Distinct().Order()],
         };
     }
+
+    private static bool IsOnNode(ClusterState state, ServiceTask task) => task.OccupiesNode && state.Nodes.ContainsKey(task.NodeId);
+
+    /// <summary>A paused update restarts the former version, which may be the only one with the key.</summary>
+    private static bool MayStartAgain(ServiceTask task) => task.IsLive && (task.JobIteration is null || !task.Status.State.IsTerminal());
 
     private static NodeId? ChooseNode(ClusterState state, string name) => state.Nodes.Values
         .Where(node => NodeFit.TakesVolumes(node) && SharedFolderRules.MayServe(state, name, node))

@@ -21,7 +21,7 @@ internal static class BackupSources
     {
         var (digest, isFolder) = (BackupRepository.Digest(repository), BackupRepository.IsFolder(repository));
         return (!isFolder && state.Swarm?.Spec.Backup?.To == repository && state.Swarm.BackupRepository == digest)
-            || state.Volumes.Values.Any(volume => volume is { Users.Count: > 0, Status.Backup: { } status }
+            || state.Volumes.Values.Any(volume => volume is { IsUsed: true, Status.Backup: { } status }
                 && volume.Policy.Backup?.To == repository && (status.Repository ?? digest) == digest
                 && (status.Snapshot ?? status.MissingSnapshot) is not null && (!isFolder || volume.Primary == node));
     }

@@ -17,6 +17,9 @@ internal static class SharedFolderProblems
         var lacking = state.Nodes.Values.Where(node => node.TakesTasks && !SharedFolderRules.HasProgram(node))
             .Select(node => VolumeReasons.Hostname(state, node.Id)).Order(StringComparer.Ordinal).ToList();
         if (lacking.Count > 0)
-            yield return ProblemTypes.SharedFolderLacksProgram.On(VolumeReasons.Subject(volume), ("node", lacking[0]), ("more", lacking.Count > 1));
+        {
+            yield return ProblemTypes.SharedFolderLacksProgram.On(
+                VolumeReasons.Subject(volume), ("node", lacking[0]), ("more", lacking.Count > 1));
+        }
     }
 }

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -33,13 +34,15 @@ internal static class SharedFolderRules
 
     /// <summary>Whether the primary has the data in place, with the files of the task's version.</summary>
     internal static bool IsReadyFor(ClusterState state, ServiceTask task, string name) =>
-        state.Volumes.GetValueOrDefault(name) is { Share: not null, Reset: null } volume
+        state.Volumes.GetValueOrDefault(name) is { Share: { } share, Reset: null } volume && share.Services.Contains(task.ServiceId)
         && volume.HasLivePrimary(state) && !VolumeFilesPlan.Holds(state, volume, task);
 
     internal static bool AreReadyFor(ClusterState state, ServiceTask task) =>
         !SharedFolders.AreMountedBy(task.Spec) || SharedFolders.Names(task.Spec).All(name => IsReadyFor(state, task, name));
 
     /// <summary>No task stops for a reset. The server does, and the primary has to confirm that before another node begins.</summary>
-    internal static bool MayServeWrites(OwnedVolume volume) =>
-        volume is { Share: not null, IsActive: true, Reset: not null, Status.IsServerStopped: false };
+    /// <remarks>An older release has no server, and confirms nothing.</remarks>
+    internal static bool MayServeWrites(OwnedVolume volume, Node primary) =>
+        volume is { Share: not null, IsActive: true, Reset: not null, Status.IsServerStopped: false }
+        && ClusterCapabilities.SharedFolders.IsSupportedBy(primary);
 }

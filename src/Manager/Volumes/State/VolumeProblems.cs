@@ -43,7 +43,7 @@ internal static class VolumeProblems
     /// <summary>While the primary is down, <see cref="FindLoss"/> has the reason. A move or a new epoch is about to change it.</summary>
     private static ClusterProblem? FindFailoverProblem(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
-        var isSettled = volume is { Users.Count: > 0, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true });
+        var isSettled = volume is { IsUsed: true, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true });
         if (!isSettled || volume.PrimaryIfUp(state) is null || FailoverRules.FindBlocker(state, volume, now) is not { } blocker)
             return null;
         var pin = volume.HasLostData ? FindPinnedPath(state, volume) : null;
@@ -53,7 +53,7 @@ internal static class VolumeProblems
 
     private static ClusterProblem? FindStay(ClusterState state, OwnedVolume volume)
     {
-        if (volume is not { Users.Count: > 0, IsChanging: false } || !volume.Follows(state) || volume.PrimaryIfUp(state) is not { } primary)
+        if (volume is not { IsUsed: true, IsChanging: false } || !volume.Follows(state) || volume.PrimaryIfUp(state) is not { } primary)
             return null;
         var group = new VolumeGroup(state, volume);
         if (volume.NodePath is null && group.Volumes.Any(other => other.NodePath is not null && other.Primary == volume.Primary))

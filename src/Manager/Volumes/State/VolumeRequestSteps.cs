@@ -140,6 +140,8 @@ internal static class VolumeRequestSteps
         var name = VolumeReasons.Hostname(draft.State, id);
         if (draft.Nodes.TryGetValue(id, out var node) && group?.FindPathElsewhere(node) is { } path)
             return VolumeReasons.ExplainStay(draft.State, path);
+        if (node is not null && group is { HasSharedFolder: true } && !SharedFolderRules.HasProgram(node))
+            return $"node {name} lacks GlusterFS: {SharedFolders.InstallAdvice}";
         return node is null ? $"node {name} is not in the cluster"
             : !ClusterCapabilities.VolumeRoles.IsSupportedBy(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
             : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"

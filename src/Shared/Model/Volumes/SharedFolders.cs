@@ -22,7 +22,7 @@ public static class SharedFolders
     /// <summary>The distance of the port of shared folders from the cluster port. It passes over those of users and of etcd.</summary>
     public const int PortOffset = 5;
 
-    public const string InstallAdvice = "install it with \"orch node upgrade --glusterfs\"";
+    public const string InstallAdvice = "install it with \"orch node upgrade --all --glusterfs\"";
 
     public static bool AreNamedBy(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(VolumeLabels.Data) == Mode;
 

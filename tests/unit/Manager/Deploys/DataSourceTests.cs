@@ -64,6 +64,24 @@ public sealed class DataSourceTests
         Assert.Null(filled.Restore);
     }
 
+    [Theory]
+    [InlineData("'Replicated':{'Replicas':3}")]
+    [InlineData("'Global':{}")]
+    public async Task A_shared_folder_is_filled_before_any_of_its_tasks_starts(string mode)
+    {
+        var scene = await CreateAsync("data-from:shop");
+        var mounts = Mounting("pr-17", "data").Replace("'Labels':{", "'Labels':{'orch.data':'shared',", StringComparison.Ordinal);
+        await scene.AdminAsync("PUT", Route, Preview(Web("pr-17", mounts, service: $"'Mode':{{{mode}}}"), $"{Expires},'DataFrom':'shop'"));
+        PlanWithoutReports(scene);
+        Assert.Equal("da3", scene.Volume("pr-17_data").Restore!.Snapshot);
+        Assert.DoesNotContain(scene.Scene.Tasks, task => task is { ServiceName: "pr-17_web", DesiredState: TaskState.Running });
+
+        scene.Converge();
+
+        Assert.Contains(scene.Scene.Tasks, task => task is { ServiceName: "pr-17_web", Status.State: TaskState.Running });
+        Assert.True(scene.Volume("pr-17_data") is { Share.Clients.Count: 1, Users.Count: 0, Epoch: 1 });
+    }
+
     [Fact]
     public async Task The_next_deploy_replaces_a_restore_that_fails()
     {

@@ -160,6 +160,24 @@ internal static class Faults
             Report(scene, status => status with { Backup = new() { Error = "/backups is full" } });
             return () => Report(scene, status => status with { Backup = new() { SnapshotTime = scene.Scene.Now } });
         }),
+        ["a database in a shared folder"] = new(["SharedFolderHasDatabase data"], null, scene =>
+        {
+            Deploy(scene, "orch.data=shared");
+            Report(scene, status => status with { DatabaseFile = "PG_VERSION" });
+            return () => Report(scene, status => status with { DatabaseFile = null });
+        }),
+        ["a node without GlusterFS"] = new(["SharedFolderLacksProgram data"], null, scene =>
+        {
+            var bare = Scene.NodeOf(3).Description! with { HasGlusterFs = null };
+            scene.Do(new RegisterNode(new("node-3"), bare, "") { At = scene.Scene.Now });
+            Deploy(scene, "orch.data=shared");
+            return () => scene.Register(3);
+        }),
+        ["a shared folder that cannot be mounted"] = new(["SharedFolderFailing host-2"], null, scene =>
+        {
+            scene.Register(2, new NodeCondition { Type = ConditionTypes.SharedFolderFailing, Subject = "data", Message = "no /dev/fuse" });
+            return () => scene.Register(2);
+        }),
         ["a vanished repository"] = OfBackups("BackupRepositoryMissing", new() { Backup = new() { MissingSnapshot = "aaaaaaaa" } }),
         ["a failing retention"] = OfBackups("BackupRetentionFailed", new() { Backup = new() { RetentionError = "/backups is locked" } }),
         ["a damaged repository"] = OfBackups("BackupVerifyFailed", new() { Verification = new() { Error = "/backups is damaged" } }),

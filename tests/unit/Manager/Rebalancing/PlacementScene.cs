@@ -28,6 +28,9 @@ internal sealed class PlacementScene
     /// <summary>No copy of a volume arrives.</summary>
     internal bool CopiesFail { get; set; }
 
+    /// <summary>No primary confirms that the server of its shared folder has stopped.</summary>
+    internal bool ServersHang { get; set; }
+
     /// <summary>The most moves that were in progress at once.</summary>
     internal int MaxMoving { get; private set; }
 
@@ -130,7 +133,7 @@ internal sealed class PlacementScene
 
     private VolumeStatus Status(OwnedVolume volume) => volume.Status with
     {
-        ActiveEpoch = volume.Epoch,
+        ActiveEpoch = volume.Epoch, IsServerStopped = !ServersHang && volume is { Share: not null, Reset: not null },
         Standbys = [.. volume.Standbys.Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, SnapshotTime = Scene.Now })],
         Move = volume.Move is not { } move ? null
             : CopiesFail ? new() { Number = move.Number, Error = "no space" }
