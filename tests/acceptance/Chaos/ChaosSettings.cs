@@ -8,7 +8,8 @@ namespace Orchestrator.Tests.Acceptance.Chaos;
 internal sealed record ChaosSettings(ulong Seed, ulong? Minutes, string? Script)
 {
     /// <summary>Hosts with a role are drawn more often.</summary>
-    private static readonly string[] Targets = ["primary", "primary", "primary", "leader", "leader", "host1", "host2", "host3"];
+    private static readonly string[] Targets =
+        ["primary", "primary", "primary", "uploads", "uploads", "leader", "leader", "host1", "host2", "host3"];
 
     internal static ChaosSettings FromEnvironment()
     {

@@ -18,7 +18,7 @@ public sealed class ChaosTests
         await using var disks = await LabDisks.AttachAsync(lab);
         await Wait.UntilAsync(() => lab.AssertNodesReadyAsync("host1"));
         var before = Measure(lab).ToList();
-        await using var run = await ShopRun.StartAsync(new(lab, OrchBinary.Path, disks), folder, copies: 1);
+        await using var run = await ShopRun.StartAsync(new(lab, OrchBinary.Path, disks) { HasSharedFolder = true }, folder, copies: 1);
 
         var end = Period.Now + (60.0 * settings.Minutes);
         foreach (var (operation, target) in steps)
@@ -30,7 +30,7 @@ public sealed class ChaosTests
 
         await run.FinishAsync();
         var history = run.History;
-        await run.Cluster.Orch.RunAsync("stack rm shop");
+        await run.Cluster.Orch.RunAsync("stack rm shop media");
         await Wait.UntilAsync(() =>
         {
             ShopRun.AssertValid(history with { Usages = [.. before.Zip(Measure(lab), (first, now) => first with { After = now.After })] });

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Tests.Acceptance.Chaos.Checking;
+using Orchestrator.Tests.Acceptance.Chaos.Shop;
 
 namespace Orchestrator.Tests.Acceptance.Chaos;
 
@@ -31,6 +32,8 @@ internal static class Operations
         new("backup", Impact.None, (run, _) => run.Stack.BackUpAsync()),
         new("burst", Impact.None, BurstAsync),
         new("move", Impact.None, MoveAsync),
+        new("move-uploads", Impact.None, MoveUploadsAsync),
+        new("restart-uploads", Impact.None, (run, _) => run.Cluster.Orch.RunAsync("service restart --quiet media_web")),
         new("drain", Impact.None, DrainAsync) { IsInShortRun = true },
         new("demote", Impact.None, DemoteAsync),
         new("restart-daemon", Impact.None, (run, host) => run.Cluster.RestartDaemonAsync(host)),
@@ -123,6 +126,10 @@ internal static class Operations
         await run.Cluster.Orch.RunAsync($"volume move shop_data {target}");
         await run.Cluster.Lab.ContainerAsync(target, "shop_store");
     }
+
+    /// <summary>Moves the shared folder to the host, or away from it.</summary>
+    private static Task MoveUploadsAsync(ShopRun run, string host) =>
+        run.Cluster.Orch.RunAsync($"volume move {ShopDisks.Uploads} {(host == run.Disks.UploadsPrimary ? run.Cluster.Manager : host)}");
 
     private static async Task DrainAsync(ShopRun run, string host)
     {

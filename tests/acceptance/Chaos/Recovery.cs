@@ -54,7 +54,7 @@ internal sealed class Recovery(ShopCluster cluster, ShopStack stack, ShopClients
             .ToLookup(request => (request.Host, request.Kind));
         foreach (var host in hosts)
         {
-            foreach (var kind in (RequestKind[])[RequestKind.Page, RequestKind.Peer, RequestKind.Write])
+            foreach (var kind in (RequestKind[])[RequestKind.Page, RequestKind.Peer, .. cluster.Writes])
             {
                 var last = recent[(host, kind)].TakeLast(2).ToList();
                 Assert.True(

@@ -30,20 +30,22 @@ internal sealed class ShopRun(ShopCluster cluster, ShopFolder folder, ShopStack 
         await cluster.ConfigureAsync(folder);
         var stack = new ShopStack(cluster, folder, copies);
         await stack.CreateAsync();
-        return new(cluster, folder, stack, new(cluster.Lab, await cluster.Orch.EventuallyAsync("route ca")), new(cluster.Lab, copies));
+        var clients = new ShopClients(cluster.Lab, await cluster.Orch.EventuallyAsync("route ca"), cluster.Writes);
+        return new(cluster, folder, stack, clients, new(cluster.Lab, copies, cluster.HasSharedFolder));
     }
 
     internal static void Log(string line) => TestContext.Current.TestOutputHelper?.WriteLine($"{Period.Format(Period.Now)} {line}");
 
-    /// <param name="target">A host, <c>primary</c> or <c>leader</c>.</param>
+    /// <param name="target">A host, <c>primary</c>, <c>uploads</c> or <c>leader</c>.</param>
     internal async Task StepAsync(Operation operation, string target)
     {
         if (steps.Count == 0) // the proxies may still be starting
-            await RecordAsync(new("start", Impact.Fault, (_, _) => Task.CompletedTask), Cluster.Manager);
+            await RecordAsync(new("start", Impact.Fault, (_, _) => GatherAsync()), Cluster.Manager);
         var (primary, leader) = (Disks.Primary, (await Cluster.Lab.RolesAsync()).Leader);
-        var host = target switch { "primary" => primary, "leader" => leader, _ => target };
+        var host = target switch { "primary" => primary, "uploads" => Disks.UploadsPrimary, "leader" => leader, _ => target };
         Cluster.Manager = Cluster.Others(host)[0];
-        Log($"{operation.Name}:{host} (primary {primary}, leader {leader})");
+        var uploads = Cluster.HasSharedFolder ? $", uploads {Disks.UploadsPrimary}" : "";
+        Log($"{operation.Name}:{host} (primary {primary}{uploads}, leader {leader})");
         await RecordAsync(operation, host);
     }
 
@@ -59,6 +61,9 @@ internal sealed class ShopRun(ShopCluster cluster, ShopFolder folder, ShopStack 
         Log($"{steps.Count - 1} operations; {history.Requests.Count} requests, {failed} failed; "
             + $"{writes.Count} writes, {writes.Except(steps[^1].Volumes[0].Live).Count()} missing after failovers; "
             + $"{history.StoreRuns.Count} runs of the store, {history.JobRuns.Count} of the job");
+        var uploads = history.WritesAcknowledgedBy(steps[^1].Period.Until, RequestKind.Upload).Select(upload => upload.Id).ToList();
+        if (Cluster.HasSharedFolder)
+            Log($"{uploads.Count} uploads, {uploads.Except(steps[^1].Volumes[^1].Live).Count()} missing after failovers");
     }
 
     internal static void AssertValid(History history)
@@ -68,6 +73,15 @@ internal sealed class ShopRun(ShopCluster cluster, ShopFolder folder, ShopStack 
     }
 
     public ValueTask DisposeAsync() => Clients.DisposeAsync();
+
+    /// <summary>The shared folder begins on the store's host, so that the faults of a short run reach both.</summary>
+    private async Task GatherAsync()
+    {
+        if (!Cluster.HasSharedFolder)
+            return;
+        await Recovery.WaitAsync();
+        await Cluster.Orch.RunAsync($"volume move {ShopDisks.Uploads} {Disks.Primary}");
+    }
 
     private async Task RecordAsync(Operation operation, string host)
     {

@@ -53,6 +53,18 @@ public sealed class CheckerTests
         Assert.Equal("", Codes(Valid with { Steps = [.. steps] }));
     }
 
+    [Theory]
+    [InlineData(9, "")]
+    [InlineData(8, "lost-without-fault lost-unreported lost-for-good")]
+    public void A_shared_folder_must_have_the_uploads_and_none_of_the_stores_writes(int row, string codes)
+    {
+        var folder = new VolumeRows("uploads", [row], [], []) { Kind = RequestKind.Upload };
+        var first = Valid.Steps[0] with { Volumes = Valid.Steps[0].Volumes.Add(folder) };
+        var history = With(new(9, RequestKind.Upload, "host1", new(20, 21)));
+
+        Assert.Equal(codes, Codes(history with { Steps = history.Steps.SetItem(0, first) }));
+    }
+
     [Fact]
     public void A_write_may_not_arrive_twice() => Assert.Equal("write-repeated", Codes(WithRows(0, new("data", [1, 1], [], []))));
 
@@ -76,6 +88,7 @@ public sealed class CheckerTests
     [Theory]
     [InlineData("Page", "host1", 50, "request-failed")]
     [InlineData("Write", "host1", 50, "request-failed")]
+    [InlineData("Upload", "host1", 50, "request-failed")]
     [InlineData("Page", "host3", 98, "")]
     [InlineData("Page", "host2", 250, "")]
     [InlineData("Write", "host3", 250, "")]

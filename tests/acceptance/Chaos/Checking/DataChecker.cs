@@ -21,7 +21,7 @@ internal static class DataChecker
             void Report<T>(string code, string subject, IEnumerable<T> cases) =>
                 found.AddRange(Violation.ForAll(code, $"{name} after {step}: {subject}", cases));
 
-            var missing = history.WritesAcknowledgedBy(step.Period.Until).ExceptBy(rows.Live, write => write.Id).ToList();
+            var missing = history.WritesAcknowledgedBy(step.Period.Until, rows.Kind).ExceptBy(rows.Live, write => write.Id).ToList();
             var lost = missing.FindAll(write => !missed.Contains(write.Id));
             if (step.Impact != Impact.Fault)
                 Report("lost-without-fault", "acknowledged writes that are missing", lost);

@@ -18,8 +18,8 @@ internal sealed record History
 
     internal IEnumerable<Step> StepsDuring(Period period) => Steps.Where(step => step.Period.Overlaps(period));
 
-    internal IEnumerable<Request> WritesAcknowledgedBy(double time) =>
-        Requests.Where(request => request is { Kind: RequestKind.Write, Failure: null } && request.Period.Until <= time);
+    internal IEnumerable<Request> WritesAcknowledgedBy(double time, RequestKind kind = RequestKind.Write) =>
+        Requests.Where(request => request.Kind == kind && request.Failure is null && request.Period.Until <= time);
 }
 
 internal readonly record struct Period(double From, double Until)
@@ -67,7 +67,11 @@ internal sealed record Step(string Name, string Host, Impact Impact, Period Peri
 /// <param name="Live">In the volume that the store uses.</param>
 /// <param name="Copied">In all standby copies.</param>
 /// <param name="Kept">Only in former copies, from which an operator can take them.</param>
-internal sealed record VolumeRows(string Name, ImmutableArray<int> Live, ImmutableArray<int> Copied, ImmutableArray<int> Kept);
+internal sealed record VolumeRows(string Name, ImmutableArray<int> Live, ImmutableArray<int> Copied, ImmutableArray<int> Kept)
+{
+    /// <summary>The requests that add its rows.</summary>
+    internal RequestKind Kind { get; init; } = RequestKind.Write;
+}
 
 internal enum RequestKind
 {
@@ -82,6 +86,9 @@ internal enum RequestKind
 
     /// <summary>Adds the request's id to the store, as a row.</summary>
     Write,
+
+    /// <summary>Adds the request's id to the shared folder, from a replica on any host.</summary>
+    Upload,
 }
 
 internal sealed record Request(int Id, RequestKind Kind, string Host, Period Period)

@@ -16,7 +16,7 @@ internal sealed class ShopClients : IAsyncDisposable
     private int lastId;
 
     /// <param name="authority">The routes' CA, in PEM.</param>
-    internal ShopClients(LabCluster lab, string authority)
+    internal ShopClients(LabCluster lab, string authority, RequestKind[] writes)
     {
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.ImportFromPem(authority);
@@ -26,7 +26,7 @@ internal sealed class ShopClients : IAsyncDisposable
         loops = Task.WhenAll(
         [
             .. hosts.Select(host => RepeatAsync(n => SendAsync(n % 2 == 0 ? RequestKind.Page : RequestKind.Peer, host), _ => 0.5)),
-            .. hosts.Select(host => RepeatAsync(_ => SendAsync(RequestKind.Write, host), _ => 0.5)),
+            .. hosts.SelectMany(_ => writes, (host, kind) => RepeatAsync(_ => SendAsync(kind, host), _ => 0.5)),
             // The pauses are around the cooldown, so that some requests meet the stop of the last task.
             RepeatAsync(n => SendAsync(RequestKind.Wake, hosts[n % hosts.Count]), n => 10 + (n % 6)),
         ]);
@@ -44,6 +44,7 @@ internal sealed class ShopClients : IAsyncDisposable
             RequestKind.Peer => (HttpMethod.Get, "shop.test", "cgi-bin/peer"),
             RequestKind.Wake => (HttpMethod.Get, "idle.test", ""),
             RequestKind.Write => (HttpMethod.Post, "store.test", $"cgi-bin/write?{id}"),
+            RequestKind.Upload => (HttpMethod.Post, "uploads.test", $"cgi-bin/upload?{id}"),
             _ => throw new UnreachableException(),
         };
         using var message = new HttpRequestMessage(method, $"https://{endpoints[host]}/{path}") { Headers = { Host = site } };

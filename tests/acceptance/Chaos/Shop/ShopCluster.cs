@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orchestrator.Tests.Acceptance.Chaos.Checking;
 
 namespace Orchestrator.Tests.Acceptance.Chaos.Shop;
 
@@ -20,6 +21,12 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
 
     /// <summary>The program of each host's daemon, and of the commands against it.</summary>
     internal Dictionary<string, string> Binaries { get; } = lab.Hosts.ToDictionary(host => host, _ => binary);
+
+    /// <summary>It also runs <c>uploads.yml</c>, which the last release cannot.</summary>
+    internal bool HasSharedFolder { get; init; }
+
+    /// <summary>The kinds of writes that the clients send.</summary>
+    internal RequestKind[] Writes => HasSharedFolder ? [RequestKind.Write, RequestKind.Upload] : [RequestKind.Write];
 
     /// <summary>The manager that gets the operator's commands.</summary>
     internal string Manager { get; set; } = "host1";

@@ -3,13 +3,20 @@ using Orchestrator.Tests.Acceptance.Chaos.Checking;
 
 namespace Orchestrator.Tests.Acceptance.Chaos.Shop;
 
-/// <summary>Reads the store's rows from the hosts' data roots, without a daemon.</summary>
-internal sealed class ShopDisks(LabCluster lab, int copies)
+/// <summary>Reads the volumes' rows from the hosts' data roots, without a daemon.</summary>
+internal sealed class ShopDisks(LabCluster lab, int copies, bool hasSharedFolder)
 {
+    internal const string Uploads = "media_uploads";
+
     internal string Primary => FindPrimary("shop_data");
+    internal string UploadsPrimary => FindPrimary(Uploads);
 
     /// <summary>Fails unless each volume has one primary and all its standby copies.</summary>
-    internal ImmutableList<VolumeRows> Read() => [Read("shop_data"), Read("shop_log")];
+    internal ImmutableList<VolumeRows> Read()
+    {
+        ImmutableList<VolumeRows> store = [Read("shop_data"), Read("shop_log")];
+        return hasSharedFolder ? store.Add(Read(Uploads) with { Kind = RequestKind.Upload }) : store;
+    }
 
     private VolumeRows Read(string volume)
     {

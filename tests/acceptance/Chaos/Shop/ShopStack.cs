@@ -30,6 +30,8 @@ internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copi
         // On a busy machine, managers that have just started can lose their leader.
         Expect(Version);
         await WithVariables(cluster.Orch).EventuallyAsync(DeployLine);
+        if (cluster.HasSharedFolder)
+            await WithVariables(cluster.Orch).EventuallyAsync($"stack deploy --quiet --compose-file {folder.At("uploads.yml")} media");
     }
 
     internal Task DeployAsync(Func<ShopVersion, ShopVersion> change, string flags = "")
