@@ -19,6 +19,7 @@ public sealed class AdviceTests
     private static readonly Dictionary<string, string> WithoutCase = new()
     {
         [nameof(TooManyProblems)] = "it is an alert, and is never listed",
+        [nameof(SharedFolderLacksProgram)] = "its command installs a package over ssh",
         [nameof(StackUnprotected)] = "its change is refused without consent, and a loss with consent is never listed",
         [nameof(FilesNotRolledBack)] = "its change is refused without consent, and a loss with consent is never listed",
     };

@@ -20,7 +20,15 @@ public sealed class HistoryTests
     public Task Random_histories_through_a_folder_a_commit_and_the_dashboard_break_no_invariant()
     {
         RequireRoot();
-        return search.CheckSeedsAsync([.. Seeds.Take(40)], mixesEntrances: true);
+        return search.CheckSeedsAsync([.. Seeds.Take(40)], Steps.MixEntrances);
+    }
+
+    [Fact]
+    [Trait("Seeded", "true")]
+    public Task Random_histories_that_share_folders_and_end_that_break_no_invariant()
+    {
+        RequireRoot();
+        return search.CheckSeedsAsync([.. Seeds.Take(20)], Steps.MixSharing);
     }
 
     [Fact]

@@ -57,6 +57,7 @@ internal sealed class SimulatedCluster
             Leader.Settle();
             foreach (var host in Hosts.Where(host => host.IsOn))
                 await host.StepAsync();
+            Hosts.ForEach(host => host.ReconnectSharedFolders());
             IsIdle = Leader.State.Index == before;
         }
 

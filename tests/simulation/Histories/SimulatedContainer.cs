@@ -30,10 +30,14 @@ internal sealed class SimulatedContainer(ServiceTask task, ContainerCreateReques
         new() { Id = task.Id.Value, Name = Service, Created = default, ImageId = "", Config = request, HostConfig = request.HostConfig! },
         new() { Status = IsRunning ? ContainerStatus.Running : ContainerStatus.Created }, Task.CompletedTask);
 
+    /// <summary>A shared folder is bound again whenever its server may have changed.</summary>
     internal void Bind(Mount mount, string source)
     {
         var handle = Directory.Exists(source) ? FileOps.OpenDirectory(source) : File.OpenHandle(source);
-        bound.Add((mount.Target["/app/".Length..], mount.ReadOnly, handle));
+        var target = mount.Target["/app/".Length..];
+        bound.Find(former => former.Target == target).Source?.Dispose();
+        bound.RemoveAll(former => former.Target == target);
+        bound.Add((target, mount.ReadOnly, handle));
         if (mount.Target == $"/app/{Targets.Site}")
             Site = new(PathOf(handle));
     }

@@ -6,6 +6,7 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Paths.Resolution;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Paths;
@@ -104,6 +105,35 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
             cluster.Leader.Apply(new ReportTasks(tasks) { At = Now });
     }
 
+    /// <summary>The primaries of the container's shared folders see its writes too.</summary>
+    internal void RecordEvent(SimulatedContainer container)
+    {
+        Events++;
+        foreach (var server in container.Mounts.Where(mount => mount.IsSharedFolder).Select(FindServer).OfType<SimulatedHost>())
+            server.Events++;
+    }
+
+    /// <summary>A client goes on with the files of a new primary, and its container is not restarted.</summary>
+    internal void ReconnectSharedFolders()
+    {
+        foreach (var container in Containers.Values.Where(container => container.IsRunning))
+        {
+            foreach (var mount in container.Mounts.Where(mount => mount.IsSharedFolder))
+            {
+                Assert.Contains(id, State.Volumes[mount.Source!].Share?.Clients ?? []);
+                if (FindServer(mount) is { } server)
+                    container.Bind(mount, Path.Join(server.Store.MountpointOf(mount.Source!), mount.VolumeOptions!.Subpath));
+            }
+        }
+    }
+
+    /// <summary>Null while no node serves the shared folder to this one.</summary>
+    private SimulatedHost? FindServer(Mount mount) =>
+        State.Volumes.GetValueOrDefault(mount.Source!) is { IsActive: true, Reset: null, Move: null or { IsFinal: false } } volume
+        && volume.Share?.Clients.Contains(id) == true
+            ? cluster.Hosts.Find(host => host.IsOn && host.Id == volume.Primary)
+            : null;
+
     /// <summary>The managers read the log only of a task that has had a container.</summary>
     private static ServiceTaskStatus WithContainer(ServiceTask task, ServiceTaskStatus status) =>
         status.State is >= TaskState.Starting and not TaskState.Rejected
@@ -156,8 +186,9 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
         return Status(TaskState.Ready);
     }
 
-    private bool IsInPlace(Mount mount) =>
-        State.Volumes.GetValueOrDefault(mount.Source!) is not { Move: { } move } || (!move.IsFinal && move.Target != id);
+    private bool IsInPlace(Mount mount) => mount.IsSharedFolder
+        ? FindServer(mount) is not null
+        : State.Volumes.GetValueOrDefault(mount.Source!) is not { Move: { } move } || (!move.IsFinal && move.Target != id);
 
     /// <summary>The only program with a health check is the broken one.</summary>
     private async Task<ServiceTaskStatus> StartAsync(ServiceTask task, SimulatedContainer container)
@@ -172,7 +203,7 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
             return Status(TaskState.Failed, failure.Message);
         }
 
-        Events++;
+        RecordEvent(container);
         container.IsRunning = true;
         return Status(task.Spec.ContainerSpec!.Healthcheck is null ? TaskState.Running : TaskState.Starting);
     }
@@ -180,15 +211,19 @@ internal sealed class SimulatedHost(SimulatedCluster cluster, NodeId id)
     private async Task<string> MountAsync(SimulatedContainer container, Mount mount)
     {
         var (name, options) = (mount.Source!, mount.VolumeOptions ?? new());
-        if (Store.Find(name) is null)
-            await Store.CreateAsync(new() { Name = name, Labels = options.Labels }, CancellationToken.None);
+        var store = mount.IsSharedFolder ? FindServer(mount)!.Store : Store;
+        if (store.Find(name) is null)
+            await store.CreateAsync(new() { Name = name, Labels = options.Labels }, CancellationToken.None);
         var stored = new StoredMount
         {
-            Type = mount.Type, Name = name, Source = Store.MountpointOf(name), Destination = mount.Target, ReadOnly = mount.ReadOnly,
+            Type = mount.Type, Name = name, Source = store.MountpointOf(name), Destination = mount.Target, ReadOnly = mount.ReadOnly,
             Subpath = options.Subpath is [_, ..] subpath ? subpath : null,
             Labels = options.Labels.ToDictionary(one => one.Key, one => one.Key == PathMounts.SourceLabel ? Top + one.Value : one.Value),
         };
-        return Path.Join(await Folders.PrepareAsync(container.Labels, stored, () => new()) ?? stored.Source, stored.Subpath);
+        if (!mount.IsSharedFolder)
+            return Path.Join(await Folders.PrepareAsync(container.Labels, stored, () => new()) ?? stored.Source, stored.Subpath);
+        await Folders.PrepareSharedAsync(stored.Source, container.Labels, stored, () => new());
+        return Path.Join(stored.Source, stored.Subpath);
     }
 
     private ServiceTaskStatus Status(TaskState state, string? error = null) => new() { State = state, Timestamp = Now, Err = error };

@@ -96,7 +96,7 @@ internal sealed class SimulatedLeader : TimeProvider
     private static Node NewNode(NodeId id, NodeSpec spec) => new()
     {
         Id = id, Spec = spec, Status = new() { State = NodeState.Ready },
-        Description = new() { Hostname = id.Value, Engine = new() { EngineVersion = Release.Version } },
+        Description = new() { Hostname = id.Value, Engine = new() { EngineVersion = Release.Version }, HasGlusterFs = true },
     };
 
     private (ProblemFinder, OpenDeploys) NewLoops()

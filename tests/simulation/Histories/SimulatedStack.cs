@@ -73,7 +73,7 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
     {
         var container = await RequireContainerAsync(service);
         container.Write(path, content);
-        HostOf(container).Events++;
+        HostOf(container).RecordEvent(container);
     }
 
     public async Task ActAsync(FileAct act)

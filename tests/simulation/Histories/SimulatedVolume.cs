@@ -21,7 +21,7 @@ internal sealed class SimulatedVolume(SimulatedCluster cluster, SimulatedHost ho
 
     public string? Refusal => null;
 
-    public bool IsInUse => record.Users.Count > 0;
+    public bool IsInUse => record.IsUsed;
 
     public bool HasBackups => record.Policy.Backup is not null;
 
@@ -89,18 +89,21 @@ internal sealed class SimulatedVolume(SimulatedCluster cluster, SimulatedHost ho
         if (record.Files is null || record.Move is { IsFinal: true })
             await Folder.EndTrialsAsync(FilesJob.StackOf(record), CancellationToken.None);
         else if (job != (record.Files.Number, IsInUse))
-            observed = observed with { Files = await Folder.ApplyAsync(record.Files, CancellationToken.None) };
+            observed = observed with { Files = await ApplyAsync(record.Files) };
         isScanDue |= job != (record.Files?.Number, IsInUse);
         if (isScanDue && record.Status.IsWritten != true)
             observed = observed with { IsWritten = await IsWrittenAsync() ?? observed.IsWritten };
         (job, isScanDue) = ((record.Files?.Number, IsInUse), false);
         return observed with
         {
-            ActiveEpoch = record.Epoch,
+            ActiveEpoch = record.Epoch, IsServerStopped = record is { Share: not null, Reset: not null },
             Move = record.Move is { } move ? new() { Number = move.Number, IsCaughtUp = true, IsComplete = move.IsFinal } : null,
             Standbys = [.. record.Standbys.Select(node => new StandbyStatus { Node = node, Epoch = record.Epoch, Sequence = 1 })],
         };
     }
+
+    private Task<VolumeFilesStatus> ApplyAsync(VolumeFiles order) =>
+        Folder.ApplyAsync(order with { IsForSharedFolder = record.Share is not null }, CancellationToken.None);
 
     private async Task<bool?> IsWrittenAsync()
     {

@@ -43,6 +43,9 @@ internal sealed class PlanningRun
     /// <summary>Whether services also mount cluster volumes.</summary>
     internal bool HasClusterVolumes { get; init; }
 
+    /// <summary>Whether services also mount a shared folder.</summary>
+    internal bool HasSharedFolder { get; init; }
+
     /// <summary>Whether an operator also changes, cancels and pauses jobs, and replaces their secret.</summary>
     internal bool HasJobs { get; init; }
 
@@ -60,10 +63,14 @@ internal sealed class PlanningRun
         Apply(events.ForNetwork(state, now));
         var volumes = HasClusterVolumes ? new ClusterVolumeEvents(random, ids, () => (state, now), Apply) : null;
         var jobs = HasJobs ? new JobEvents(random, ids) : null;
+        var folder = HasSharedFolder ? new SharedFolderEvents(random) : null;
         for (var i = 0; i < Events; i++)
         {
-            Apply(volumes?.Adapt(events.Next(state, now)) ?? events.Next(state, now));
+            var next = events.Next(state, now);
+            Apply(volumes?.Adapt(next) ?? folder?.Adapt(next) ?? next);
             volumes?.Step();
+            if (folder is not null)
+                Apply(folder.Next(state, now));
             if (jobs is not null)
                 Apply(jobs.Next(state, now));
             if (Rebalances)
@@ -169,6 +176,7 @@ internal sealed class PlanningRun
         // The promises of a loop at rest, stated without the plans.
         DeployRules.NoNodeIsOverbooked(state);
         AssertAddressesAreExclusive();
+        SharedFolderInvariants.ClientsCoverTasks(state);
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
             var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);

@@ -21,6 +21,10 @@ public sealed class PlanningTests
         Run(Seeds.Take(40), seed => new(seed) { HasClusterVolumes = true });
 
     [Fact]
+    public void The_clients_of_a_shared_folder_are_the_nodes_of_its_tasks() =>
+        Run(Seeds.Take(60), seed => new(seed) { HasSharedFolder = true });
+
+    [Fact]
     public void No_change_stops_a_running_job_and_no_secret_repeats_a_finished_one() =>
         Run(Seeds.Take(100), seed => new(seed) { HasJobs = true });
 

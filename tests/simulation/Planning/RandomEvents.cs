@@ -26,6 +26,7 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
             Hostname = $"host-{number}",
             Engine = new() { EngineVersion = Release.Version },
             Resources = new() { NanoCpus = 2_000_000_000, MemoryBytes = 1L << 30 },
+            HasGlusterFs = number < Nodes - 1 ? true : null,
         },
     };
 

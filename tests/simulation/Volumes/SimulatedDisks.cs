@@ -19,6 +19,9 @@ internal sealed class SimulatedDisks
     private readonly Dictionary<(NodeId Node, string Volume), ImmutableHashSet<int>> replicas = [];
     private readonly Dictionary<string, ImmutableHashSet<int>> acknowledged = [];
     private readonly Dictionary<string, ulong> epochs = [];
+
+    /// <summary>The shared folders whose primaries ran their servers at their last step.</summary>
+    private readonly HashSet<(NodeId Node, string Volume, ulong Epoch)> servers = [];
     private int writes;
 
     internal HashSet<NodeId> CutOff { get; } = [];
@@ -40,6 +43,7 @@ internal sealed class SimulatedDisks
                 {
                     Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch,
                     Status = node == volume.Primary ? Serve(state, volume, now) : null,
+                    Restore = volume.Restore is { IsDownloading: true } restore ? restore with { IsDownloaded = true } : null,
                     FormerCopies = [.. kept.Select(copy => copy with { KeptAs = copy.KeptAs ?? $"{volume.Name}.{copy.Epoch}" })],
                 }));
             }
@@ -50,6 +54,16 @@ internal sealed class SimulatedDisks
         return new(reports) { At = now };
     }
 
+    /// <summary>No epoch begins while the server of the last one runs on a node that the leader can ask to stop it.</summary>
+    internal void AssertServersAreFenced(ClusterState before, ClusterState after)
+    {
+        foreach (var volume in before.Volumes.Values.Where(volume => volume.Share is not null && volume.PrimaryIfUp(before) is not null))
+        {
+            var hasPassed = after.Volumes[volume.Name].Epoch > volume.Epoch;
+            Assert.False(hasPassed && servers.Contains((volume.Primary, volume.Name, volume.Epoch)), $"{volume.Name} has two servers");
+        }
+    }
+
     private bool IsConnected(NodeId node, DateTimeOffset now) => seen.TryGetValue(node, out var last) && last.At == now;
 
     private VolumeStatus Serve(ClusterState state, OwnedVolume volume, DateTimeOffset now)
@@ -57,11 +71,13 @@ internal sealed class SimulatedDisks
         var key = (volume.Primary, volume.Name);
         if (active.GetValueOrDefault(key).Epoch != volume.Epoch)
             active[key] = (volume.Epoch, Activate(state, volume));
+        var server = (volume.Primary, volume.Name, volume.Epoch);
+        _ = volume is { Share: not null, Reset: null, Move: null or { IsFinal: false } } ? servers.Add(server) : servers.Remove(server);
         var standbys = volume.Standbys.Where(Copy)
             .Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, Sequence = (ulong)now.Ticks, SnapshotTime = now });
         return new()
         {
-            ActiveEpoch = volume.Epoch, Standbys = [.. standbys],
+            ActiveEpoch = volume.Epoch, Standbys = [.. standbys], IsServerStopped = volume is { Share: not null, Reset: not null },
             Move = volume.Move is not { } move ? null
                 : Copy(move.Target) ? new() { Number = move.Number, IsCaughtUp = true, IsComplete = move.IsFinal }
                 : new() { Number = move.Number, Error = "no space" },
@@ -91,7 +107,7 @@ internal sealed class SimulatedDisks
         if (!data.IsSupersetOf(acknowledged.GetValueOrDefault(volume.Name, [])))
         {
             Assert.True(
-                volume.Origin.Kind is VolumeOriginKind.Failover or VolumeOriginKind.Empty
+                volume.Origin.Kind is VolumeOriginKind.Failover or VolumeOriginKind.Empty or VolumeOriginKind.Restore
                 || (volume.Origin.Kind == VolumeOriginKind.Existing && !volume.Follows(state)),
                 $"{volume.Name} has lost a write");
             Assert.Contains(volume.FormerCopies, copy => copy.Kind == FormerCopyKind.Diverged);
@@ -103,11 +119,18 @@ internal sealed class SimulatedDisks
 
     private void Write(string name, DateTimeOffset now)
     {
-        var writers = new List<ServiceTask>();
+        var (writers, serving) = (new List<ServiceTask>(), new List<NodeId>());
         foreach (var (node, (state, at)) in seen)
         {
             if (!state.Volumes.TryGetValue(name, out var known) || (known.Standbys.Count > 0 && now - at >= known.LeaseLength))
                 continue;
+            var isReplaced = known.Epoch < epochs.GetValueOrDefault(name) && known.Standbys.Count == 0;
+            if (servers.Contains((node, name, known.Epoch)) && !isReplaced)
+            {
+                serving.Add(node);
+                Acknowledge(node, name);
+            }
+
             foreach (var task in state.Tasks.OnNode(node).Where(t => t.Status.State == TaskState.Running && SlotVolumes.Mounts(t, name)))
             {
                 // A node kills the containers of an epoch that has passed. Without a lease, only an operator passes the epoch on.
@@ -120,16 +143,21 @@ internal sealed class SimulatedDisks
                 if (!isWriter)
                     continue;
                 Assert.True(known.Move is not { IsFinal: true }, $"{task.Name} writes during the final copy");
-                if (known.Epoch < epochs.GetValueOrDefault(name) && known.Standbys.Count == 0)
+                if (isReplaced)
                     continue;
                 writers.Add(task);
-                var (epoch, data) = active[(node, name)];
-                active[(node, name)] = (epoch, data.Add(++writes));
-                acknowledged[name] = acknowledged[name].Add(writes);
+                Acknowledge(node, name);
             }
         }
 
-        Assert.True(writers.DistinctBy(task => task.NodeId).Count() <= 1, $"{name} is written on two nodes");
+        Assert.True(writers.Select(task => task.NodeId).Union(serving).Count() <= 1, $"{name} is written on two nodes");
         Assert.True(writers.DistinctBy(task => task.ServiceName).Count() == writers.Count, $"{name} is written by two tasks of a service");
+    }
+
+    private void Acknowledge(NodeId node, string name)
+    {
+        var (epoch, data) = active[(node, name)];
+        active[(node, name)] = (epoch, data.Add(++writes));
+        acknowledged[name] = acknowledged[name].Add(writes);
     }
 }

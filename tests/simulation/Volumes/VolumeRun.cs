@@ -23,6 +23,7 @@ internal sealed class VolumeRun
     private readonly SeededRandom random;
     private readonly IdSource ids;
     private readonly SimulatedDisks disks = new();
+    private readonly SharedFolderInvariants invariants = new();
     private bool follows;
     private WorkQueue queue = new();
     private ClusterState state = ClusterState.Empty;
@@ -38,6 +39,9 @@ internal sealed class VolumeRun
         });
     }
 
+    /// <summary>The database's volume is a shared folder. Its key comes and goes, unless the second service mounts it too.</summary>
+    internal bool HasSharedFolder { get; init; }
+
     internal void Run()
     {
         follows = random.Chance(75);
@@ -46,16 +50,23 @@ internal sealed class VolumeRun
         Apply(new InitSwarm(swarm, RandomEvents.NewNode(0)) { At = now });
         for (var i = 1; i < Nodes; i++)
             Apply(new JoinNode(RandomEvents.NewNode(i)) { At = now });
-        var data = Mount("data", random.Below(3));
+        var data = WithKey(Mount("data", random.Below(3)), HasSharedFolder);
         Create("db", random.Chance(40) ? [data, Mount("logs", random.Below(2))] : [data]);
         var kind = random.Below(5);
-        Create("app", [kind switch { 0 => Mount("files-{{.Task.Slot}}", 0), 1 or 2 => Reader, _ => data }], isJob: kind == 3);
+        var second = kind switch
+        {
+            0 => Mount("files-{{.Task.Slot}}", 0),
+            1 when HasSharedFolder => Mount("files-{{.Task.Slot}}", 0),
+            1 or 2 => WithKey(Reader, HasSharedFolder),
+            _ => data,
+        };
+        Create("app", [second], isJob: kind == 3);
         for (var i = 0; i < Events; i++)
         {
             Pass(random.Chance(85) ? random.Below(5) : 20);
             if (random.Chance(10))
                 (queue, state) = (new(), state with { LeadsSince = now });
-            Apply(NextEvent());
+            Apply(HasSharedFolder && random.Chance(20) ? ChangeKeyOrRestore() : NextEvent());
         }
 
         disks.CutOff.Clear();
@@ -82,6 +93,14 @@ internal sealed class VolumeRun
 
     private static bool OnlyReads(Service service) => service.Spec.TaskTemplate.ContainerSpec!.Mounts[0].ReadOnly;
 
+    private static Mount WithKey(Mount mount, bool isShared)
+    {
+        var labels = VolumeMounts.Labels(mount).Where(label => label.Key != VolumeLabels.Data).ToDictionary();
+        if (isShared)
+            labels[VolumeLabels.Data] = SharedFolders.Mode;
+        return labels.Count == 0 ? mount : mount with { VolumeOptions = new() { Labels = labels } };
+    }
+
     private Mount Mount(string name, int copies) => new()
     {
         Type = "volume", Source = name, Target = $"/{name[..4]}",
@@ -90,7 +109,11 @@ internal sealed class VolumeRun
 
     /// <summary>The constraints of the two services may leave only one node for standbys.</summary>
     private bool IsAtRest() => state.Services.Values.All(HasConverged)
-        && state.Volumes.Values.All(v => !v.IsChanging && (v.Users.Count == 0 || v.Standbys.Count >= Math.Min(1, v.Policy.Copies)));
+        && state.Volumes.Values.All(v => !v.IsChanging && (!v.IsUsed || v.Standbys.Count >= Math.Min(1, CountPossibleCopies(v))));
+
+    /// <summary>One node lacks GlusterFS, and the constraints of a shared folder's services may leave only one of the others.</summary>
+    private int CountPossibleCopies(OwnedVolume volume) =>
+        Math.Min(volume.Policy.Copies, state.Nodes.Values.Count(new VolumeGroup(state, volume).Writers.MayKeepCopies) - 1);
 
     /// <summary>A reader whose constraint keeps it from the volume may wait for ever. The database must not wait for it.</summary>
     private bool HasConverged(Service service)
@@ -132,7 +155,8 @@ internal sealed class VolumeRun
             case 8 or 9 when disks.CutOff.Add(node.Id):
                 return new SetNodeState(node.Id, NodeState.Down, "silent", now) { At = now };
             case 12 or 13 when !service.Spec.Mode.IsJob:
-                var mayBeMany = OnlyReads(service) || VolumeMounts.IsPerSlot(task.ContainerSpec!.Mounts[0]);
+                var mayBeMany = OnlyReads(service) || VolumeMounts.IsPerSlot(task.ContainerSpec!.Mounts[0])
+                    || task.ContainerSpec.Mounts.All(mount => mount.IsSharedFolder);
                 var scaled = service.Spec with { Mode = Replicas(random.Chance(25) ? 0 : 1 + random.Below(mayBeMany ? 3 : 1)) };
                 return new UpdateService(service.Id, service.Version.Index, scaled) { At = now };
             default:
@@ -143,6 +167,23 @@ internal sealed class VolumeRun
 
         UpdateService Update(TaskSpec next) =>
             new(service.Id, service.Version.Index, service.Spec with { TaskTemplate = next }) { At = now };
+    }
+
+    /// <summary>The key changes only for one replica, because the disks allow a plain volume one writer in each service.</summary>
+    private Command ChangeKeyOrRestore()
+    {
+        var db = state.ServiceIndex.Named("db")!;
+        if (!follows || state.ServiceIndex.References.Mounting("data").Count() > 1 || random.Chance(30))
+        {
+            Apply(new CreateSecret(ids.Next(), new() { Name = "password", Data = [1] }) { At = now });
+            return new RestoreVolume("data", ids.Next(), "latest", null, new() { To = "/backups", Password = "password" }) { At = now };
+        }
+
+        var container = db.Spec.TaskTemplate.ContainerSpec!;
+        var data = WithKey(container.Mounts[0], !container.Mounts[0].IsSharedFolder);
+        container = container with { Mounts = [data, .. container.Mounts.Skip(1)] };
+        var spec = db.Spec with { Mode = Replicas(1), TaskTemplate = db.Spec.TaskTemplate with { ContainerSpec = container } };
+        return new UpdateService(db.Id, db.Version.Index, spec) { At = now };
     }
 
     private void Pass(int steps)
@@ -174,6 +215,7 @@ internal sealed class VolumeRun
                 Assert.Fail($"the control loop does not rest: {ReferenceChecks.Describe(decision.Commands.Take(4))}");
             if (decision.Commands.Count == 0 && !queue.HasWork)
             {
+                SharedFolderInvariants.ClientsCoverTasks(state);
                 if (random.Chance(30))
                     ReferenceChecks.NoWorkIsMissed(state, now, decision.WakeAt);
                 return;
@@ -188,6 +230,8 @@ internal sealed class VolumeRun
     private void Apply(Command command)
     {
         var applied = CommandApplier.Run(state, state.Index + 1, command with { Rules = ApplyRules.Newest });
+        invariants.NoTaskIsRestarted(state, command, applied.State);
+        disks.AssertServersAreFenced(state, applied.State);
         state = applied.Fault is { } fault ? throw fault : applied.State;
     }
 }

@@ -4,13 +4,19 @@ namespace Orchestrator.Tests.Simulation.Volumes;
 public sealed class VolumeTests
 {
     [Fact]
-    public void A_volume_has_one_writer_loses_no_write_unreported_and_every_move_ends()
+    public void A_volume_has_one_writer_loses_no_write_unreported_and_every_move_ends() => Run(Seeds.Take(60), seed => new(seed));
+
+    [Fact]
+    public void A_shared_folder_has_one_server_and_its_moves_restart_no_task() =>
+        Run(Seeds.Take(60), seed => new(seed) { HasSharedFolder = true });
+
+    private static void Run(IEnumerable<ulong> seeds, Func<ulong, VolumeRun> create)
     {
-        foreach (var seed in Seeds.Take(60))
+        foreach (var seed in seeds)
         {
             try
             {
-                new VolumeRun(seed).Run();
+                create(seed).Run();
             }
             catch (Exception failure)
             {

@@ -32,7 +32,8 @@ internal static class ComposeFile
     /// <summary>The Compose file, and the text of <c>compose.orch.yml</c> if the checkout has one.</summary>
     internal static (string Compose, string? Settings) Format(Project project, string repository)
     {
-        var named = project.Mounts.Values.Select(mount => (mount.Kind == SourceKind.NamedVolume, $"{mount.Source}: {{}}"));
+        var named = project.Mounts.Values.Select(mount =>
+            (mount.Kind == SourceKind.NamedVolume, $"{mount.Source}: {Mapping((mount.IsShared, "x-orch: {data: shared}"))}"));
         var (settings, services) = (FormatSettings(project, repository), $"""
             services:
             {string.Join('\n', project.Services.Select(service => $"  {service}: {Format(service, project)}"))}
@@ -100,7 +101,8 @@ internal static class ComposeFile
         // Without Git, only the user can say that all of the checkout's files there are code.
         var syncsAll = mount.Target == Targets.Site && !project.HasGit;
         var keys = Mapping(
-            (mount.Follows, "data: follow"), (mount.SyncsVendor, "sync: [vendor]"), (syncsAll, "sync: [.]"),
+            (mount.Follows, "data: follow"), (mount is { IsShared: true, Kind: SourceKind.Checkout }, "data: shared"),
+            (mount.SyncsVendor, "sync: [vendor]"), (syncsAll, "sync: [.]"),
             (mount.MovedFrom is not null, $"moved_from: {mount.MovedFrom}"));
         if (keys == "{}")
             return $"'{project.SourceText(mount)}:/app/{mount.Path}{(mount.IsReadOnly ? ":ro" : "")}'";

@@ -9,8 +9,8 @@ namespace Orchestrator.Tests.Histories;
 internal sealed class HistorySearch(Func<int, Task<IStackDriver>> start)
 {
     /// <param name="seeds">The variables can name others.</param>
-    /// <param name="mixesEntrances">Some deploys come from a commit or from the dashboard.</param>
-    internal Task CheckSeedsAsync(IReadOnlyList<ulong> seeds, bool mixesEntrances = false)
+    /// <param name="mix">Adds steps that no seed draws.</param>
+    internal Task CheckSeedsAsync(IReadOnlyList<ulong> seeds, Func<ImmutableArray<Step>, ulong, ImmutableArray<Step>>? mix = null)
     {
         if (Environment.GetEnvironmentVariable("ORCH_HISTORY") is { } texts)
             return CheckAllAsync([.. texts.Split(';').Select(text => (text, Steps.Parse(text)))]);
@@ -18,8 +18,7 @@ internal sealed class HistorySearch(Func<int, Task<IStackDriver>> start)
         var chosen = Enumerable.Range(0, ReadNumber("ORCH_HISTORY_COUNT", seeds.Count)).Select(offset => first + (ulong)offset);
         return CheckAllAsync([.. chosen.Select(seed => ($"seed {seed}", Generate(seed)))]);
 
-        ImmutableArray<Step> Generate(ulong seed) =>
-            mixesEntrances ? Steps.MixEntrances(HistoryGenerator.Generate(seed), seed) : HistoryGenerator.Generate(seed);
+        ImmutableArray<Step> Generate(ulong seed) => mix?.Invoke(HistoryGenerator.Generate(seed), seed) ?? HistoryGenerator.Generate(seed);
     }
 
     internal static IEnumerable<string> ReadRegressions() =>

@@ -126,8 +126,31 @@ internal static class Steps
 
     internal static Step Paste { get; } = Operate("paste", None, run => run.PasteAsync());
 
+    /// <summary>No seed draws them, because the last release lacks the key. See <see cref="MixSharing"/>.</summary>
+    internal static ImmutableArray<Step> Sharing { get; } =
+    [
+        Edit("toggle-shared-uploads", Nodes, (p, _) => p.ChangeMount(Targets.Uploads, ToggleShared)),
+        Edit("toggle-shared-db", Nodes, (p, _) => p.ChangeMount(Targets.Database, ToggleShared)),
+    ];
+
     internal static ImmutableArray<Step> All { get; } =
-        [.. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events, .. SiteSteps.All, DeployCommit, Paste];
+    [
+        .. Foundations, .. Databases, .. Options, .. Changes, .. Deploys, .. Writes, .. Events, .. SiteSteps.All, DeployCommit, Paste,
+        .. Sharing,
+    ];
+
+    /// <summary>The history gets uploads. Before each of its deploys, the uploads and the database may get or lose the key.</summary>
+    internal static ImmutableArray<Step> MixSharing(ImmutableArray<Step> history, ulong seed)
+    {
+        var random = new Doubles.SeededRandom(seed ^ 0x5ba2_0000_0000_0000);
+        var start = Parse(random.Chance(40) ? "mount-uploads copies" : "mount-uploads");
+        var after = Parse("write-upload rollback power-cut");
+        return [.. start, .. history.SelectMany(Surround)];
+
+        Step[] Surround(Step step) => Deploys.Contains(step) ? [.. Draw(Sharing, 50), step, .. Draw(after, 30)] : [step];
+
+        IEnumerable<Step> Draw(ImmutableArray<Step> steps, int percent) => steps.Where(_ => random.Chance(percent));
+    }
 
     /// <summary>Of three plain deploys, one stays, one comes from a commit, and one is followed by a pasted edit.</summary>
     internal static ImmutableArray<Step> MixEntrances(ImmutableArray<Step> history, ulong seed)
@@ -153,6 +176,12 @@ internal static class Steps
     private static ProjectMount Local(string path, string source) => new(path, SourceKind.Checkout, source);
 
     private static ProjectMount ToggleReadOnly(ProjectMount mount) => mount with { IsReadOnly = !mount.IsReadOnly };
+
+    /// <summary>Only a folder of the checkout and a named volume get the key.</summary>
+    private static ProjectMount ToggleShared(ProjectMount mount) => mount with
+    {
+        IsShared = !mount.IsShared && mount.Path == mount.Target && mount.Kind is SourceKind.Checkout or SourceKind.NamedVolume,
+    };
 
     private static Project Rename(Project project, string target, EditContext at) =>
         project.ChangeMount(target, mount => mount.Source == "" ? mount : mount with { Source = $"{mount.Source}{at.Number}" });

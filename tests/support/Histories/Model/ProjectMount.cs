@@ -36,6 +36,9 @@ internal sealed record ProjectMount(string Path, SourceKind Kind, string Source 
     /// <summary><c>data: follow</c></summary>
     internal bool Follows { get; init; }
 
+    /// <summary><c>data: shared</c></summary>
+    internal bool IsShared { get; init; }
+
     /// <summary><c>sync: [vendor]</c></summary>
     internal bool SyncsVendor { get; init; }
 
