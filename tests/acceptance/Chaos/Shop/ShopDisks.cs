@@ -40,9 +40,10 @@ internal sealed class ShopDisks(LabCluster lab, int copies, bool hasSharedFolder
     private string At(string host, string path) => Path.Combine(lab.DataRoot(host), "volumes", path);
 
     /// <summary>A replica can be in the middle of an update, so a damaged row is a failure that the caller may retry.</summary>
+    /// <remarks>A power cut can leave zeros in place of an append. The checker misses that row if it was acknowledged.</remarks>
     private static ImmutableArray<int> ReadRows(string path) =>
     [
-        .. File.ReadAllText(path).Split('\n')[..^1]
+        .. File.ReadAllText(path).Split('\n')[..^1].Select(line => line[(line.LastIndexOf('\0') + 1)..])
             .Select(line => int.TryParse(line, out var row) ? row : throw new IOException($"{path} has the damaged row '{line}'")),
     ];
 }
