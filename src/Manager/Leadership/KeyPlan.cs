@@ -81,6 +81,8 @@ internal static class KeyPlan
             && !JobTasks.IsOfPresentRun(job, before) && JobTasks.CountPrevious(state.Tasks, job) == 0)
             keys.Add(new SlotRangeKey(job.Id)); // all nodes have waited for the previous run
         VolumeKeyPlan.AddTask(keys, task);
+        if (after is null)
+            VolumeKeyPlan.AddDeletedTask(keys, state, task);
         if (task.Spec.Networks.Count > 0 && (KeptAddresses.HasFixed(task.Spec)
             || (state.Services.TryGetValue(task.ServiceId, out var service) && KeptAddresses.AreUsedBy(service.Spec))))
             keys.Add(Addresses); // the slot's next task may wait for this one's address

@@ -5,7 +5,7 @@ using static Orchestrator.Tests.Simulation.Advice.AdviceLab;
 
 namespace Orchestrator.Tests.Simulation.Advice;
 
-/// <summary>A stack file with a shared folder, through the real command line. The advice of its problems is an edit, or a package.</summary>
+/// <summary>A shared folder through the real command line. The advice of its problems is an edit, or a package.</summary>
 public sealed class SharedFolderTests : IAsyncLifetime
 {
     private const string Web = $"web: {{{Sleeper}, deploy: {{replicas: 3}}, volumes: ['data:/app/data']}}";

@@ -22,7 +22,7 @@ public sealed class PlanningTests
 
     [Fact]
     public void The_clients_of_a_shared_folder_are_the_nodes_of_its_tasks() =>
-        Run(Seeds.Take(60), seed => new(seed) { HasSharedFolder = true });
+        Run(Seeds.Take(60).Append(441UL), seed => new(seed) { HasSharedFolder = true }); // 441: a slot's last task lacks its volume
 
     [Fact]
     public void No_change_stops_a_running_job_and_no_secret_repeats_a_finished_one() =>

@@ -26,6 +26,13 @@ internal static class VolumeKeyPlan
             keys.Add(Volumes); // it may be a former writer
     }
 
+    /// <summary>A slot is a user until its last task is deleted, also if that task is of a version without the volume.</summary>
+    internal static void AddDeletedTask(List<WorkKey> keys, ClusterState state, ServiceTask task)
+    {
+        if (state.Volumes.Count > 0)
+            keys.AddRange(state.VolumeIndex.UsedBy(new VolumeUser(task.ServiceId, task.Slot)).Select(name => new VolumeKey(name)));
+    }
+
     internal static void Add(List<WorkKey> keys, ClusterState before, ClusterState after)
     {
         foreach (var (name, old, volume) in after.Volumes.ChangesSince(before.Volumes))

@@ -36,6 +36,10 @@ internal static class MountWaitPlan
             if ((task.NodeId == volume.Primary || volume.PinsTasks(state)) && !volume.IsMountableOn(state, task.NodeId))
                 wait = (wait ?? new()) with { Reason = wait?.Reason ?? VolumeReasons.Explain(state, volume) };
 
+            // The reason for a failing move names the old copies of other volumes on its target.
+            if (wait is not null && volume.Progress is { Error: not null })
+                wait = wait with { IsForOthers = true };
+
             if (task.NodeId == volume.Primary && VolumeFilesPlan.Holds(state, volume, task))
                 wait = new(wait?.Reason ?? ExplainFiles(volume), IsForOthers: true);
 
