@@ -70,7 +70,7 @@ internal sealed class BackupSender
     internal void Wake() => volume.Context.Changed.NotifyAll();
 
     /// <summary>Without reflinks, the next backup of files updates a copy of the volume.</summary>
-    private static bool KeepsBase(OwnedVolume record) => record is { Policy.Backup: { Dump: null }, Users.Count: > 0 };
+    private static bool KeepsBase(OwnedVolume record) => record is { Policy.Backup: { Dump: null }, IsUsed: true };
 
     private async Task RunAsync(CancellationToken stop)
     {

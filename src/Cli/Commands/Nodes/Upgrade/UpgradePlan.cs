@@ -123,7 +123,7 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
         var endsQuorum = node.ManagerStatus is not null && !KeepsQuorum(cluster);
         return
         [
-            .. cluster.Volumes.Where(volume => volume is { Standbys.Count: > 0, Users.Count: > 0 }
+            .. cluster.Volumes.Where(volume => volume is { Standbys.Count: > 0, IsUsed: true }
                 && (volume.Primary == node.Id || (endsQuorum && volume.Standbys.Contains(node.Id))))
                 .Select(volume => volume.Name).Order(StringComparer.Ordinal),
         ];
