@@ -59,7 +59,10 @@ internal static class SharedFolderBench
 
     private static async Task<string[]> MakeImagesAsync()
     {
-        var start = new ProcessStartInfo("scripts/test/images/make", ["wordpress:6", "mariadb:10.11"]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("scripts/test/images/make", ["wordpress:6", "mariadb:10.11"])
+        {
+            RedirectStandardOutput = true, UseShellExecute = false,
+        };
         using var make = Process.Start(start)!;
         var printed = await make.StandardOutput.ReadToEndAsync();
         await make.WaitForExitAsync();

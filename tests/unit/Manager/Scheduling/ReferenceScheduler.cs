@@ -56,7 +56,8 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             true, // these tasks have no generic resources
             PlacementConstraint.AllHold(task.Spec.Placement, node),
             VolumeDrivers.PluginsOf(task.Spec).All(plugin => VolumeDrivers.Has(node.Description, plugin)),
-            true, // these tasks have no cluster volumes
+            true, // these tasks have no shared folders
+            true, // nor cluster volumes
             NodeFit.HasPlatform(task.Spec.Placement?.Platforms ?? [], node),
             !others.SelectMany(t => t.HostPorts).Any(port => task.HostPorts.Any(port.ConflictsWith)),
             true, // these networks have no IPv6
