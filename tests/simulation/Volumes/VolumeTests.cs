@@ -8,7 +8,8 @@ public sealed class VolumeTests
 
     [Fact]
     public void A_shared_folder_has_one_server_and_its_moves_restart_no_task() =>
-        Run(Seeds.Take(60).Append(239UL), seed => new(seed) { HasSharedFolder = true }); // 239: a reason names another volume
+        // 239: a reason names another volume. 918: the task's plain volume moves to a node without GlusterFS.
+        Run([.. Seeds.Take(60), 239, 918], seed => new(seed) { HasSharedFolder = true });
 
     private static void Run(IEnumerable<ulong> seeds, Func<ulong, VolumeRun> create)
     {

@@ -91,6 +91,7 @@ internal sealed class VolumeGroup
 
     /// <summary>A path of another node keeps the tasks away, but the copies still save the volumes if that node is lost.</summary>
     internal bool MayKeepCopies(Node node) => Templates.All(template => NodeFit.Allows(node, template))
+        && (SharedFolderRules.HasProgram(node) || !Templates.Any(SharedFolders.AreMountedBy))
         && Volumes.All(volume => volume.Share is null || SharedFolderRules.MayServe(State, volume.Name, node));
 
     internal OwnedVolume? FindPathElsewhere(Node node) => PinnedPaths.FirstOrDefault(volume => volume.Primary != node.Id);
