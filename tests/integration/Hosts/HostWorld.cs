@@ -162,7 +162,9 @@ internal sealed class HostWorld : IAsyncDisposable, IProgress<ProgressMessage>
             "nsenter", [$"--net={Netns}", "curl", "-sS", "--max-time", "60", $"http://127.0.0.1:{port}/"], limit: TestTimeout.Default)).Output,
         page => page.Length > 0, TestTimeout.Default);
 
-    internal async Task<int> ShimPidAsync() => (await PidsAsync($"shim --exec-root {ExecRoot}")) switch
+    /// <summary>Waits for the shim, because the daemon may still be replacing one that was killed.</summary>
+    internal async Task<int> ShimPidAsync() => (await Shell.EventuallyAsync(
+        "a shim", () => PidsAsync($"shim --exec-root {ExecRoot}"), pids => pids.Length > 0)) switch
     {
         [var pid] => pid,
         var others => throw new InvalidOperationException($"{others.Length} shims run"),
