@@ -4,7 +4,7 @@ using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>Gives the dashboard the certificate of the private CA, which is public, for a visitor who has not logged in.</summary>
+/// <summary>Reads the private CA's certificate for the dashboard. The certificate is public, so a visitor needs no login.</summary>
 public sealed class PrivateCaReader(Func<ICluster> requireCluster, TimeProvider time)
 {
     /// <summary>Returns PEM. The CA is made at its first use, as by <c>GET /orch/routes/ca</c>.</summary>

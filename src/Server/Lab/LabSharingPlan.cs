@@ -5,7 +5,7 @@ namespace Orchestrator.Server.Lab;
 /// <summary>Decides which of the machine's directories a host shares, and which it changes only for itself. All paths are real.</summary>
 internal static class LabSharingPlan
 {
-    /// <summary>Each host mounts these anew.</summary>
+    /// <summary>Each lab host mounts its own file system on these directories.</summary>
     private static readonly ImmutableArray<string> Kernel = ["/proc", "/run", "/sys"];
 
     private static readonly ImmutableArray<string> System =

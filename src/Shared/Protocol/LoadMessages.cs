@@ -39,7 +39,7 @@ public sealed record LoadReport
 /// <param name="Command">See <see cref="AutoscaleMetric.Command"/>.</param>
 public sealed record MetricOrder([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, string Command);
 
-/// <summary>The result of a metric's command in a task: its number, or else the reason why there is none.</summary>
+/// <summary>The number that a metric's command printed in a task, or the command's error.</summary>
 public sealed record MetricSample(
     [property: JsonPropertyName("ServiceID")] ServiceId ServiceId, [property: JsonPropertyName("TaskID")] TaskId TaskId, double? Value,
     string? Error);

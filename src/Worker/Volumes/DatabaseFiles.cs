@@ -12,7 +12,7 @@ internal static class DatabaseFiles
     /// <summary>Whether a database's directory is at or near the top of the folder. No ending counts, because uploads have any.</summary>
     internal static bool AreIn(string folder) => Search(folder, isFile: _ => false) is not null;
 
-    /// <summary>The path in the folder of such a directory's marker, or of a SQLite database; null if there is none near the top.</summary>
+    /// <summary>The relative path of a database's marker file or of a SQLite file; null if the top levels have neither.</summary>
     internal static string? Find(string folder) => Search(folder, IsSqlite) is { } found ? Path.GetRelativePath(folder, found) : null;
 
     /// <summary>A name that is not UTF-8, or a file that has just gone, is passed over.</summary>

@@ -29,7 +29,7 @@ internal sealed class SplitVolumePlan(ClusterState before, ClusterState after, C
            select new ReplicaMount(service, mount, before.Services.GetValueOrDefault(id)),
     ];
 
-    /// <summary>A node reports a write within seconds, so it is asked about a volume that has none yet. Null if there is none.</summary>
+    /// <summary>Asks the nodes about volumes that are recorded as unwritten, because the record lags. Null: no such volume.</summary>
     internal PathQuery? BuildQuery()
     {
         var names = Uses.Where(use => HadOneVolume(use) && !HasOneVolume(after, use.Service, use.Mount)).Select(RecordOf)

@@ -13,7 +13,7 @@ internal static class FreezeRules
     /// <summary>Whether the loss of any one manager ends the quorum.</summary>
     internal static bool NeedsEveryManager(ClusterState state) => state.NodeIndex.Managers.Count < 3;
 
-    /// <summary>The standby whose loss alone would leave the primary without a lease; null if there is none.</summary>
+    /// <summary>The standby that the primary needs for its lease; null if the primary can lose any standby.</summary>
     internal static NodeId? FindVitalStandby(ClusterState state, OwnedVolume volume) => NeedsEveryManager(state)
         ? volume.Standbys.Where(state.NodeIndex.Managers.ContainsKey).Select(node => (NodeId?)node).FirstOrDefault()
         : null;

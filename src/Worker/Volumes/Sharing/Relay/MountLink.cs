@@ -99,7 +99,7 @@ internal sealed class MountLink : IAsyncDisposable
         }
     }
 
-    /// <summary>The client waits for the reply to its first call meanwhile, and would itself try again only after seconds.</summary>
+    /// <summary>The relay retries while the GlusterFS client waits, because the client's own retry takes seconds.</summary>
     private async Task<(Stream Server, MountedFolder Target)> ConnectAsync(CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
