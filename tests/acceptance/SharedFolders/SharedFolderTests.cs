@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Orchestrator.Tests.Acceptance.Apps;
 
@@ -52,7 +53,7 @@ public sealed class SharedFolderTests
         using var app = await DeploySharedAsync(lab, "{data: shared}");
         var (tasks, first) = (await app.Orch.RunAsync($"{Running} -q"), await PrimaryAsync(lab));
 
-        var stored = await UploadDuringAsync(lab, app, async () =>
+        var reports = await UploadDuringAsync(lab, app, async () =>
         {
             await app.Orch.RunAsync($"volume move app_uploads {lab.Hosts.First(host => host != first)}");
             await AwaitUploadsAsync(app);
@@ -60,8 +61,23 @@ public sealed class SharedFolderTests
             await app.Orch.EventuallyAsync($"volume move app_uploads {first}");
         });
 
+        Assert.All(reports, report => Assert.Equal("[]", report["errors"]!.ToJsonString()));
+        var stored = reports.Sum(report => (int)report["stored"]!);
         Assert.Equal($"{stored} {stored}", await app.ExecAsync("web.1", "echo $(wc -l </uploads/log) $(ls /uploads/*.upload | wc -l)"));
         Assert.Equal(tasks, await app.Orch.RunAsync($"{Running} -q"));
+    }
+
+    [Fact]
+    public async Task A_folder_with_a_standby_copy_keeps_each_stored_file_through_a_crash_of_all_daemons()
+    {
+        await using var lab = await LabCluster.UpAsync(3);
+        using var app = await DeploySharedAsync(lab, "{data: shared, copies: 1, every: 1s}");
+
+        // Calls may fail here, because the primary's lease can end before the managers are back.
+        var reports = await UploadDuringAsync(lab, app, () => lab.CrashDaemonsAsync([.. lab.Hosts]));
+
+        var whole = await app.ExecAsync("web.1", "cd /uploads; for name in $(cat log); do test -s $name.upload && echo; done | wc -l");
+        Assert.InRange(int.Parse(whole, CultureInfo.InvariantCulture), reports.Sum(report => (int)report["stored"]!), int.MaxValue);
     }
 
     [Fact]
@@ -132,6 +148,25 @@ public sealed class SharedFolderTests
         }
     }
 
+    [Fact]
+    public async Task A_task_can_reserve_space_and_punch_holes_but_is_refused_the_zeroing_that_the_client_would_drop()
+    {
+        await using var lab = await LabCluster.UpAsync(1);
+        using var app = new AppFolder(lab, $$"""
+            services:
+              web: { {{AppFolder.Idle}}, volumes: ['/:/host:ro', uploads:/host/mnt], deploy: {update_config: {monitor: 1s} } }
+            volumes:
+              uploads: {x-orch: {data: shared} }
+            """);
+        await app.DeployAsync();
+
+        // BusyBox's fallocate has no modes, so the task runs that of the host.
+        const string fallocate = "chroot /host /usr/bin/fallocate /mnt/file";
+        await app.ExecAsync("web.1", $"printf cat >/host/mnt/file; {fallocate} -l 4 && {fallocate} --punch-hole -l 1");
+        Assert.Contains("not supported", await app.ExecAsync("web.1", $"! {fallocate} --zero-range -l 2 2>&1"), StringComparison.Ordinal);
+        Assert.Equal("00617400", await app.ExecAsync("web.1", "xxd -p /host/mnt/file"));
+    }
+
     private static async Task<AppFolder> DeploySharedAsync(LabCluster lab, string settings)
     {
         var app = new AppFolder(lab, Compose(replicas: 3, settings));
@@ -140,8 +175,8 @@ public sealed class SharedFolderTests
         return app;
     }
 
-    /// <summary>Returns the number of files that the hosts have stored, without any error.</summary>
-    private static async Task<int> UploadDuringAsync(LabCluster lab, AppFolder app, Func<Task> act)
+    /// <summary>Returns the report of each host: the number of files that it has stored, and its errors.</summary>
+    private static async Task<JsonNode[]> UploadDuringAsync(LabCluster lab, AppFolder app, Func<Task> act)
     {
         using var work = new ScratchFolder();
         var clients = Task.WhenAll(lab.Hosts.Select(host => lab.Inside(host).RunAsync($"python3 {Client} upload {Mount} {work.At("stop")}")));
@@ -156,9 +191,7 @@ public sealed class SharedFolderTests
             await File.WriteAllTextAsync(work.At("stop"), "");
         }
 
-        var reports = Array.ConvertAll(await clients, report => JsonNode.Parse(report)!);
-        Assert.All(reports, report => Assert.Equal("[]", report["errors"]!.ToJsonString()));
-        return reports.Sum(report => (int)report["stored"]!);
+        return Array.ConvertAll(await clients, report => JsonNode.Parse(report)!);
     }
 
     /// <summary>Returns when each host has stored another file.</summary>

@@ -9,6 +9,7 @@ using Orchestrator.Worker.Engine.Containers.Cdi;
 using Orchestrator.Worker.Engine.Containers.Memory;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers.Sharing;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Unpack;
 using Orchestrator.Worker.Network;
@@ -102,7 +103,7 @@ internal sealed class ContainerLauncher(
                 LinkVariables = LinkPlan.Variables(container, find),
             },
             services.Facts);
-        return new LaunchRequest
+        var request = new LaunchRequest
         {
             Id = container.Id,
             Spec = WithDockerSocket(CdiPlan.Apply(spec, edits), layers),
@@ -121,6 +122,7 @@ internal sealed class ContainerLauncher(
             Console = ConsoleSizes.From(host.ConsoleSize),
             SeccompUnconfined = ContainerSecurityPlan.AllowsAllCalls(host),
         };
+        return container.Volumes.Any(mount => mount.IsSharedFolder) ? ZeroRangeFilter.AddTo(request, services.Facts.Kernel) : request;
     }
 
     private OciSpec WithDockerSocket(OciSpec spec, LayerStack layers)
