@@ -95,6 +95,8 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     {
         if (Directory.Exists(launcher.Folder))
             Wake();
+        else
+            ports.Admit([]); // the firewall admits no TCP port until it knows those of the proxy
     }
 
     public Task ApplyAsync(ProxyChanges changes, CancellationToken stop)

@@ -10,6 +10,15 @@ public sealed class SharedFolderTests
     private const string Mount = "/run/orch/shares/mounts/app_uploads";
     private const string Running = "service ps app_web --filter desired-state=running";
 
+    private const string Firewall = """
+        table inet firewall {
+            chain input {
+                type filter hook input priority 0; policy drop
+                iifname lo accept; ct state established,related accept; tcp dport 2377 accept; udp dport 4789 accept
+            }
+        }
+        """;
+
     private static string Client => Checkout.At("tests/acceptance/SharedFolders/Scripts/client.py");
 
     [Fact]
@@ -130,9 +139,11 @@ public sealed class SharedFolderTests
     }
 
     [Fact]
-    public async Task The_port_admits_nobody_without_a_nodes_certificate_and_the_tasks_outlive_a_crash_of_each_program()
+    public async Task The_port_is_opened_but_admits_only_nodes_and_the_tasks_outlive_a_crash_of_each_program()
     {
         await using var lab = await LabCluster.UpAsync(2);
+        foreach (var host in lab.Hosts)
+            await lab.Inside(host).WithInput(Firewall).RunAsync("nft -f -");
         using var app = await DeploySharedAsync(lab, "{data: shared}");
         var primary = await PrimaryAsync(lab);
         await app.ExecAsync("web.1", "echo cat >/uploads/photo");

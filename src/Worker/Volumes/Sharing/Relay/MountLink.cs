@@ -112,7 +112,8 @@ internal sealed class MountLink : IAsyncDisposable
             }
             catch (Exception failure) when (RelaySockets.IsDisconnect(failure) && !stop.IsCancellationRequested)
             {
-                error = deadline.HasPassed ? $"{target.Address} does not respond: a firewall may drop that TCP port" : failure.Message;
+                var isUnreachable = deadline.HasPassed || failure is SocketException { SocketErrorCode: SocketError.HostUnreachable };
+                error = isUnreachable ? $"{target.Address} does not respond: a firewall may block that TCP port" : failure.Message;
             }
 
             await changed.UntilAsync(() => folder != target, Retry.Delay(attempt, 0), time, stop);
