@@ -67,13 +67,18 @@ node_add() { on 12 orch node add --ssh-option BatchMode=yes "$@" root@10.213.0.1
 
 node_wipe() { on 12 orch node rm --wipe --force root@10.213.0.13; }
 
+# ssh_setup GUEST…: root of debian12 may log in there.
 ssh_setup() {
-    on 12 sh -ec 'mkdir -p -m 700 .ssh; ssh-keygen -q -t ed25519 -N "" -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub' |
-        on_with_input 13 sh -ec 'mkdir -p -m 700 .ssh; cat >.ssh/authorized_keys; ufw allow 22/tcp; systemctl enable --now ssh'
+    local guest
+    on 12 sh -ec 'mkdir -p -m 700 .ssh; ssh-keygen -q -t ed25519 -N "" -f .ssh/id_ed25519' || return
+    for guest; do
+        on 12 cat .ssh/id_ed25519.pub | on_with_input "$guest" sh -ec \
+            'mkdir -p -m 700 .ssh; cat >.ssh/authorized_keys; ufw allow 22/tcp; systemctl enable --now ssh' || return
+    done
 }
 
 prove_node_add() {
-    require "debian13 accepts ssh" ssh_setup || return 0
+    require "debian13 accepts ssh" ssh_setup 13 || return 0
     claim "a host with an unknown key is refused" not node_add
     on 13 sed 's/^/10.213.0.13 /' /etc/ssh/ssh_host_ed25519_key.pub | on_with_input 12 tee .ssh/known_hosts >/dev/null
     require "orch node add installs a host and adds it as a manager" node_add --manager --label disk=fast || return 0

@@ -3,13 +3,15 @@
 # debian12 has ufw, and debian13 has firewalld. No rule admits the port of shared folders, so orch has to open it.
 
 part_shared() {
+    need_packages dpkg-dev
     guests_start 12 13
     package_create first "$binary"
     require "ufw allows only the cluster's ports on debian12" ufw_setup 12 || return 0
     require "firewalld allows only those on debian13" firewalld_setup 13 || return 0
     require "the package installs" both package_install first || return 0
     start_swarm || return 0
-    require "glusterfs-client installs beside the running daemons" both glusterfs_install || return 0
+    require "the guests have a source of packages" both glusterfs_offer || return 0
+    require "node upgrade installs GlusterFS beside the running daemons" glusterfs_install || return 0
     require "a stack with a shared folder is deployed on both" deploy_uploads || return 0
     claim "each task reads what the other has written" eventually 60 tasks_share
     claim "the tasks run under the AppArmor profile orch-default" both is_confined
@@ -27,10 +29,15 @@ part_shared() {
     claim "no mount and no process of the folder stays" eventually 120 both has_no_folder
 }
 
-# The guests reach no mirror. So this machine's apt downloads what a guest lacks, with lists of its own.
+# The guests reach no mirror. So this machine's apt downloads what a guest lacks, and the guest gets that folder as its source.
+glusterfs_offer() {
+    mkdir -p "$work/apt-$1" && on "$1" cat /var/lib/dpkg/status >"$work/apt-$1/status" && glusterfs_download "$1" &&
+        (cd "$work/share/glusterfs-$1" && dpkg-scanpackages . >Packages) &&
+        on "$1" sh -c 'echo "deb [trusted=yes] file:$0 ./" >/etc/apt/sources.list' "/mnt/share/glusterfs-$1"
+}
+
 glusterfs_install() {
-    on "$1" cat /var/lib/dpkg/status >"$work/status-$1" && glusterfs_download "$1" &&
-        on "$1" sh -ec 'DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$0"/*.deb' "/mnt/share/glusterfs-$1"
+    ssh_setup 12 13 && on 12 orch node upgrade --all --install glusterfs --ssh-option StrictHostKeyChecking=accept-new
 }
 
 glusterfs_download() {
@@ -39,7 +46,7 @@ glusterfs_download() {
     mirror=${ORCH_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)}
     mkdir -p "$state"/{lists/partial,none} "$archives/partial"
     echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$state/sources.list"
-    apt=(apt-get -q -o "Dir::State=$state" -o "Dir::State::status=$work/status-$1" -o "Dir::Cache=$state" -o APT::Sandbox::User=root
+    apt=(apt-get -q -o "Dir::State=$state" -o "Dir::State::status=$state/status" -o "Dir::Cache=$state" -o APT::Sandbox::User=root
         -o "Dir::Cache::archives=$archives" -o "Dir::Etc::SourceList=$state/sources.list" -o "Dir::Etc::SourceParts=$state/none")
     "${apt[@]}" update && "${apt[@]}" install -y --download-only --no-install-recommends glusterfs-client
 }
