@@ -144,6 +144,8 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
 
     private static EngineAddress Socket(string path, string chosenBy, EngineFlags flags)
     {
+        if (path.Length == 0)
+            throw new EngineUnreachableException($"{chosenBy} is 'unix://', which has no path: write unix:///PATH");
         (string Flag, bool Given)[] given =
         [
             ("--tls", flags.Tls), ("--tlsverify", flags.Verify == true), (TlsFiles.AuthorityFlag, flags.Authority is not null),

@@ -10,6 +10,7 @@ internal sealed class SocketConnection(Socket socket, Stream stream) : DaemonCon
 
     /// <summary>Connects to a unix socket, which succeeds or fails at once.</summary>
     /// <exception cref="SocketException">No daemon listens there.</exception>
+    /// <exception cref="EngineUnreachableException">The path is longer than the system allows.</exception>
     internal static SocketConnection Unix(string path)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -18,9 +19,11 @@ internal sealed class SocketConnection(Socket socket, Stream stream) : DaemonCon
             socket.Connect(new UnixDomainSocketEndPoint(path));
             return new SocketConnection(socket, new NetworkStream(socket, ownsSocket: true));
         }
-        catch
+        catch (Exception failure)
         {
             socket.Dispose();
+            if (failure is ArgumentOutOfRangeException)
+                throw new EngineUnreachableException($"unix://{path} is too long for a socket: use a shorter link to it", failure);
             throw;
         }
     }

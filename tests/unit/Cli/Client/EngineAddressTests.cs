@@ -39,6 +39,8 @@ public sealed class EngineAddressTests
     }
 
     [Theory]
+    [InlineData("unix://", "-H is 'unix://', which has no path")]
+    [InlineData("ssh://", "write ssh://[USER@]HOST")]
     [InlineData("tcp://", "has no address")]
     [InlineData("tcp://:2376", "has no address")]
     [InlineData("tcp://h:0", "has the invalid port '0'")]
@@ -49,6 +51,10 @@ public sealed class EngineAddressTests
     [InlineData("ssh://me:secret@h", "write ssh://[USER@]HOST")]
     public void An_invalid_address_is_refused(string text, string sentence) =>
         Assert.Contains(sentence, Refused(new EngineFlags(text)), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_path_that_is_too_long_for_a_socket_is_refused() => Assert.Contains(
+        "too long", Assert.Throws<EngineUnreachableException>(() => SocketConnection.Unix("/" + new string('a', 200))).Message);
 
     [Fact]
     public void Flags_that_would_do_nothing_are_refused()
