@@ -78,8 +78,9 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
     /// Whether the kills in the group cannot have come from its own limit. v1 does not count those, but shows whether the group ever came
     /// near its limit. False if the group does not exist.
     /// </summary>
-    public bool IsBelowMemoryLimit() => Memory() is { } memory
-        && (layout.LegacyMount("memory") is null ? memory.Failures == 0 : !(memory.Peak >= memory.Limit / 10 * 9));
+    /// <param name="earlierFailures">The group's <see cref="MemoryCounters.Failures"/> that belong to earlier kills.</param>
+    public bool IsBelowMemoryLimit(long earlierFailures = 0) => Memory() is { } memory
+        && (layout.LegacyMount("memory") is null ? memory.Failures == earlierFailures : !(memory.Peak >= memory.Limit / 10 * 9));
 
     /// <summary>Whether the group's own limit makes the kernel take pages from it now. The page cache counts.</summary>
     public bool IsAtMemoryLimit() => Memory() is { Limit: { } limit } memory && memory.Usage >= limit / 10 * 9;

@@ -88,7 +88,8 @@ public sealed record ContainerServices
         new(Cgroups, CgroupParentPlan.PathFor(Facts.CgroupParent, host.CgroupParent, id));
 
     /// <summary>Whether the node's shortage, and not the container's own limit, has caused its kills for memory.</summary>
-    internal bool IsBelowMemoryLimit(string id, HostConfig host) => host.Memory == 0 || CgroupOf(id, host).IsBelowMemoryLimit();
+    internal bool IsBelowMemoryLimit(string id, HostConfig host, long earlierFailures = 0) =>
+        host.Memory == 0 || CgroupOf(id, host).IsBelowMemoryLimit(earlierFailures);
 
     /// <summary>The path of the user namespace for these id ranges; null when the container uses the host's ids.</summary>
     internal string? UserPath(UserRemap? remap) => remap is null

@@ -57,13 +57,15 @@ public sealed class MemorySamplerTests : IDisposable
     }
 
     [Theory]
-    [InlineData("oom 0\noom_kill 1\n", true)]
-    [InlineData("oom 1\noom_kill 1\n", false)]
-    public void On_v2_a_kill_without_an_event_of_the_group_is_the_nodes(string events, bool isBelow)
+    [InlineData("oom 0\noom_kill 1\n", 0, true)]
+    [InlineData("oom 1\noom_kill 1\n", 0, false)]
+    [InlineData("oom 1\noom_kill 2\n", 1, true)]
+    [InlineData("oom 2\noom_kill 2\n", 1, false)]
+    public void On_v2_a_kill_without_a_new_event_of_the_group_is_the_nodes(string events, int earlier, bool isBelow)
     {
         Write("memory.current", "5");
         Write("memory.events", events);
-        Assert.Equal(isBelow, new CgroupReader(new([], root, ["memory"], false), "").IsBelowMemoryLimit());
+        Assert.Equal(isBelow, new CgroupReader(new([], root, ["memory"], false), "").IsBelowMemoryLimit(earlier));
     }
 
     [Theory]

@@ -25,7 +25,8 @@ internal sealed class OomKillRecorder(ContainerServices services, RecordedContai
     private DateTimeOffset? lastEvent;
     private bool isReading;
 
-    private bool IsBelowLimit => services.IsBelowMemoryLimit(recorded.Id, recorded.Container.HostConfig);
+    /// <summary>The times that the cgroup had met its own limit before the last recorded kills, and with them.</summary>
+    private (long Before, long After) failures;
 
     internal void OnEvent()
     {
@@ -39,7 +40,7 @@ internal sealed class OomKillRecorder(ContainerServices services, RecordedContai
     /// <summary>Finds out whether the node's shortage has ended the run. Call it while the run's cgroup exists.</summary>
     internal StoredState Attribute(StoredState ended)
     {
-        if (ended is not { EndedByOomKill: true, KilledForNode: false } || !IsBelowLimit)
+        if (ended is not { EndedByOomKill: true, KilledForNode: false } || !IsBelowLimit(ended.OomKills))
             return ended;
         services.MemoryEvents.ReportKill(MemoryUser.NameOf(recorded.Container));
         return ended with { KilledForNode = true };
@@ -69,30 +70,42 @@ internal sealed class OomKillRecorder(ContainerServices services, RecordedContai
         isReading = false;
         if (recorded.State.Status != ContainerStatus.Running)
             return;
-        long kills;
+        MemoryCounters? memory;
         try
         {
-            kills = (await services.Runtime.ReadUsageAsync(recorded.Id, CancellationToken.None)).Memory?.OomKills ?? 0;
+            memory = (await services.Runtime.ReadUsageAsync(recorded.Id, CancellationToken.None)).Memory;
         }
         catch (RuntimeException)
         {
             return; // the container has just ended, and its exit has the count
         }
 
-        if (kills > recorded.State.OomKills)
-            Record(kills);
+        if (memory?.OomKills > recorded.State.OomKills)
+            Record(memory.OomKills, memory.Failures);
         else if (reads > 1)
             ScheduleRead(ReadDelay * 2, reads - 1);
     }
 
-    private void Record(long kills)
+    /// <summary>The failures that an earlier kill of this run has left in the counter say nothing about the last one.</summary>
+    private bool IsBelowLimit(long kills) =>
+        services.IsBelowMemoryLimit(recorded.Id, recorded.Container.HostConfig, CountEarlierFailures(kills));
+
+    private long CountEarlierFailures(long kills)
     {
+        if (recorded.State.OomKills == 0)
+            return 0; // each run has a new cgroup
+        return kills > recorded.State.OomKills ? failures.After : failures.Before;
+    }
+
+    private void Record(long kills, long failuresNow)
+    {
+        failures = (CountEarlierFailures(kills), failuresNow);
         var (state, container, isOfConsole) = (recorded.State, recorded.Container, HasHitConsole());
         recorded.Keep(isOfConsole
             ? state with { OomKilled = true, OomKills = kills, ConsoleOomKills = state.ConsoleOomKills + kills - state.OomKills }
             : state with { OomKilled = true, OomKills = kills, LastOomKillAt = lastEvent });
         recorded.WakeHealthWatchers();
-        if (IsBelowLimit)
+        if (IsBelowLimit(kills))
             services.MemoryEvents.ReportKill(isOfConsole ? MemoryUser.ConsoleNameOf(container) : MemoryUser.NameOf(container));
     }
 
