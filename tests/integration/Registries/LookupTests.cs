@@ -12,6 +12,7 @@ public sealed class LookupTests
     [InlineData(401, ImageLookupOutcome.Refused)]
     [InlineData(403, ImageLookupOutcome.Refused)]
     [InlineData(404, ImageLookupOutcome.NotFound)]
+    [InlineData(412, ImageLookupOutcome.Unavailable)]
     [InlineData(429, ImageLookupOutcome.Limited)]
     [InlineData(503, ImageLookupOutcome.Unavailable)]
     public async Task A_failure_is_a_value_that_names_its_cause(int status, ImageLookupOutcome outcome)
@@ -27,6 +28,7 @@ public sealed class LookupTests
 
         var lookup = await host.Store.LookUpAsync(registry.Image, RegistryAuth.Anonymous, known: null, default);
 
+        Assert.Equal(status == 412, lookup.IsRejected);
         Assert.Equal((outcome, false), (lookup.Outcome, lookup.IsSilent));
     }
 

@@ -78,6 +78,7 @@ internal static class ImageChoicePlan
             ImageLookupOutcome.NotFound => "Correct the image's name or tag, or push the image",
             ImageLookupOutcome.Refused => $"Run {login}, or correct the image's name",
             ImageLookupOutcome.Limited => $"Try again later, or run {login} if the registry gives its users a higher limit",
+            ImageLookupOutcome.Unavailable when failed.IsRejected => "Check the registry's rules for this image, or ask its operator",
             ImageLookupOutcome.Unavailable => "Try again when the registry works",
             _ => throw new UnreachableException(),
         };

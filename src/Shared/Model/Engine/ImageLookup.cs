@@ -33,6 +33,9 @@ public sealed record ImageLookup
     /// <summary>The registry gave no response at all, as on a host without access to it.</summary>
     public bool IsSilent { get; init; }
 
+    /// <summary>The registry works, and refuses the request by a rule of its own, as Harbor does for a vulnerable image (412).</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsRejected { get; init; }
+
     /// <summary>The lookup has failed, but a node has built or loaded the image, reaches its registry, or is too old to say.</summary>
     public bool IsOnNodes { get; init; }
 

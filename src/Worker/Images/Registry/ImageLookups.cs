@@ -62,7 +62,11 @@ internal sealed class ImageLookups(ImageStorage content, Registries registries)
         }
         catch (ImageException failure)
         {
-            return new() { Outcome = OutcomeOf(failure), Error = failure.Message, IsSilent = failure.Fault == ImageFault.Unreachable };
+            return new()
+            {
+                Outcome = OutcomeOf(failure), Error = failure.Message, IsSilent = failure.Fault == ImageFault.Unreachable,
+                IsRejected = failure.Fault == ImageFault.Refused,
+            };
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

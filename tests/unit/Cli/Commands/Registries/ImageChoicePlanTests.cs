@@ -28,6 +28,12 @@ public sealed class ImageChoicePlanTests
             wanted => Assert.Contains($"why. {advice}", ImageChoicePlan.Plan(wanted, failed).Error, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_refusal_by_a_rule_of_the_registry_is_not_called_an_outage() => Assert.EndsWith(
+        "412. Check the registry's rules for this image, or ask its operator",
+        ImageChoicePlan.Explain("r.lab/db:1", new() { Outcome = ImageLookupOutcome.Unavailable, Error = "412", IsRejected = true }),
+        StringComparison.Ordinal);
+
     [Theory]
     [InlineData(null, true)]
     [InlineData("r.lab/db:1", false)]
