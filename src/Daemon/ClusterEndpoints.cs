@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -25,6 +26,8 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
 
     /// <summary>It is not among the host's addresses, because it is never the default.</summary>
     private const string LoopbackLink = "lo";
+
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns the request's <c>--advertise-addr</c>, or else the daemon's setting.</summary>
     /// <exception cref="ApiException">The setting is needed, and names neither an address nor an interface with one.</exception>
@@ -102,10 +105,12 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
         var (host, port) = Split(text);
         if (host.Length == 0 || AddressText.IsNumber(host) || host.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('.' or '-' or '_')))
             return null;
+#pragma warning disable RS0030 // RpcConnects.Tcp passes the name to the dialer
         return port is null ? new DnsEndPoint(host, DefaultPort)
             : ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0 ? new DnsEndPoint(
                 host, number)
             : null;
+#pragma warning restore RS0030
     }
 
     /// <summary>The address that this host uses to reach another one; null if there is no route.</summary>
@@ -122,6 +127,23 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
         catch (SocketException)
         {
             return null; // the join itself will report it
+        }
+    }
+
+    /// <summary>For a name, only a connection shows which of its addresses works, and so which family the source has.</summary>
+    internal static async Task<IPAddress?> FindSourceAddressAsync(EndPoint remote, TimeProvider time, CancellationToken stop)
+    {
+        if (remote is not DnsEndPoint)
+            return SourceAddressFor(remote);
+        using var deadline = new Deadline(ConnectTimeout, time, stop);
+        try
+        {
+            using var socket = await TcpDialer.ConnectAsync(remote, deadline.Token);
+            return ((IPEndPoint)socket.LocalEndPoint!).Address;
+        }
+        catch (Exception failure) when (failure is SocketException || deadline.HasPassed)
+        {
+            return SourceAddressFor(remote); // the call that follows reports the failure
         }
     }
 

@@ -293,13 +293,8 @@ internal sealed class EngineClient : IDisposable
     {
         lock (guard)
         {
-            return http ??= new HttpClient(new SocketsHttpHandler
-            {
-                ConnectCallback = async (_, stop) => (managers is [] ? Dial(stop) : await DialTlsAsync(stop)).Stream,
-                UseProxy = false,
-                UseCookies = false,
-                AllowAutoRedirect = false,
-            })
+            return http ??= new HttpClient(
+                HttpHandlers.Over(async (_, stop) => (managers is [] ? Dial(stop) : await DialTlsAsync(stop)).Stream))
             {
                 BaseAddress = new Uri("http://orch"),
                 Timeout = Timeout.InfiniteTimeSpan,

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Rpc;
@@ -29,11 +30,11 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     {
         var ownCertificate = to is { Pin: null, IsPlain: false } ? Own() : null;
         using var deadline = new Deadline(ConnectTimeout, time, stop);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket? socket = null;
         SslStream? tls = null;
         try
         {
-            await socket.ConnectAsync(to.Host, to.Port, deadline.Token);
+            socket = await TcpDialer.ConnectAsync(to.Host, to.Port, deadline.Token);
             KeepAlive(socket);
             if (to.IsPlain)
                 return new SocketConnection(socket, new NetworkStream(socket, ownsSocket: true));
@@ -45,7 +46,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
         {
             if (tls is not null)
                 await tls.DisposeAsync();
-            socket.Dispose();
+            socket?.Dispose();
             if (failure is OperationCanceledException && !stop.IsCancellationRequested)
                 throw new EngineUnreachableException(
                     $"the daemon at {url} did not answer within {ConnectTimeout.TotalSeconds:0} seconds", failure);

@@ -81,15 +81,7 @@ internal sealed class RemoteEngineClient(NodeLinks links, CancellationToken stop
             yield return line;
     }
 
-    private static HttpMessageInvoker Invoker(Stream connection) => new(new SocketsHttpHandler
-    {
-        ConnectCallback = (_, _) => ValueTask.FromResult(connection),
-        UseProxy = false,
-        UseCookies = false,
-        AllowAutoRedirect = false,
-        AutomaticDecompression = DecompressionMethods.None,
-        ActivityHeadersPropagator = null,
-    });
+    private static HttpMessageInvoker Invoker(Stream connection) => new(HttpHandlers.Over((_, _) => ValueTask.FromResult(connection)));
 
     private static HttpRequestMessage Request(HttpMethod method, string path, byte[]? body) => new(method, new Uri("http://orch" + path))
     {

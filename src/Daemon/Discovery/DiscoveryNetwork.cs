@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
@@ -53,14 +52,6 @@ internal sealed class DiscoveryNetwork(CredentialHolder credentials, LinkQuery l
     private async ValueTask<Stream> ConnectAsync(EndPoint endpoint, CancellationToken stop)
     {
         using var limit = new Deadline(ConnectTimeout, time, stop);
-        if (endpoint is DnsEndPoint named)
-        {
-            // The resolver cannot be cancelled, and takes long without a name server.
-            var addresses = await Dns.GetHostAddressesAsync(named.Host, limit.Token).WaitAsync(limit.Token);
-            endpoint = new IPEndPoint(
-                addresses.MinBy(address => address.AddressFamily) ?? throw new SocketException((int)SocketError.HostNotFound), named.Port);
-        }
-
         return await RpcConnects.Tcp(endpoint)(limit.Token);
     }
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Daemon.Host;
@@ -55,11 +56,7 @@ internal static class ServiceWatchdog
     internal static async Task<string?> AskAsync(string socket, CancellationToken limit)
     {
         // A new connection each time, so that the listener is tested too.
-        using var http = new HttpClient(new SocketsHttpHandler
-        {
-            ConnectCallback = async (_, stop) => await RpcConnects.Unix(socket)(stop),
-            UseProxy = false,
-        });
+        using var http = new HttpClient(HttpHandlers.Over((_, stop) => RpcConnects.Unix(socket)(stop)));
         using var request = new HttpRequestMessage(HttpMethod.Get, "http://orch/")
         {
             Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact,

@@ -64,7 +64,8 @@ internal sealed class DialBack(IdentityHolder identity, ManagerLinks managers, A
 
     private async Task<bool?> AskAsync(ManagerPeer manager, CancellationToken stop)
     {
-        if (ClusterEndpoints.Parse(manager.Address) is not { } remote || ClusterEndpoints.SourceAddressFor(remote) is not { } source)
+        if (ClusterEndpoints.Parse(manager.Address) is not { } remote
+            || await ClusterEndpoints.FindSourceAddressAsync(remote, time, stop) is not { } source)
             return null;
         using var channel = managers.Open(manager);
         try

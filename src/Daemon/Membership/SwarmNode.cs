@@ -192,7 +192,10 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         if (membership.Node is not null || membership.Damage is not null)
             throw AlreadyMember;
         request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
-        var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), ClusterEndpoints.SourceAddressFor);
+        var source = SwarmJoinPlan.ReadRemotes(request, out _) is [var first, ..]
+            ? await ClusterEndpoints.FindSourceAddressAsync(first.Address, parts.Time, stop)
+            : null;
+        var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), _ => source);
         Probe(plan.Endpoints.Listen);
         var joined = await FirstCredentials.RequestAsync(parts, plan, JoinTimeout, stop);
         var identity = plan.Identity(joined, NodeFiles.DrawNumber());

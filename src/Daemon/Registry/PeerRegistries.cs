@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
@@ -24,16 +25,9 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
     internal PeerRegistries(Func<RegistryTable?> table, CredentialHolder credentials, TimeProvider time)
     {
         (this.table, this.credentials, this.time) = (table, credentials, time);
-        http = new(new SocketsHttpHandler
-        {
-            ConnectCallback = (to, stop) => ConnectAsync(new(to.DnsEndPoint.Host), stop),
-            ConnectTimeout = NodeLinks.ConnectTimeout,
-            PooledConnectionLifetime = ConnectionLifetime,
-            UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            ActivityHeadersPropagator = null,
-        })
+        var handler = HttpHandlers.Over((to, stop) => ConnectAsync(new(to.DnsEndPoint.Host), stop));
+        (handler.ConnectTimeout, handler.PooledConnectionLifetime) = (NodeLinks.ConnectTimeout, ConnectionLifetime);
+        http = new(handler)
         {
             Timeout = Timeout.InfiniteTimeSpan, // copies may take long; a node that is gone is detected by TCP keepalive
         };

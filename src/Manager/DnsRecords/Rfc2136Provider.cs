@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Manager.DnsRecords;
 
@@ -47,9 +48,8 @@ internal sealed class Rfc2136Provider(UpdateServer server, int ttl, TimeProvider
 
     private async Task<byte[]> ExchangeAsync(byte[] request, CancellationToken stop)
     {
-        using var client = new TcpClient(server.Address.AddressFamily);
-        await client.ConnectAsync(server.Address, stop);
-        var (stream, length) = (client.GetStream(), new byte[sizeof(ushort)]);
+        await using var stream = new NetworkStream(await TcpDialer.ConnectAsync(server.Address, stop), ownsSocket: true);
+        var length = new byte[sizeof(ushort)];
         await stream.WriteAsync((byte[])[.. UpdateMessage.Short(request.Length), .. request], stop);
         await stream.ReadExactlyAsync(length, stop);
         var response = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];

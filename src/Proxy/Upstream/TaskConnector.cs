@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
@@ -47,16 +48,18 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
     {
         lock (guard)
         {
-            http2 ??= new(new SocketsHttpHandler
-            {
-                UseProxy = false, UseCookies = false, AllowAutoRedirect = false, ActivityHeadersPropagator = null,
-                EnableMultipleHttp2Connections = true, ConnectTimeout = options.ConnectTimeout, SslOptions = AnyCertificate(),
-                ConnectCallback = async (_, stop) => await OpenSocketAsync(isPlainHttp1: false, stop),
-                PooledConnectionIdleTimeout = IdleHttp2Timeout, MaxResponseDrainSize = 0,
-                RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1, ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-            });
+            http2 ??= new(CreateHttp2Handler());
             return new(http2, origin, clock);
         }
+    }
+
+    private SocketsHttpHandler CreateHttp2Handler()
+    {
+        var handler = HttpHandlers.Over(async (_, stop) => await OpenSocketAsync(isPlainHttp1: false, stop));
+        (handler.ConnectTimeout, handler.PooledConnectionIdleTimeout) = (options.ConnectTimeout, IdleHttp2Timeout);
+        (handler.EnableMultipleHttp2Connections, handler.MaxResponseDrainSize, handler.SslOptions) = (true, 0, AnyCertificate());
+        handler.RequestHeaderEncodingSelector = handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1;
+        return handler;
     }
 
     private async Task<TaskChannel> ConnectAsync(TaskRequest request, ConnectionPool? own, MonotonicClock clock)

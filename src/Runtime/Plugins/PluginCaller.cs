@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 using Orchestrator.Shared.Streams;
@@ -155,15 +156,14 @@ public sealed class PluginCaller : IDisposable
 
     private static SocketsHttpHandler Handler(PluginLocation location)
     {
-        var handler = new SocketsHttpHandler
-        {
-            UseProxy = false, UseCookies = false, AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(10),
-            // A connection for each call: many plugins close theirs after a response without saying so.
-            PooledConnectionLifetime = TimeSpan.Zero,
-        };
-        if (location.Address.Scheme == "unix")
-            handler.ConnectCallback = (_, stop) => RpcConnects.Unix(Uri.UnescapeDataString(location.Address.AbsolutePath))(stop);
-        else if (location.Address.Scheme == "https")
+        var handler = location.Address.Scheme == "unix"
+            ? HttpHandlers.Over((_, stop) => RpcConnects.Unix(Uri.UnescapeDataString(location.Address.AbsolutePath))(stop))
+            : HttpHandlers.Create(proxy: null);
+        handler.ConnectTimeout = TimeSpan.FromSeconds(10);
+
+        // A connection for each call: many plugins close theirs after a response without saying so.
+        handler.PooledConnectionLifetime = TimeSpan.Zero;
+        if (location.Address.Scheme == "https")
             handler.SslOptions = Certificates(location);
         return handler;
     }

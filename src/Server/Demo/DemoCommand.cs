@@ -7,6 +7,7 @@ using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Stacks;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
@@ -164,10 +165,9 @@ internal static class DemoCommand
     /// <summary>Requests the page, each time over a new connection, until three replicas have answered.</summary>
     private static async Task FetchAsync(Shell shell, int port, CancellationToken stop)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.Zero, UseProxy = false })
-        {
-            Timeout = TimeSpan.FromSeconds(5),
-        };
+        var handler = HttpHandlers.Create(proxy: null);
+        handler.PooledConnectionLifetime = TimeSpan.Zero;
+        using var http = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(5) };
         var seen = new HashSet<string>(StringComparer.Ordinal);
         HttpRequestException? last = null;
         for (var i = 0; i < 100 && seen.Count < 3; i++)

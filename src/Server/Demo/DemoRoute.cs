@@ -1,9 +1,9 @@
-using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Routes;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 
@@ -43,10 +43,9 @@ internal static class DemoRoute
         using var root = X509Certificate2.CreateFromPem(await client.PrivateRootAsync(stop));
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.Add(root);
-        using var http = new HttpClient(new SocketsHttpHandler
-        {
-            UseProxy = false, ConnectCallback = ConnectAsync, SslOptions = new() { CertificateChainPolicy = trust },
-        });
+        var handler = HttpHandlers.Over(ConnectAsync);
+        handler.SslOptions.CertificateChainPolicy = trust;
+        using var http = new HttpClient(handler);
         for (var began = time.GetTimestamp(); ; await Task.Delay(TimeSpan.FromMilliseconds(100), time, stop))
         {
             try
@@ -63,18 +62,6 @@ internal static class DemoRoute
     }
 
     /// <summary>Browsers and curl take every name below localhost for this host (RFC 6761), and the C library may not.</summary>
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, stop);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop) =>
+        new NetworkStream(await TcpDialer.ConnectAsync("127.0.0.1", context.DnsEndPoint.Port, stop), ownsSocket: true);
 }

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Net.Security;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Shared.Rpc;
 
@@ -53,23 +53,14 @@ public sealed class RpcChannel : IDisposable
     public RpcChannel(RpcChannelOptions options)
     {
         this.options = options;
-        http = new()
-        {
-            ConnectCallback = (_, stop) => options.Connect(stop),
-            ConnectTimeout = options.ConnectTimeout,
-            EnableMultipleHttp2Connections = !options.HasOneConnection,
-            KeepAlivePingDelay = options.KeepAlive,
-            KeepAlivePingTimeout = options.KeepAlive,
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-            InitialHttp2StreamWindowSize = 1 << 20,
-            PooledConnectionLifetime = options.HasOneConnection ? Timeout.InfiniteTimeSpan : options.MaxConnectionAge,
-            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-            UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            AutomaticDecompression = DecompressionMethods.None,
-            ActivityHeadersPropagator = null,
-        };
+        http = HttpHandlers.Over((_, stop) => options.Connect(stop));
+        http.ConnectTimeout = options.ConnectTimeout;
+        http.EnableMultipleHttp2Connections = !options.HasOneConnection;
+        http.KeepAlivePingDelay = http.KeepAlivePingTimeout = options.KeepAlive;
+        http.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
+        http.InitialHttp2StreamWindowSize = 1 << 20;
+        http.PooledConnectionLifetime = options.HasOneConnection ? Timeout.InfiniteTimeSpan : options.MaxConnectionAge;
+        http.PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan;
         if (options.Tls is { } tls)
             http.SslOptions = tls;
     }

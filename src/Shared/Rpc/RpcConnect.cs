@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Shared.Rpc;
 
@@ -12,8 +13,8 @@ public static class RpcConnects
     public static RpcConnect Unix(string path) => stop => OpenAsync(
         new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified), new UnixDomainSocketEndPoint(path), stop);
 
-    public static RpcConnect Tcp(EndPoint address) => stop => OpenAsync(
-        new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }, address, stop);
+    public static RpcConnect Tcp(EndPoint address) => async stop =>
+        new NetworkStream(await TcpDialer.ConnectAsync(address, stop), ownsSocket: true);
 
     private static async ValueTask<Stream> OpenAsync(Socket socket, EndPoint address, CancellationToken stop)
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 
@@ -24,15 +25,12 @@ internal sealed class DaemonLogin : IDisposable
         Address = address;
         Listing = listing;
         this.ssh = ssh;
-        streams = listing is null ? null : new(new SocketsHttpHandler
-        {
-            ConnectCallback = (_, _) => Interlocked.Increment(ref connects) == 1 ? new(ssh) : throw new IOException("the login has ended"),
-            InitialHttp2StreamWindowSize = StreamWindow,
-            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-            UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-        });
+        if (listing is null)
+            return;
+        var handler = HttpHandlers.Over((_, _) =>
+            Interlocked.Increment(ref connects) == 1 ? new(ssh) : throw new IOException("the login has ended"));
+        (handler.InitialHttp2StreamWindowSize, handler.PooledConnectionIdleTimeout) = (StreamWindow, Timeout.InfiniteTimeSpan);
+        streams = new(handler);
     }
 
     internal SshAddress Address { get; }

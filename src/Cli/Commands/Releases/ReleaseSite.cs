@@ -23,10 +23,9 @@ internal sealed class ReleaseSite : IDisposable
         time = shell.Time;
         Url = address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
         // The handler follows no redirect from HTTPS to HTTP, and sends the login to no address that a redirect names.
-        http = new HttpClient(new SocketsHttpHandler { Proxy = new EnvironmentProxy(name => shell.Environment.GetValueOrDefault(name)) })
-        {
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
+        var handler = HttpHandlers.Create(new EnvironmentProxy(name => shell.Environment.GetValueOrDefault(name)));
+        (handler.AllowAutoRedirect, handler.UseCookies) = (true, true);
+        http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("orch");
         if (address.UserInfo.Length > 0)
         {

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Metrics.Otlp.Messages;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.Metrics.Otlp;
@@ -19,13 +20,13 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
     private const int GrpcPort = 4317;
 
     /// <summary>A client that talks to the collector only.</summary>
-    internal static HttpMessageInvoker Client(OtlpSettings settings) => new(new SocketsHttpHandler
+    internal static HttpMessageInvoker Client(OtlpSettings settings)
     {
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        UseProxy = !settings.Address.IsLoopback, // the proxy for registries does not reach a collector on this host
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5), // then its name is looked up again
-    });
+        // The proxy for registries does not reach a collector on this host.
+        var handler = HttpHandlers.Create(settings.Address.IsLoopback ? null : HttpClient.DefaultProxy);
+        handler.PooledConnectionLifetime = TimeSpan.FromMinutes(5); // then its name is looked up again
+        return new(handler);
+    }
 
     /// <summary>Receives the problem of a collector that does not take the reports.</summary>
     internal NodeConditions? Conditions { get; init; }

@@ -21,13 +21,8 @@ internal sealed class AcmeTransport(HttpMessageHandler handler, TimeProvider tim
     /// <param name="trustedRoots">PEM roots for the authority's HTTPS certificate; null: the host's.</param>
     internal static HttpMessageHandler Connect(string? trustedRoots)
     {
-        var sockets = new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            ConnectTimeout = Timeout,
-            Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
-        };
+        var sockets = HttpHandlers.Create();
+        sockets.ConnectTimeout = Timeout;
         if (string.IsNullOrEmpty(trustedRoots))
             return sockets;
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };

@@ -196,28 +196,23 @@ internal sealed partial class RegistrySession : IDisposable
         return wait < TimeSpan.Zero ? TimeSpan.Zero : wait;
     }
 
-    /// <summary>Makes the connections to an endpoint.</summary>
+    /// <summary>
+    /// Makes the connections to an endpoint. It must not follow redirects, which would drop the authorization where the registry needs it,
+    /// nor decompress, because digests refer to the bytes as they are sent.
+    /// </summary>
     internal static SocketsHttpHandler Handler(RegistryEndpoint endpoint, RegistryClientSettings host)
     {
-        var handler = new SocketsHttpHandler
-        {
-            ConnectTimeout = host.ConnectTimeout,
-            UseCookies = false,
-            AllowAutoRedirect = false, // it would drop the authorization where the registry needs it
-            Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
-            AutomaticDecompression = DecompressionMethods.None, // digests refer to the bytes as they are sent
-        };
         if ((endpoint.Member ?? endpoint.Cluster) is { } connect)
         {
-            handler.ConnectTimeout = host.MemberConnectTimeout;
-            handler.UseProxy = false;
-            handler.ConnectCallback = (_, stop) => connect(stop);
+            var member = HttpHandlers.Over((_, stop) => connect(stop));
+            member.ConnectTimeout = host.MemberConnectTimeout;
+            return member;
         }
-        else
-        {
-            var name = endpoint.Address.IsDefaultPort ? endpoint.Address.Host : endpoint.Address.Authority;
-            handler.SslOptions = HostCertificates.Read(name, host.Options.CertificateRoots).Options(endpoint.Verified);
-        }
+
+        var name = endpoint.Address.IsDefaultPort ? endpoint.Address.Host : endpoint.Address.Authority;
+        var handler = HttpHandlers.Create();
+        handler.ConnectTimeout = host.ConnectTimeout;
+        handler.SslOptions = HostCertificates.Read(name, host.Options.CertificateRoots).Options(endpoint.Verified);
         return handler;
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Forwarding;
@@ -107,7 +108,9 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
         switch (address.Scheme)
         {
             case "tcp" or LogAddress.Tls or LogAddress.FluentdTls:
-                return await ConnectAsync(new Socket(SocketType.Stream, ProtocolType.Tcp), stop);
+                var tcp = await WithTimeoutAsync(ConnectTimeout, soon => TcpDialer.ConnectAsync(address.Host, address.Port, soon), stop);
+                tcp.NoDelay = false; // many short lines share a packet
+                return tcp;
             case "udp":
                 return await ConnectAsync(new Socket(SocketType.Dgram, ProtocolType.Udp), stop);
             default:
@@ -135,7 +138,9 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
                 if (address.Path.Length > 0)
                     await made.ConnectAsync(new UnixDomainSocketEndPoint(address.Path), soon);
                 else
+#pragma warning disable RS0030 // UDP has no handshake, so its addresses cannot race
                     await made.ConnectAsync(address.Host, address.Port, soon);
+#pragma warning restore RS0030
                 return made;
             }, stop);
         }

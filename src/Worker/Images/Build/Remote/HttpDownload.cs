@@ -17,11 +17,9 @@ internal static class HttpDownload
     /// <exception cref="ImageException">The server cannot be reached or does not have the file, or the checksum differs.</exception>
     internal static async Task<string?> FetchAsync(string url, string path, string? checksum, SpaceRequests? space, CancellationToken stop)
     {
-        using var client = new HttpClient(
-            new SocketsHttpHandler { ConnectTimeout = toConnect, Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable) })
-        {
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
+        var handler = HttpHandlers.Create();
+        (handler.ConnectTimeout, handler.AllowAutoRedirect, handler.UseCookies) = (toConnect, true, true);
+        using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         client.DefaultRequestHeaders.UserAgent.ParseAdd("orch");
         try
         {
