@@ -36,7 +36,7 @@ internal sealed class DnsChallenges(DnsHooks hooks, Func<DnsHookCall, DnsAccess>
         }
         catch (DnsException failure)
         {
-            throw new AcmeException(AcmeFault.Local, failure.Message, failure);
+            throw new AcmeException(AcmeFault.Local, failure.Message, failure) { RetryAfter = failure.RetryAfter };
         }
     }
 

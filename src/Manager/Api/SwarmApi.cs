@@ -118,9 +118,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         if (state.Swarm?.Spec.Acme is not { DnsProvider: { } provider } acme || !DnsProviders.HasApi(provider))
             return null;
         var isChanged = provider != before?.DnsProvider || acme.DnsEnv != before.DnsEnv || acme.DnsRecords != before.DnsRecords;
-        return isChanged && ProviderCheck.NeedsLexicon(provider, state.SecretData(acme.DnsEnv), access.Time)
-            ? DnsProviders.DescribeUntested(provider)
-            : null;
+        return isChanged ? ProviderCheck.FindLoginWarning(provider, state.SecretData(acme.DnsEnv), access.Time) : null;
     }
 
     /// <exception cref="ApiException">The provider or its image changes, and cannot work.</exception>

@@ -17,8 +17,11 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
     /// <summary>A stack that is removed and deployed again keeps its records. Resolvers would cache their absence for long.</summary>
     internal static readonly TimeSpan RemovalDelay = TimeSpan.FromMinutes(2);
 
-    /// <summary>Of each kind.</summary>
+    /// <summary>Of each kind. Route 53 takes five calls a second, and each call of lexicon is a process.</summary>
     private const int MaxRunning = 4;
+
+    /// <summary>The burst of <see cref="RateBudget.DnsCalls"/>, so that a dead node leaves all names in the time of one change.</summary>
+    private const int MaxSlowChanges = 60;
 
     private static readonly Backoff Retry = new() { First = TimeSpan.FromSeconds(2), Max = TimeSpan.FromMinutes(5) };
 
@@ -119,9 +122,11 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
         if (!announced.HasSameContent(records))
             return announced;
         var dueAt = Decision.Later(name.RetryAt ?? now, change.Count > 0 ? FindBudgetTime(change, now) : name.CheckAt ?? now);
+        dueAt = Decision.Later(dueAt, steps.PausedUntil ?? now);
+        var limit = change.Count > 0 && steps.HasSlowChanges ? MaxSlowChanges : MaxRunning;
         if (dueAt > now)
             queue.AddAt(host, isEnding ? dueAt : Decision.Earlier(dueAt, name.UnroutedAt + RemovalDelay)!.Value);
-        else if (running.Values.Count(step => step.Kind == change.Kind) >= MaxRunning)
+        else if (running.Values.Count(step => step.Kind == change.Kind) >= limit)
             queue.Hold(host, change.Kind);
         else
             Start(state, records, change, now, stop);

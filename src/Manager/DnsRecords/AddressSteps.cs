@@ -12,6 +12,12 @@ internal interface IAddressSteps
     /// <summary>The provider is the operator's own server, which has no rate limit.</summary>
     bool HasOwnServer { get; }
 
+    /// <inheritdoc cref="ApiProvider.HasSlowChanges"/>
+    bool HasSlowChanges { get; }
+
+    /// <summary>The end of the provider's last Retry-After. Its rate limit is for the login, so this holds for all names.</summary>
+    DateTimeOffset? PausedUntil { get; }
+
     Task<AddressRecords> ObserveAsync(ClusterState state, AddressRecords records, CancellationToken stop);
 
     Task<AddressRecords> ChangeAsync(AddressRecords records, AddressChange change, CancellationToken stop);
@@ -20,7 +26,21 @@ internal interface IAddressSteps
 /// <param name="now">The time of the <see cref="LeaderClock"/>.</param>
 internal sealed class AddressSteps(DnsAccess access, Func<DateTimeOffset> now) : IAddressSteps
 {
+    private readonly Lock guard = new();
+    private DateTimeOffset? pausedUntil;
+
     public bool HasOwnServer => access.Login.Server is not null;
+
+    public bool HasSlowChanges => access.Provider is ApiProvider { HasSlowChanges: true };
+
+    public DateTimeOffset? PausedUntil
+    {
+        get
+        {
+            lock (guard)
+                return pausedUntil;
+        }
+    }
 
     public Task<AddressRecords> ObserveAsync(ClusterState state, AddressRecords records, CancellationToken stop) =>
         TryAsync(records, async () =>
@@ -102,7 +122,7 @@ internal sealed class AddressSteps(DnsAccess access, Func<DateTimeOffset> now) :
         ? access.Login.IsPrivateZone != true
         : zone.Servers.Any(server => !AddressScope.IsPrivate(server.Address)));
 
-    private static async Task<AddressRecords> TryAsync(AddressRecords records, Func<Task<AddressRecords>> step)
+    private async Task<AddressRecords> TryAsync(AddressRecords records, Func<Task<AddressRecords>> step)
     {
         try
         {
@@ -110,6 +130,12 @@ internal sealed class AddressSteps(DnsAccess access, Func<DateTimeOffset> now) :
         }
         catch (DnsException failure)
         {
+            if (now() + failure.RetryAfter is { } end)
+            {
+                lock (guard)
+                    pausedUntil = pausedUntil > end ? pausedUntil : end;
+            }
+
             return records with { Error = failure.Message };
         }
     }

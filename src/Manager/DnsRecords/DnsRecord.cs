@@ -41,4 +41,8 @@ internal interface IDnsProvider
 }
 
 /// <summary>A failure of a name server or a provider. Its message is for the operator, and has no credentials.</summary>
-internal sealed class DnsException(string message, Exception? cause = null) : Exception(message, cause);
+internal sealed class DnsException(string message, Exception? cause = null) : Exception(message, cause)
+{
+    /// <summary>The time for which the provider asks to get no calls.</summary>
+    internal TimeSpan? RetryAfter { get; init; }
+}

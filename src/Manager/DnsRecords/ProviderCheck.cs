@@ -18,6 +18,9 @@ internal static class ProviderCheck
         safedns sakuracloud scaleway softlayer timeweb transip ultradns valuedomain vercel vultr wedos yandex yandexcloud zilore zonomi
         """;
 
+    private const string ObsoleteToken = "the token for hetzner is one of the former DNS Console, whose API Hetzner has shut down: "
+        + "create an API token in the Hetzner Console, and store it in the secret of --acme-dns-env";
+
     /// <summary>The first releases of lexicon with the API or the login that the provider has today, from its changelog.</summary>
     private static readonly Dictionary<string, Version> MinVersions = new(StringComparer.Ordinal)
     {
@@ -35,7 +38,8 @@ internal static class ProviderCheck
             return known.Contains(provider, StringComparer.Ordinal) ? null : DescribeUnknown(provider, known);
         try
         {
-            return Judge(provider, await AskAsync("--version"), await AskAsync("--help"), known);
+            var problem = Judge(provider, await AskAsync("--version"), await AskAsync("--help"), known);
+            return problem is not null && HasObsoleteToken(provider, secret) ? ObsoleteToken : problem;
         }
         catch (DnsException failure)
         {
@@ -45,7 +49,19 @@ internal static class ProviderCheck
         Task<string> AskAsync(string flag) => lexicon.RunAsync("lexicon", [flag], ProviderLogin.Read(null, null), stop);
     }
 
-    internal static bool NeedsLexicon(string provider, byte[]? secret, TimeProvider time)
+    /// <summary>The warning for a login with which orch cannot call the provider's API itself; null if it can.</summary>
+    internal static string? FindLoginWarning(string provider, byte[]? secret, TimeProvider time)
+    {
+        if (!NeedsLexicon(provider, secret, time))
+            return null;
+        return HasObsoleteToken(provider, secret) ? $"WARNING: {ObsoleteToken}" : DnsProviders.DescribeUntested(provider);
+    }
+
+    /// <summary>Call <see cref="NeedsLexicon"/> first, which is false at Hetzner for a secret that cannot be read.</summary>
+    private static bool HasObsoleteToken(string provider, byte[]? secret) =>
+        provider == DnsProviders.Hetzner && HetznerApi.HasConsoleToken(ProviderLogin.Read(provider, secret));
+
+    private static bool NeedsLexicon(string provider, byte[]? secret, TimeProvider time)
     {
         try
         {

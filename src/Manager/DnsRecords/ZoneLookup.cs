@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using DnsClient;
 using DnsClient.Protocol;
 using Orchestrator.Manager.State.RouteCertificates;
@@ -77,7 +78,8 @@ internal sealed class ZoneLookup(IReadOnlyList<IPEndPoint> resolvers)
         _ => null,
     };
 
-    private static string Plain(DnsString name) => name.Value.TrimEnd('.').ToLowerInvariant();
+    /// <summary>Names stay in Punycode. DnsClient decodes it: in Value for a record's own name, and in Original for its target.</summary>
+    private static string Plain(DnsString name) => (Ascii.IsValid(name.Value) ? name.Value : name.Original).TrimEnd('.').ToLowerInvariant();
 
     private static IEnumerable<IPEndPoint> ReadHostResolvers() =>
         from line in File.Exists("/etc/resolv.conf") ? File.ReadAllLines("/etc/resolv.conf") : []

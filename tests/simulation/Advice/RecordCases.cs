@@ -22,6 +22,10 @@ internal sealed class RecordCases(AdviceLab lab, SortedSet<string> zone) : IAddr
 
     public bool HasOwnServer => false;
 
+    public bool HasSlowChanges => false;
+
+    public DateTimeOffset? PausedUntil => null;
+
     private string? Failure { get; init; }
 
     public Task<AddressRecords> ObserveAsync(ClusterState state, AddressRecords records, CancellationToken stop) => Task.FromResult(

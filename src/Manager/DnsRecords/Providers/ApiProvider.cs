@@ -12,6 +12,9 @@ internal sealed class ApiProvider(string provider, IRecordApi api, int ttl) : ID
     /// <summary>The ids of zones. A failure empties it, because a zone that is made again has another id.</summary>
     private readonly ConcurrentDictionary<string, string> zones = new(StringComparer.Ordinal);
 
+    /// <summary>A change spends seconds waiting for the provider, and makes few calls in that time.</summary>
+    internal bool HasSlowChanges => api is HetznerApi;
+
     /// <summary>Null for another provider, and for a login that only lexicon can use.</summary>
     /// <param name="connect">Makes the handler for a request.</param>
     internal static ApiProvider? Open(string provider, ProviderLogin login, Func<HttpMessageHandler> connect, TimeProvider time)
@@ -49,7 +52,7 @@ internal sealed class ApiProvider(string provider, IRecordApi api, int ttl) : ID
         {
             await api.WriteAsync(name, plan, stop);
         }
-        catch (DnsException) when (plan.FindRemovals() is not null)
+        catch (DnsException failure) when (failure.RetryAfter is null && plan.FindRemovals() is not null)
         {
             // A provider that refuses an addition, as for a quota, must not keep the address of a dead node.
             if (Plan(await ListAsync(name, stop)).FindRemovals() is { } removals)

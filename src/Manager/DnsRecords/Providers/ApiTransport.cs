@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -19,19 +20,19 @@ internal sealed class ApiTransport(string provider, ProviderLogin login, Func<Ht
 
     private const int MaxErrorLength = 300;
 
-    internal static HttpMessageHandler Connect() => new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false, UseCookies = false, Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
-    };
+    /// <summary>The longest period of a provider's rate limit.</summary>
+    private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
+
+    internal static HttpMessageHandler Connect() => HttpHandlers.Create();
 
     /// <param name="endpoint">The provider's own, which the secret may replace.</param>
     internal HttpRequestMessage CreateRequest(HttpMethod method, string endpoint, string path) =>
         new(method, (login.ApiUrl ?? endpoint).TrimEnd('/') + path);
 
-    internal DnsException Fail(string reason, Exception? cause = null)
+    internal DnsException Fail(string reason, Exception? cause = null, TimeSpan? retryAfter = null)
     {
         var line = ControlCharacters.Escape(login.Redact(reason));
-        return new($"the DNS provider {provider} {line[..Math.Min(line.Length, MaxErrorLength)]}", cause);
+        return new($"the DNS provider {provider} {line[..Math.Min(line.Length, MaxErrorLength)]}", cause) { RetryAfter = retryAfter };
     }
 
     /// <summary>Returns the body of a successful response; null if the status is <paramref name="absent"/>.</summary>
@@ -50,7 +51,8 @@ internal sealed class ApiTransport(string provider, ProviderLogin login, Func<Ht
             if (response.IsSuccessStatusCode)
                 return body;
             return response.StatusCode == absent ? null : throw Fail(
-                $"has refused a request with status {(int)response.StatusCode}: {findError(body) ?? response.ReasonPhrase}");
+                $"has refused a request with status {(int)response.StatusCode}: {findError(body) ?? response.ReasonPhrase}",
+                retryAfter: ReadRetryAfter(response.Headers));
         }
         catch (OperationCanceledException late) when (!stop.IsCancellationRequested)
         {
@@ -86,6 +88,13 @@ internal sealed class ApiTransport(string provider, ProviderLogin login, Func<Ht
         }
 
         throw Fail($"has more than {MaxPages} pages of \"{member}\"");
+    }
+
+    /// <summary>A date is compared with the provider's own clock.</summary>
+    private TimeSpan? ReadRetryAfter(HttpResponseHeaders headers)
+    {
+        var wait = headers.RetryAfter is { } after ? after.Delta ?? after.Date - (headers.Date ?? time.GetUtcNow()) : null;
+        return wait > MaxRetryAfter ? MaxRetryAfter : wait;
     }
 
     private static JsonNode? Parse(string? text)

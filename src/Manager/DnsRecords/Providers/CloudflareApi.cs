@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using System.Text.Json.Nodes;
 using Orchestrator.Manager.State.RouteCertificates;
 
@@ -23,13 +25,13 @@ internal sealed class CloudflareApi(ApiTransport transport, string token, string
         var zones = zoneId is null
             ? await ListAsync("/zones?per_page=50", stop)
             : [(await SendAsync(HttpMethod.Get, $"/zones/{Uri.EscapeDataString(zoneId)}", null, stop)).Find("result")];
-        return zones.Find(one => one.FindText("name") == zone).FindText("id");
+        return zones.Find(one => HasName(one, zone)).FindText("id");
     }
 
     public async Task<List<ApiRecord>> ListAsync(ApiName name, CancellationToken stop) =>
     [
         .. (await ListAsync($"{PathOf(name)}?name.exact={Uri.EscapeDataString(name.Name)}&per_page=100", stop))
-            .Where(item => string.Equals(item.FindText("name"), name.Name, StringComparison.OrdinalIgnoreCase))
+            .Where(item => HasName(item, name.Name))
             .Select(Read).OfType<ApiRecord>(),
     ];
 
@@ -44,6 +46,20 @@ internal sealed class CloudflareApi(ApiTransport transport, string token, string
                 ["type"] = one.Record.TypeName, ["name"] = name.Name, ["content"] = one.Text, ["ttl"] = ttl, ["proxied"] = one.IsProxied,
             };
             await SendAsync(call.Method, PathOf(name) + call.Suffix, body, stop);
+        }
+    }
+
+    /// <summary>Cloudflare lists an international zone in Unicode, and its records in Punycode. Either is accepted for both.</summary>
+    private static bool HasName(JsonNode? item, string name)
+    {
+        var listed = item.FindText("name") ?? "";
+        try
+        {
+            return name.Equals(Ascii.IsValid(listed) ? listed : new IdnMapping().GetAscii(listed), StringComparison.OrdinalIgnoreCase);
+        }
+        catch (ArgumentException)
+        {
+            return false; // a name without a form in Punycode is not the name of a route
         }
     }
 

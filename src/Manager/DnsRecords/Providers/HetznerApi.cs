@@ -21,6 +21,8 @@ internal sealed class HetznerApi(ApiTransport transport, string token, TimeProvi
     internal static HetznerApi? Open(ApiTransport transport, ProviderLogin login, TimeProvider time) =>
         login.FindOption("AUTH_TOKEN") is { Length: not ConsoleTokenLength } token ? new(transport, token, time) : null;
 
+    internal static bool HasConsoleToken(ProviderLogin login) => login.FindOption("AUTH_TOKEN")?.Length == ConsoleTokenLength;
+
     public async Task<string?> FindZoneAsync(string zone, CancellationToken stop) =>
         (await SendAsync(HttpMethod.Get, $"/zones/{zone}", null, HttpStatusCode.NotFound, stop)).Find("zone").FindText("name");
 
@@ -38,28 +40,12 @@ internal sealed class HetznerApi(ApiTransport transport, string token, TimeProvi
         ];
     }
 
-    /// <summary>An addition creates a set, and the removal of its last records deletes it. Only an existing set can be replaced.</summary>
+    /// <summary>An action takes seconds, so those of a name's sets run together. Only the end of its last records waits.</summary>
     public async Task WriteAsync(ApiName name, RecordSetPlan plan, CancellationToken stop)
     {
-        foreach (var set in plan.ListSets())
-        {
-            var path = $"/zones/{name.Zone}/rrsets/{name.Relative}/{set.Wanted.Concat(set.Found).First().Record.TypeName}/actions";
-            if (set.Wanted is not [var first, ..])
-            {
-                await RunAsync($"{path}/remove_records", new() { ["records"] = Write(set.Found) }, stop);
-            }
-            else if (set.Found is not [var old, ..])
-            {
-                await RunAsync($"{path}/add_records", new() { ["records"] = Write(set.Wanted), ["ttl"] = first.Ttl }, stop);
-            }
-            else
-            {
-                if (!set.HasSameValues(set.Found))
-                    await RunAsync($"{path}/set_records", new() { ["records"] = Write(set.Wanted) }, stop);
-                if (first.Ttl != old.Ttl)
-                    await RunAsync($"{path}/change_ttl", new() { ["ttl"] = first.Ttl }, stop);
-            }
-        }
+        var keepsRecord = plan.Wanted.Exists(one => plan.Found.Exists(old => old.Record == one.Record));
+        foreach (var sets in plan.ListSets().GroupBy(set => set.Wanted.Count > 0 || keepsRecord))
+            await Task.WhenAll(sets.Select(set => WriteSetAsync(name, set, stop)));
     }
 
     private static ApiRecord? Read(JsonNode? set, string? value, string zone)
@@ -71,6 +57,27 @@ internal sealed class HetznerApi(ApiTransport transport, string token, TimeProvi
 
     private static JsonArray Write(List<ApiRecord> records) =>
         [.. records.Select(JsonNode (one) => new JsonObject { ["value"] = one.Quoted })];
+
+    /// <summary>An addition creates a set, and the removal of its last records deletes it. Only an existing set can be replaced.</summary>
+    private async Task WriteSetAsync(ApiName name, RecordSetPlan set, CancellationToken stop)
+    {
+        var path = $"/zones/{name.Zone}/rrsets/{name.Relative}/{set.Wanted.Concat(set.Found).First().Record.TypeName}/actions";
+        if (set.Wanted is not [var first, ..])
+        {
+            await RunAsync($"{path}/remove_records", new() { ["records"] = Write(set.Found) }, stop);
+        }
+        else if (set.Found is not [var old, ..])
+        {
+            await RunAsync($"{path}/add_records", new() { ["records"] = Write(set.Wanted), ["ttl"] = first.Ttl }, stop);
+        }
+        else
+        {
+            if (!set.HasSameValues(set.Found))
+                await RunAsync($"{path}/set_records", new() { ["records"] = Write(set.Wanted) }, stop);
+            if (first.Ttl != old.Ttl)
+                await RunAsync($"{path}/change_ttl", new() { ["ttl"] = first.Ttl }, stop);
+        }
+    }
 
     private async Task RunAsync(string path, JsonObject body, CancellationToken stop)
     {

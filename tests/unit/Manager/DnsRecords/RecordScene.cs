@@ -28,6 +28,10 @@ internal sealed class RecordScene : IAddressSteps
 
     public bool HasOwnServer => false;
 
+    public bool HasSlowChanges => false;
+
+    public DateTimeOffset? PausedUntil => null;
+
     internal ProblemScene Cluster { get; } = new(nodes: 3);
 
     internal Scene Scene => Cluster.Scene;

@@ -34,6 +34,9 @@ internal enum ApiFault
 
     /// <summary>It confirms changes, and does not make them.</summary>
     IgnoresChanges,
+
+    /// <summary>It refuses every call for five minutes, as Cloudflare does: with 429 and Retry-After.</summary>
+    LimitsRate,
 }
 
 /// <summary>A provider's API in this process. A page has two items, so every list of three needs the next page.</summary>
@@ -51,6 +54,8 @@ internal abstract class FakeApi(FakeZone zone) : HttpMessageHandler
     internal ApiFault Fault { get; set; }
 
     internal int Changes { get; private set; }
+
+    internal int LimitedCalls { get; private set; }
 
     /// <summary>The lines of the secret.</summary>
     internal abstract string Login { get; }
@@ -93,6 +98,9 @@ internal abstract class FakeApi(FakeZone zone) : HttpMessageHandler
 
     protected virtual bool IsAuthorized(FakeCall call) => call.Header("Authorization") == $"Bearer {Token}";
 
+    /// <summary>Holds back the call's response.</summary>
+    protected virtual Task WaitAsync(FakeCall call) => Task.CompletedTask;
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         Assert.Equal("provider.invalid", request.RequestUri!.Host);
@@ -102,11 +110,23 @@ internal abstract class FakeApi(FakeZone zone) : HttpMessageHandler
         {
             if (!IsAuthorized(call))
                 return Refuse(401, $"invalid credentials: {call.Header("Authorization")}");
+            if (Fault == ApiFault.LimitsRate)
+                return Limit();
             response = call.Method == "GET" ? Respond(call) : Change(call);
         }
 
+        await WaitAsync(call);
+
         // Another caller can now read the same records.
         await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System, cancellationToken);
+        return response;
+    }
+
+    private HttpResponseMessage Limit()
+    {
+        LimitedCalls++;
+        var response = Refuse(429, "too many requests");
+        response.Headers.RetryAfter = new(TimeSpan.FromMinutes(5));
         return response;
     }
 

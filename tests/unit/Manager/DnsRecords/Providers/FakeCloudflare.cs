@@ -2,10 +2,13 @@ namespace Orchestrator.Tests.Unit.Manager.DnsRecords.Providers;
 
 /// <summary>
 /// After https://developers.cloudflare.com/api/resources/dns: an identical record is refused, a proxied one has the TTL 1, and a name
-/// outside of the zone gets the zone's name appended. A global key may not list the zones here.
+/// outside of the zone gets the zone's name appended. A global key may not list the zones here. Zones are named in Unicode and records in
+/// Punycode, as in the responses of https://github.com/cloudflare/cloudflare-go/pull/690.
 /// </summary>
 internal sealed class FakeCloudflare(FakeZone zone) : FakeApi(zone)
 {
+    internal const string ZoneId = $"id-{FakeZone.Name}";
+
     internal override string Login => $"LEXICON_CLOUDFLARE_AUTH_TOKEN={Token}";
 
     protected override bool IsAuthorized(FakeCall call) =>
@@ -16,17 +19,19 @@ internal sealed class FakeCloudflare(FakeZone zone) : FakeApi(zone)
 
     protected override HttpResponseMessage Respond(FakeCall call) => (call.Method, call.Path) switch
     {
-        ("GET", ["zones"]) => List(call, Zones.Select(name => new { id = $"id-{name}", name })),
-        ("GET", ["zones", "id-example.com"]) => Ok(new { id = "id-example.com", name = FakeZone.Name }),
-        ("GET", ["zones", "id-example.com", "dns_records"]) =>
+        ("GET", ["zones"]) => List(call, Zones.Select(ShowZone)),
+        ("GET", ["zones", ZoneId]) => Ok(ShowZone(FakeZone.Name)),
+        ("GET", ["zones", ZoneId, "dns_records"]) =>
             List(call, Zone.Records.Where(record => record.Name == call.Query["name.exact"]).Select(Show)),
-        ("POST", ["zones", "id-example.com", "dns_records"]) => Write(call, null),
-        (_, ["zones", "id-example.com", "dns_records", var id]) when Zone.Records.FirstOrDefault(one => $"r{one.Id}" == id) is { } old =>
+        ("POST", ["zones", ZoneId, "dns_records"]) => Write(call, null),
+        (_, ["zones", ZoneId, "dns_records", var id]) when Zone.Records.FirstOrDefault(one => $"r{one.Id}" == id) is { } old =>
             call.Method == "DELETE" ? Delete(old) : Write(call, old),
         _ => Refuse(404, "Record does not exist."),
     };
 
     private static HttpResponseMessage Ok(object result) => Reply(200, new { success = true, result });
+
+    private static object ShowZone(string name) => new { id = $"id-{name}", name = name == FakeZone.Name ? FakeZone.UnicodeName : name };
 
     private static object Show(FakeRecord one) =>
         new { id = $"r{one.Id}", name = one.Name, type = one.Type, content = one.Value, ttl = one.Ttl, proxied = one.IsProxied };

@@ -2,11 +2,23 @@ namespace Orchestrator.Tests.Unit.Manager.DnsRecords.Providers;
 
 /// <summary>
 /// After https://docs.hetzner.cloud/reference/cloud: the bare domain is <c>@</c>, an addition needs its set's TTL, only an addition creates
-/// a set, TXT values are quoted, and an action still runs when its request ends.
+/// a set, and TXT values are quoted. As in the responses that https://github.com/dns-lexicon/dns-lexicon has recorded, an action's id is
+/// above 32 bits, the action still runs when its request ends, and a zone takes further changes meanwhile.
 /// </summary>
 internal sealed class FakeHetzner(FakeZone zone) : FakeApi(zone)
 {
+    private const long ActionId = 500_000_000_000_007;
+
+    private TaskCompletionSource? held;
+    private int missingActions;
+
     internal override string Login => $"LEXICON_HETZNER_AUTH_TOKEN={Token}";
+
+    /// <summary>No further action ends before this many have started.</summary>
+    internal void HoldActions(int count) => (held, missingActions) = (new(TaskCreationOptions.RunContinuationsAsynchronously), count);
+
+    protected override Task WaitAsync(FakeCall call) =>
+        held is not null && call.Path is ["zones", "actions", _] ? held.Task.WaitAsync(TestTimeout.Default) : Task.CompletedTask;
 
     protected override HttpResponseMessage Refuse(int status, string message) =>
         Reply(status, new { error = new { code = "no", message } });
@@ -15,7 +27,7 @@ internal sealed class FakeHetzner(FakeZone zone) : FakeApi(zone)
     {
         ("GET", ["zones", FakeZone.Name]) => Reply(200, new { zone = new { id = 4, name = FakeZone.Name } }),
         ("GET", ["zones", FakeZone.Name, "rrsets"]) => List(call),
-        ("GET", ["zones", "actions", "7"]) => Reply(200, new { action = new { id = 7, status = "success" } }),
+        ("GET", ["zones", "actions", "500000000000007"]) => Reply(200, new { action = new { id = ActionId, status = "success" } }),
         ("POST", ["zones", FakeZone.Name, "rrsets", not "" and var name, var type, "actions", var action]) =>
             Run(call, Absolute(name), type, action),
         _ => Refuse(404, "not found"),
@@ -51,6 +63,8 @@ internal sealed class FakeHetzner(FakeZone zone) : FakeApi(zone)
         };
         Zone.Remove(set.Contains);
         Zone.Add(next.Select(value => new FakeRecord(name, type, value, ttl ?? set[0].Ttl)));
-        return Reply(201, new { action = new { id = 7, status = "running" } });
+        if (--missingActions == 0)
+            held?.SetResult();
+        return Reply(201, new { action = new { id = ActionId, status = "running" } });
     }
 }

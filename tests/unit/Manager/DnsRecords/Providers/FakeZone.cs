@@ -11,10 +11,10 @@ internal sealed record FakeRecord(string Name, string Type, string Value, int Tt
     internal int Id { get; init; }
 }
 
-/// <summary>The zone <c>example.com</c>, with its name server on loopback.</summary>
+/// <summary>A zone with its name server on loopback. Its name is international, so a name in the wrong form fails.</summary>
 internal sealed class FakeZone : IDisposable
 {
-    internal const string Name = "example.com", CdnAddress = "198.51.100.80";
+    internal const string Name = "xn--bcher-kva.com", UnicodeName = "bücher.com", CdnAddress = "198.51.100.80";
 
     private readonly UdpClient socket = new(new IPEndPoint(IPAddress.Loopback, 0));
     private readonly CancellationTokenSource stop = new();

@@ -1,3 +1,4 @@
+using System.Text;
 using Orchestrator.Manager.DnsRecords;
 using Orchestrator.Manager.DnsRecords.Providers;
 using static Orchestrator.Tests.Unit.Manager.DnsRecords.Providers.FakeApi;
@@ -7,7 +8,8 @@ namespace Orchestrator.Tests.Unit.Manager.DnsRecords.Providers;
 public sealed class ProviderLoginTests
 {
     private const string GlobalKey =
-        $"LEXICON_CLOUDFLARE_AUTH_USERNAME=a@b\nLEXICON_CLOUDFLARE_AUTH_TOKEN={Token}\nLEXICON_CLOUDFLARE_ZONE_ID=id-example.com";
+        $"LEXICON_CLOUDFLARE_AUTH_USERNAME=a@b\nLEXICON_CLOUDFLARE_AUTH_TOKEN={Token}\n"
+        + $"LEXICON_CLOUDFLARE_ZONE_ID={FakeCloudflare.ZoneId}";
 
     [Theory]
     [InlineData("cloudflare", GlobalKey)]
@@ -28,6 +30,12 @@ public sealed class ProviderLoginTests
     }
 
     [Theory]
+    [InlineData("LEXICON_HETZNER_AUTH_TOKEN=0123456789abcdef0123456789abcdef", "former DNS Console")]
+    [InlineData("LEXICON_HETZNER_OTHER=1", "untested with this login")]
+    public void A_login_that_needs_lexicon_gets_a_warning(string login, string expected) =>
+        Assert.Contains(expected, ProviderCheck.FindLoginWarning("hetzner", Encoding.UTF8.GetBytes(login), TimeProvider.System));
+
+    [Theory]
     [InlineData("cloudflare", GlobalKey)]
     [InlineData("cloudflare", null)]
     [InlineData("digitalocean", null)]
@@ -37,9 +45,9 @@ public sealed class ProviderLoginTests
     {
         using var scene = new ProviderScene(provider);
         var api = scene.Api.Open(provider, login).Provider;
-        await AddAsync("_acme-challenge.a.b.example.com");
+        await AddAsync($"_acme-challenge.a.b.{FakeZone.Name}");
         Assert.Contains("has no zone", (await Assert.ThrowsAsync<DnsException>(() => AddAsync("_acme-challenge.example.org"))).Message);
-        Assert.Equal("_acme-challenge.a.b.example.com", Assert.Single(scene.Zone.Records).Name);
+        Assert.Equal($"_acme-challenge.a.b.{FakeZone.Name}", Assert.Single(scene.Zone.Records).Name);
 
         Task AddAsync(string name) => api.ChangeAsync(new(null, name) { Added = [new(RecordType.Txt, "1")] }, CancellationToken.None);
     }

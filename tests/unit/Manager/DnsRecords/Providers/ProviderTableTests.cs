@@ -1,4 +1,6 @@
 using Orchestrator.Manager.Acme;
+using Orchestrator.Manager.Acme.Protocol;
+using Orchestrator.Manager.DnsRecords;
 using Orchestrator.Manager.State.Commands;
 using static Orchestrator.Tests.Unit.Manager.DnsRecords.Providers.ProviderScene;
 
@@ -25,8 +27,10 @@ public sealed class ProviderTableTests
         ("a denied change", scene => ReportAsync(scene, ApiFault.DeniesChanges, "status 403: *** may not do that")),
         ("confirmed, but not made", scene => ReportAsync(scene, ApiFault.IgnoresChanges, "has confirmed a change")),
         ("a refused addition", RemoveWithoutAdditionAsync),
+        ("Retry-After", ObeyRetryAfterAsync),
         ("a repeated change", RepeatAsync),
         ("a private address", KeepPrivateAddressOutAsync),
+        ("Retry-After for TXT", DelayChallengeAsync),
         ("TXT of domain and wildcard", ProveBothAsync),
     ];
 
@@ -58,6 +62,35 @@ public sealed class ProviderTableTests
         Assert.True(failures.Count == 0, string.Join("\n\n", failures));
 
         static string Row(string name, IEnumerable<string> cells) => $"{name,-28}{string.Concat(cells.Select(c => $"{c,-14}"))}".TrimEnd();
+    }
+
+    [Fact]
+    public async Task At_Hetzner_all_removals_of_a_dead_node_start_before_one_ends()
+    {
+        using var scene = new ProviderScene("hetzner");
+        var hosts = Enumerable.Range(1, 20).Select(number => $"site{number}.{FakeZone.Name}").ToArray();
+        scene.Records.Label(2, "192.0.2.2,2001:db8::2");
+        scene.Records.AddRoutes(hosts);
+        await scene.Records.RunAsync(seconds: 60);
+        Assert.Equal(80, scene.Zone.Records.Count);
+
+        ((FakeHetzner)scene.Api).HoldActions(40);
+        await scene.LoseAsync(hosts[0], 2, "13");
+        Assert.Equal(40, scene.Zone.Records.Count);
+    }
+
+    [Fact]
+    public async Task At_Hetzner_the_last_records_of_a_name_stay_if_those_of_the_other_family_are_refused()
+    {
+        using var scene = new ProviderScene("hetzner");
+        scene.Point(Shop, "1");
+        scene.Api.Fault = ApiFault.RefusesAdditions;
+        var change = new RecordChange(FakeZone.Name, Shop)
+        {
+            Added = [new(RecordType.Aaaa, "2001:db8::1")], Removed = [new(RecordType.A, "192.0.2.1")],
+        };
+        await Assert.ThrowsAsync<DnsException>(() => scene.Api.Open("hetzner").Provider.ChangeAsync(change, CancellationToken.None));
+        Assert.Equal(("1", 1), (scene.Zone.Show(Shop), scene.Api.Changes));
     }
 
     private static async Task FollowNodesAsync(ProviderScene scene, string host)
@@ -146,6 +179,21 @@ public sealed class ProviderTableTests
         Assert.Equal("12", scene.Zone.Show(Shop));
     }
 
+    /// <summary>Neither a new name nor a further change of the nodes ends the pause.</summary>
+    private static async Task ObeyRetryAfterAsync(ProviderScene scene)
+    {
+        await scene.ServeAsync();
+        scene.Api.Fault = ApiFault.LimitsRate;
+        scene.Records.Label(2, "none");
+        Assert.Contains("status 429", await scene.ExpectProblemAsync("AddressRecordsFailing"));
+        scene.Records.Label(3, "none");
+        scene.Records.AddRoutes("blog", [$"blog.{FakeZone.Name}"]);
+        await scene.Records.RunAsync(seconds: 298);
+        Assert.Equal(1, scene.Api.LimitedCalls);
+        scene.Api.Fault = ApiFault.None;
+        await scene.ExpectAsync(Shop, "1", seconds: 3);
+    }
+
     private static async Task RepeatAsync(ProviderScene scene)
     {
         scene.Api.Fault = ApiFault.LosesResponse;
@@ -168,6 +216,16 @@ public sealed class ProviderTableTests
         Assert.Equal("13", scene.Zone.Show(Shop));
         scene.Records.Label(2, "10.0.0.2");
         await scene.ExpectAsync(Shop, "123");
+    }
+
+    private static async Task DelayChallengeAsync(ProviderScene scene)
+    {
+        scene.Api.Fault = ApiFault.LimitsRate;
+        var challenges = new DnsChallenges(
+            new("/nonexistent", TimeProvider.System), _ => scene.Api.Open(scene.Provider), TimeProvider.System);
+        var failure = await Assert.ThrowsAsync<AcmeException>(
+            () => challenges.RunAsync(DnsHookCall.Present("lexicon:any", Shop, "1"), CancellationToken.None));
+        Assert.Equal(TimeSpan.FromMinutes(5), failure.RetryAfter);
     }
 
     private static async Task ProveBothAsync(ProviderScene scene)
