@@ -1,10 +1,27 @@
 using System.Text;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Webhooks;
 
+/// <summary>The cause of a failure, which decides on the next attempt.</summary>
+internal enum MailFault
+{
+    /// <summary>The server, the way to it, or the URL. No other mail would arrive either.</summary>
+    Receiver,
+
+    /// <summary>The server refuses the user or the password, and may ban a client that repeats them.</summary>
+    Login,
+
+    /// <summary>The server refuses this mail for good, and may take the next one.</summary>
+    Message,
+}
+
 /// <summary>A mail server has not taken a mail. The message completes the word "because".</summary>
-internal sealed class MailException(string message) : Exception(message);
+internal sealed class MailException(string message, MailFault fault = MailFault.Receiver) : Exception(message)
+{
+    internal MailFault Fault { get; } = fault;
+}
 
 /// <summary>A notification as a mail in plain text.</summary>
 /// <param name="Id">Its Message-ID, the same in every attempt.</param>
@@ -37,7 +54,7 @@ internal sealed record Mail(MailUrl Url, string Id, DateTimeOffset Date, string 
             text = forms.Aggregate(text, (rest, form) => rest.Replace(form, "(hidden)", StringComparison.Ordinal));
         }
 
-        return OneLine(text.Length > MaxReplyLength ? $"{text[..MaxReplyLength]}…" : text);
+        return ControlCharacters.Escape(OneLine(text.Length > MaxReplyLength ? $"{text[..MaxReplyLength]}…" : text));
     }
 
     public override string ToString() => Id;

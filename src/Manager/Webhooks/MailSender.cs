@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -5,11 +6,13 @@ using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
 using MimeKit;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.Webhooks;
 
-/// <summary>Hands one mail to a server. Only this file uses MailKit.</summary>
+/// <summary>Hands one mail to a server. Only this file and <see cref="RefusalRecorder"/> use MailKit.</summary>
 internal static class MailSender
 {
     internal static MimeMessage Build(Mail mail)
@@ -30,13 +33,16 @@ internal static class MailSender
     {
         var url = mail.Url;
         string? distrust = null;
+        using var replies = new RefusalRecorder();
 
         // As for webhooks, no revocation list is asked for.
-        using var client = new SmtpClient { CheckCertificateRevocation = false };
+        using var client = new SmtpClient(replies) { CheckCertificateRevocation = false };
         client.ServerCertificateValidationCallback = (_, _, chain, errors) => (distrust = Explain(url, chain, errors)) is null;
         try
         {
-            await client.ConnectAsync(url.Host, url.Port, url.Security switch
+            using var socket = await TcpDialer.ConnectAsync(url.Host, url.Port, stop);
+            client.LocalDomain = ChooseGreeting(Dns.GetHostName(), ((IPEndPoint)socket.LocalEndPoint!).Address);
+            await client.ConnectAsync(socket, url.Host, url.Port, url.Security switch
             {
                 MailSecurity.Tls => SecureSocketOptions.SslOnConnect,
                 MailSecurity.None => SecureSocketOptions.None,
@@ -54,9 +60,41 @@ internal static class MailSender
         {
             stop.ThrowIfCancellationRequested();
             var cause = failure is SslHandshakeException ? failure.GetBaseException() : failure;
-            throw new MailException(distrust ?? Explain(url, failure, mail.Redact(cause.Message)));
+            var reason = HidesReply(failure) && replies.Refusals is [_, ..] refusal
+                ? $"it replies \"{mail.Redact(refusal)}\", and takes no mail: ask the server's operator"
+                : Explain(url, failure, mail.Redact(cause.Message));
+            throw new MailException(distrust ?? reason, FindFault(failure));
         }
     }
+
+    /// <summary>
+    /// The argument of EHLO is a fully qualified name, or else the client's address (RFC 5321, 4.1.4). MailKit adds the brackets.
+    /// </summary>
+    internal static string ChooseGreeting(string hostName, IPAddress own)
+    {
+        var name = HostNames.Normalize(hostName) ?? "";
+        return name.Split('.') is [not "localhost", _, ..] ? name : new IPAddress(own.GetAddressBytes()).ToString(); // without a scope
+    }
+
+    /// <summary>MailKit answers a refused EHLO with HELO, and then reports only the closed connection or the lack of STARTTLS.</summary>
+    private static bool HidesReply(Exception failure) => failure is ProtocolException or IOException or NotSupportedException;
+
+    /// <summary>
+    /// Only the size and the data differ between a receiver's mails, so only a permanent refusal of those is the mail's fault
+    /// (RFC 5321, 4.2.5; RFC 1870). Some servers report an address or a quota that late, and their enhanced status code shows it.
+    /// </summary>
+    private static MailFault FindFault(Exception failure) => failure switch
+    {
+        AuthenticationException => MailFault.Login,
+        SmtpCommandException refusal when IsAboutReceiver(refusal.Message) => MailFault.Receiver,
+        SmtpCommandException { ErrorCode: SmtpErrorCode.MessageNotAccepted, StatusCode: >= (SmtpStatusCode)500 } => MailFault.Message,
+        SmtpCommandException { ErrorCode: SmtpErrorCode.SenderNotAccepted, StatusCode: (SmtpStatusCode)552 } => MailFault.Message,
+        _ => MailFault.Receiver,
+    };
+
+    /// <summary>RFC 3463: an address, a disabled or full mailbox, a full system, or the network, which includes sending limits.</summary>
+    private static bool IsAboutReceiver(string reply) =>
+        reply.Split(' ')[0].Split('.') is ["5", "1" or "4", _] or ["5", "2", "1" or "2"] or ["5", "3", "1"];
 
     /// <summary>Every provider has one of these two. MailKit's own choice would bring all of its mechanisms into the binary.</summary>
     private static SaslMechanism ChooseLogin(HashSet<string> offered, string user, string password)

@@ -23,10 +23,7 @@ internal sealed class WebhookSender(TimeProvider time)
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromMinutes(10);
 
     /// <summary>Each attempt has its own connection: messages are rare. A redirect would turn the POST into a GET.</summary>
-    internal Func<HttpMessageHandler> Connect { get; init; } = static () => new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false, UseCookies = false, Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
-    };
+    internal Func<HttpMessageHandler> Connect { get; init; } = HttpHandlers.Create;
 
     /// <inheritdoc cref="MailSender.SendAsync"/>
     internal Func<Mail, CancellationToken, Task<string>> SendMail { get; init; } = MailSender.SendAsync;
@@ -55,11 +52,14 @@ internal sealed class WebhookSender(TimeProvider time)
                 },
             })
             .Build();
+        var logins = new LoginBackoff(time);
+
         // The simulation replays this on one thread.
         var context = ResilienceContextPool.Shared.Get(continueOnCapturedContext: true, stop);
         try
         {
-            return await pipeline.ExecuteAsync(async c => await SendOnceAsync(receiver, message, c.CancellationToken), context);
+            return await pipeline.ExecuteAsync(
+                async c => (await AttemptAsync(receiver, message, logins, c.CancellationToken)).Failure, context);
         }
         finally
         {
@@ -68,16 +68,23 @@ internal sealed class WebhookSender(TimeProvider time)
     }
 
     /// <summary>Makes one attempt, and returns its outcome with a mail server's reply.</summary>
-    internal async Task<ReceiverStatus> TestAsync(WebhookReceiver receiver, WebhookMessage message, CancellationToken stop) =>
-        receiver.Mail is null
-            ? new() { Host = receiver.Host, Format = receiver.Format, Error = (await SendOnceAsync(receiver, message, stop))?.Reason }
-            : await MailAsync(receiver, message, stop);
-
-    internal async Task<WebhookFailure?> SendOnceAsync(WebhookReceiver receiver, WebhookMessage? message, CancellationToken stop)
+    internal async Task<ReceiverStatus> TestAsync(WebhookReceiver receiver, WebhookMessage message, CancellationToken stop)
     {
-        // No refusal of a mail is permanent: servers also reply with 5xx to a wrong login, a full mailbox or an exceeded quota.
-        if (receiver.Mail is not null)
-            return (await MailAsync(receiver, message!, stop)).Error is { } reason ? new(reason) : null;
+        var (failure, reply) = await AttemptAsync(receiver, message, new(time), stop);
+        return receiver.Mail is { } url
+            ? new() { Host = url.Server, MailTo = url.To, Error = failure?.Reason, Reply = reply }
+            : new() { Host = receiver.Host, Format = receiver.Format, Error = failure?.Reason };
+    }
+
+    internal async Task<WebhookFailure?> SendOnceAsync(WebhookReceiver receiver, WebhookMessage? message, CancellationToken stop) =>
+        (await AttemptAsync(receiver, message, new(time), stop)).Failure;
+
+    private async Task<(WebhookFailure? Failure, string? Reply)> AttemptAsync(
+        WebhookReceiver receiver, WebhookMessage? message, LoginBackoff logins, CancellationToken stop) =>
+        receiver.Mail is null ? (await PostAsync(receiver, message, stop), null) : await MailAsync(receiver, message!, logins, stop);
+
+    private async Task<WebhookFailure?> PostAsync(WebhookReceiver receiver, WebhookMessage? message, CancellationToken stop)
+    {
         using var deadline = new Deadline(Timeout, time, stop);
         using var http = new HttpMessageInvoker(Connect());
         using var request = WebhookRequests.Build(receiver, message);
@@ -96,26 +103,26 @@ internal sealed class WebhookSender(TimeProvider time)
         }
     }
 
-    private async Task<ReceiverStatus> MailAsync(WebhookReceiver receiver, WebhookMessage message, CancellationToken stop)
+    private async Task<(WebhookFailure? Failure, string? Reply)> MailAsync(
+        WebhookReceiver receiver, WebhookMessage message, LoginBackoff logins, CancellationToken stop)
     {
         var url = receiver.Mail!;
-        var status = new ReceiverStatus { Host = url.Server, MailTo = url.To };
         var mail = Mail.Create(receiver, message, url.Secret is { } secret ? FindSecret(secret) : null);
         if (url.Secret is not null && mail.Password is null)
-            return status with { Error = $"its password is missing: store it with \"orch secret create {url.Secret} -\"" };
+            return (new($"its password is missing: store it with \"orch secret create {url.Secret} -\""), null);
         using var deadline = new Deadline(MailTimeout, time, stop);
         try
         {
-            return status with { Reply = await SendMail(mail, deadline.Token) };
+            return (null, await logins.SendAsync(mail, () => SendMail(mail, deadline.Token)));
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             var advice = "check its port, which some hosting providers block. Port 465 needs smtps://";
-            return status with { Error = $"it has not responded within {MailTimeout.TotalSeconds:0} s: {advice}" };
+            return (new($"it has not responded within {MailTimeout.TotalSeconds:0} s: {advice}"), null);
         }
         catch (MailException failure)
         {
-            return status with { Error = failure.Message };
+            return (new(failure.Message, IsPermanent: failure.Fault == MailFault.Message), null);
         }
     }
 

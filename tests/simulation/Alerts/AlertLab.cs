@@ -62,8 +62,11 @@ internal sealed class AlertLab
 
     internal List<Mail> Mails { get; } = [];
 
-    /// <summary>The reason why the mail server takes nothing; null: it works.</summary>
-    internal string? MailFailure { get; set; }
+    /// <summary>Replaces the content of every secret.</summary>
+    internal byte[]? Password { get; set; }
+
+    /// <summary>The mail server's refusal of a mail; null: it takes the mail.</summary>
+    internal Func<Mail, MailException?> RefuseMail { get; set; } = _ => null;
 
     /// <summary>The registry's response for every tag.</summary>
     internal ImageLookup Tag { get; set; } = new();
@@ -132,7 +135,7 @@ internal sealed class AlertLab
         cluster.ProposeThrough(seat);
         var sender = new WebhookSender(world.Time)
         {
-            Connect = () => new Handler(this), SendMail = ReceiveAsync, FindSecret = name => cluster.Current.SecretData(name),
+            Connect = () => new Handler(this), SendMail = ReceiveAsync, FindSecret = name => Password ?? cluster.Current.SecretData(name),
         };
         var deliveries = new DeliveryLoop(new(cluster, world.Time, NullLogger.Instance), sender);
         managers.Add((seat, deliveries));
@@ -196,8 +199,9 @@ internal sealed class AlertLab
 
     private Task<string> ReceiveAsync(Mail mail, CancellationToken stop)
     {
-        if (MailFailure is { } reason)
-            throw new MailException(reason);
+        Attempts.Add(Now);
+        if (RefuseMail(mail) is { } refusal)
+            throw refusal;
         Mails.Add(mail);
         return Task.FromResult("OK");
     }

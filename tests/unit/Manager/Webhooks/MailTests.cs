@@ -13,6 +13,8 @@ public sealed class MailTests
 
     private static readonly WebhookReceiver Receiver = new() { Url = $"smtp://ann@mail.example?{Addresses}&secret=smtp" };
 
+    private static readonly WebhookSender Sender = new(TimeProvider.System) { FindSecret = _ => "hunter2"u8.ToArray() };
+
     [Theory]
     [InlineData("x\r\nBcc: eve@example.com\r\n\r\ny", "x  Bcc: eve@example.com    y")]
     [InlineData("größe 数据 🙂", "größe 数据 🙂")]
@@ -64,6 +66,44 @@ public sealed class MailTests
         Assert.Equal((reply, error, "ops@example.com"), (status.Reply, status.Error, status.MailTo));
     }
 
+    [Theory]
+    [InlineData(".", "554 5.7.1 rejected as spam", true)]
+    [InlineData(".", "550 no", true)]
+    [InlineData(".", "552 5.3.4 too big", true)]
+    [InlineData("MAIL", "552 size exceeds the limit", true)]
+    [InlineData(".", "451 4.3.0 try later", false)]
+    [InlineData(".", "550 5.4.5 daily sending limit exceeded", false)]
+    [InlineData(".", "552 5.2.2 mailbox full", false)]
+    [InlineData("MAIL", "550 5.7.1 sender refused", false)]
+    [InlineData("RCPT", "550 no such user", false)]
+    [InlineData("DATA", "554 no valid recipients", false)]
+    public async Task Only_a_permanent_refusal_of_the_mail_itself_drops_it(string command, string refusal, bool isDropped)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var serving = ServeAsync(listener, command, refusal);
+        var failure = await Sender.SendOnceAsync(new() { Url = $"smtp://{listener.LocalEndpoint}?{Addresses}" }, Message(""), default);
+        await serving;
+        Assert.Contains(refusal, failure!.Reason, StringComparison.Ordinal);
+        Assert.Equal(isDropped, failure.IsPermanent);
+    }
+
+    [Fact]
+    public async Task The_words_of_a_relay_that_refuses_the_greeting_and_hangs_up_arrive_as_text()
+    {
+        var (status, _) = await SendAsync("", "", "421-4.7.0 \u001b[2Jno\u202e\r\n421 4.7.0 closing", "EHLO");
+        Assert.Equal(
+            "it replies \"421-4.7.0  [2Jno\\u202e 421 4.7.0 closing\", and takes no mail: ask the server's operator", status.Error);
+    }
+
+    [Theory]
+    [InlineData("node1.shop.example", "192.0.2.1", "node1.shop.example")]
+    [InlineData("host1", "192.0.2.1", "192.0.2.1")]
+    [InlineData("localhost.localdomain", "2001:db8::1", "2001:db8::1")]
+    [InlineData("my host.example", "fe80::1%2", "fe80::1")]
+    public void The_greeting_has_a_qualified_name_or_an_address(string hostName, string own, string expected) =>
+        Assert.Equal(expected, MailSender.ChooseGreeting(hostName, IPAddress.Parse(own)));
+
     private static WebhookMessage Message(string summary) => new("swarm-7", "swarm", "prod", new(7, Scene.Start)
     {
         Firing = [new() { Summary = summary, Reason = "no heartbeat", Command = "orch node ls" }],
@@ -81,18 +121,19 @@ public sealed class MailTests
     }
 
     /// <summary>Sends to a server that offers a login but no TLS, and returns the verbs that it has received.</summary>
-    private static async Task<(ReceiverStatus Status, List<string> Commands)> SendAsync(string user, string secret, string verdict)
+    private static async Task<(ReceiverStatus Status, List<string> Commands)> SendAsync(
+        string user, string secret, string verdict, string command = ".")
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var serving = ServeAsync(listener, verdict);
-        var sender = new WebhookSender(TimeProvider.System) { FindSecret = _ => "hunter2"u8.ToArray() };
+        var serving = ServeAsync(listener, command, verdict);
         var receiver = new WebhookReceiver { Url = $"smtp://{user}{listener.LocalEndpoint}?{Addresses}{secret}" };
-        var status = await sender.TestAsync(receiver, Message(""), TestContext.Current.CancellationToken);
+        var status = await Sender.TestAsync(receiver, Message(""), TestContext.Current.CancellationToken);
         return (status, await serving);
     }
 
-    private static async Task<List<string>> ServeAsync(TcpListener listener, string verdict)
+    /// <summary>Replies to one command with the verdict, and hangs up after a 421.</summary>
+    private static async Task<List<string>> ServeAsync(TcpListener listener, string command, string verdict)
     {
         using var client = await listener.AcceptTcpClientAsync();
         using var reader = new StreamReader(client.GetStream());
@@ -103,15 +144,18 @@ public sealed class MailTests
             if (isData && line != ".")
                 continue;
             commands.Add(line.Split(' ')[0]);
-            isData = line == "DATA";
-            await ReplyAsync(commands[^1] switch
+            var reply = commands[^1] == command ? verdict : commands[^1] switch
             {
-                "EHLO" => "250-relay\r\n250 AUTH PLAIN", "DATA" => "354 go on", "." => verdict, "QUIT" => "221 bye", _ => "250 ok",
-            });
+                "EHLO" => "250-relay\r\n250 AUTH PLAIN", "DATA" => "354 go on", "QUIT" => "221 bye", _ => "250 ok",
+            };
+            isData = reply == "354 go on";
+            await ReplyAsync(reply);
+            if (reply.StartsWith("421", StringComparison.Ordinal))
+                break;
         }
 
         return commands;
 
-        ValueTask ReplyAsync(string text) => client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{text}\r\n"));
+        ValueTask ReplyAsync(string text) => client.GetStream().WriteAsync(Encoding.UTF8.GetBytes($"{text}\r\n"));
     }
 }
