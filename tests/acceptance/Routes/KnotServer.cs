@@ -8,7 +8,7 @@ internal sealed class KnotServer(LabCluster lab, ScratchFolder folder)
 {
     internal const string Address = "192.168.200.1";
 
-    private const string Secret = "c2VjcmV0IG9mIHRoZSB0ZXN0cyBvZiBvcmNoISEhISE=";
+    internal const string Secret = "c2VjcmV0IG9mIHRoZSB0ZXN0cyBvZiBvcmNoISEhISE=";
 
     /// <summary>The secret of <c>--acme-dns-env</c>.</summary>
     internal static string Login =>
