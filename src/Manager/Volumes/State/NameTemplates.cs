@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -8,6 +9,8 @@ internal static class NameTemplates
 {
     /// <summary>Stands for a number or an id. No stack's name has it, so it cannot complete one.</summary>
     private const char Varying = '#';
+
+    private static readonly SearchValues<char> Digits = SearchValues.Create($"0123456789{Varying}");
 
     private static readonly string[] VaryingFields = [".Task.Slot", ".Task.ID", ".Service.ID", ".Node.ID", ".Node.Hostname"];
 
@@ -35,19 +38,35 @@ internal static class NameTemplates
     }
 
     /// <summary>Whether two expanded names with the same <see cref="Generalize"/> can mean one object.</summary>
-    internal static bool Overlap(string a, string b) => Numbers(a).Zip(
-        Numbers(b), (x, y) => x == y || x.Contains(Varying, StringComparison.Ordinal) || y.Contains(Varying, StringComparison.Ordinal))
-        .All(isSame => isSame);
+    internal static bool Overlap(string a, string b) =>
+        HaveNumbers(a, b, (x, y) => x.SequenceEqual(y) || x.Contains(Varying) || y.Contains(Varying));
 
     /// <summary>As <see cref="Overlap"/>, but the first name means every object that the second one can mean.</summary>
-    internal static bool Covers(string a, string b) =>
-        Numbers(a).Zip(Numbers(b), (x, y) => x == y || x.Contains(Varying, StringComparison.Ordinal)).All(isSame => isSame);
+    internal static bool Covers(string a, string b) => HaveNumbers(a, b, (x, y) => x.SequenceEqual(y) || x.Contains(Varying));
 
     /// <summary>Whether the name is the expanded one, or begins with the text before its first placeholder.</summary>
     internal static bool MayYield(string expanded, string name) => expanded.IndexOf(Varying, StringComparison.Ordinal) is >= 0 and var at
         ? name.StartsWith(expanded[..at], StringComparison.Ordinal)
         : name == expanded;
 
-    private static string[] Numbers(string name) => string.Concat(name.Select(c => char.IsAsciiDigit(c) || c == Varying ? c : ' '))
-        .Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>Compares the names' numbers in pairs. It allocates nothing, because it runs for each pair of similar volumes.</summary>
+    private static bool HaveNumbers(ReadOnlySpan<char> a, ReadOnlySpan<char> b, Func<ReadOnlySpan<char>, ReadOnlySpan<char>, bool> match)
+    {
+        while (TakeNumber(ref a) is { IsEmpty: false } x && TakeNumber(ref b) is { IsEmpty: false } y)
+        {
+            if (!match(x, y))
+                return false;
+        }
+
+        return true;
+    }
+
+    private static ReadOnlySpan<char> TakeNumber(scoped ref ReadOnlySpan<char> text)
+    {
+        var start = text.IndexOfAny(Digits);
+        var rest = start < 0 ? [] : text[start..];
+        var length = rest.IndexOfAnyExcept(Digits) is >= 0 and var end ? end : rest.Length;
+        text = rest[length..];
+        return rest[..length];
+    }
 }

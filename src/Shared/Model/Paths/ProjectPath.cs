@@ -22,7 +22,8 @@ public readonly record struct ProjectPath(string Place, bool IsFile)
     {
         if (inner == outer)
             return "";
-        return inner.StartsWith(outer + "/", StringComparison.Ordinal) ? inner[(outer.Length + 1)..] : null;
+        var isBelow = inner.Length > outer.Length && inner[outer.Length] == '/' && inner.StartsWith(outer, StringComparison.Ordinal);
+        return isBelow ? inner[(outer.Length + 1)..] : null;
     }
 
     /// <summary>Whether the paths are the same, or one is below the other.</summary>

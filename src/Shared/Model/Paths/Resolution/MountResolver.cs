@@ -49,6 +49,10 @@ public sealed class MountResolver
     /// <summary>While a node runs a release before 0.13.0, every path is one of a node.</summary>
     private bool HasPaths => context.Deployed.OutdatedNodes is null;
 
+    /// <summary>The paths that ask for a volume, outermost first. In a preview, every writable folder does.</summary>
+    private ILookup<string?, BoundPath> AskingByVolume => field ??= sources.Travelling.Where(path => path.Stated.AsksForVolume)
+        .OrderBy(path => path.Place.Length).ToLookup(path => sources.FindVolume(path.Place)?.Place, StringComparer.Ordinal);
+
     /// <summary>The problems of a request that no stack file gives. It cannot be resolved with any.</summary>
     public static List<Problem> Check(StackSpec spec) =>
     [
@@ -68,7 +72,9 @@ public sealed class MountResolver
         var grouped = HasPaths ? ResolvePaths(reports) : new(stated, [], []);
         var services = VolumeDefaultsPlan.Plan(grouped.Services, context).GetRange(0, spec.Services.Count);
         services.ForEach(service => ReplicaVolumePlan.Describe(service, grouped.Services, context));
-        var folders = sources.Folders.Select(folder => Complete(folder, services)).Where(folder => folder.Record.Users.Count > 0)
+        var uses = services.SelectMany(one => MountContext.MountsOf(one).InContainer(), (service, mount) => new PathUse(service, mount))
+            .ToLookup(use => PathMounts.Label(use.Mount, PathMounts.PathLabel)?.TrimEnd('/'), StringComparer.Ordinal);
+        var folders = sources.Folders.Where(folder => uses.Contains(folder.Place)).Select(folder => Complete(folder, uses[folder.Place]))
             .OrderBy(folder => folder.Place, StringComparer.Ordinal).ToList();
         var ofNodes = sources.OfNodes.Select(path =>
             new MountRecord(MountKind.NodePath, path.Place) { NodePath = path.NodeSource, Locations = path.Stated.Locations });
@@ -156,8 +162,7 @@ public sealed class MountResolver
     /// <summary>A volume has one set of settings, so those of a part hold for all of it.</summary>
     private StatedSource WithSettingsOf(PlannedFolder folder, StatedSource source)
     {
-        var asking = sources.Travelling.Where(path => path.Stated.AsksForVolume && ReferenceEquals(sources.FindVolume(path.Place), folder))
-            .OrderBy(path => path.Place.Length).ToList();
+        var asking = AskingByVolume[folder.Place].ToList();
         if (asking is not [var first, ..])
             return source with { Settings = Empty.Map };
         var reason = $"its data is in the volume {folder.Record.Volume} of {folder.Place}";
@@ -168,15 +173,12 @@ public sealed class MountResolver
         return source with { Settings = first.Stated.Settings };
     }
 
-    private PlannedFolder Complete(PlannedFolder folder, List<ServiceSpec> services)
+    private PlannedFolder Complete(PlannedFolder folder, IEnumerable<PathUse> uses)
     {
-        var users = from service in services
-                    from mount in MountContext.MountsOf(service).InContainer()
-                    where PathMounts.Label(mount, PathMounts.PathLabel)?.TrimEnd('/') == folder.Place
-                    select new MountUser(service.Name, mount.Target)
-                    {
-                        Subpath = mount.VolumeOptions?.Subpath ?? "", Files = FormerVersion(folder.Record, service.Name),
-                    };
+        var users = uses.Select(use => new MountUser(use.Service.Name, use.Mount.Target)
+        {
+            Subpath = use.Mount.VolumeOptions?.Subpath ?? "", Files = FormerVersion(folder.Record, use.Service.Name),
+        });
         var locations = sources.Travelling.Find(path => path.Place == folder.Place)?.Stated.Locations;
         return folder with
         {
@@ -195,8 +197,6 @@ public sealed class MountResolver
         context.Paths.Sent.FirstOrDefault(sent => (sent.Place, sent.Volume) == (folder.Place, folder.Record.Volume));
 
     private IEnumerable<(PlannedFolder Volume, string Inside)> Below(string place) =>
-        from folder in sources.Folders.OrderBy(folder => folder.Place, StringComparer.Ordinal)
-        let inside = ProjectPath.Below(place, folder.Place)
-        where folder.Record.Volume is not null && inside is { Length: > 0 }
-        select (folder, inside);
+        sources.Folders.Where(folder => folder.Record.Volume is not null && ProjectPath.Below(place, folder.Place) is { Length: > 0 })
+            .OrderBy(folder => folder.Place, StringComparer.Ordinal).Select(folder => (folder, ProjectPath.Below(place, folder.Place)!));
 }
