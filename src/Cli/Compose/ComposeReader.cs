@@ -113,15 +113,15 @@ internal static class ComposeReader
         {
             source = MountExpansion.Apply(BoundVolumes.Apply(source, problems, context.Budget), problems, context.Budget);
             var preview = inputs is { ExpireAfter: { } lifetime, Deployed: { } stack } ? new PreviewPlan(new(stack.Name), lifetime) : null;
-            var read = new ComposeFileParser(context).Read(preview?.RemoveSettings(source) ?? source);
-            read = preview?.Plan(read) ?? read;
+            var stated = new ComposeFileParser(context).Read(preview?.RemoveSettings(source) ?? source);
+            var read = preview?.Plan(stated) ?? stated;
             if (inputs.SkipsChecks)
                 return SpecChecks.WithDeclared(read);
             VolumeChecks.Check(read, problems);
             RouteFileChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
             if (preview is not null)
-                PreviewChecks.Check(read, inputs.Deployed!.Name, problems);
+                PreviewChecks.Check(stated, read, inputs.Deployed!.Name, problems);
             return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)) };
         });
         return new(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings) { Unset = problems.Unset };

@@ -20,6 +20,8 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
     [
         ("TaskTemplate.ContainerSpec.Image", ["image", "build"]),
         ("TaskTemplate.ContainerSpec.Env", ["environment", "env_file"]),
+        ("TaskTemplate.ContainerSpec.Command", ["entrypoint"]),
+        ("TaskTemplate.ContainerSpec.Args", ["command"]),
         ("TaskTemplate.ContainerSpec.Dir", ["working_dir"]),
         ("TaskTemplate.ContainerSpec.Hostname", ["hostname"]),
         ("TaskTemplate.ContainerSpec.StopGracePeriod", ["stop_grace_period"]),

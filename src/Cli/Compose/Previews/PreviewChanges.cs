@@ -7,6 +7,7 @@ internal sealed class PreviewChanges
     private readonly List<string> replaced = [];
     private readonly List<string> dropped = [];
     private readonly List<string> variables = [];
+    private readonly List<string> outside = [];
 
     internal void Rename(string host, string own) => hosts.Add($"{own} for {host}");
 
@@ -22,12 +23,16 @@ internal sealed class PreviewChanges
     /// <summary>Records a variable whose value has one of production's host names.</summary>
     internal void AddVariable(string name) => variables.Add(name);
 
+    /// <param name="address">With the place that states it.</param>
+    internal void AddOutside(string address) => outside.Add(address);
+
     internal List<string> Describe(string stack) =>
     [
         .. Line($"Preview {stack} has the host name ", hosts),
         .. Line($"Preview {stack} uses its own resources instead of ", replaced),
         .. Line($"Preview {stack} has no ", dropped, ", no "),
         .. Line($"Preview {stack} still has production's host name in the value of ", variables),
+        .. Line($"Preview {stack} may share these outside addresses with production: ", outside),
     ];
 
     private static string[] Line(string start, List<string> items, string separator = ", ") =>

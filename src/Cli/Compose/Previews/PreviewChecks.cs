@@ -9,11 +9,12 @@ namespace Orchestrator.Cli.Compose.Previews;
 /// <summary>Checks a planned preview with the managers' own rules, and reports each problem at its location in the file.</summary>
 internal static class PreviewChecks
 {
-    internal static void Check(ComposeFile file, string stack, ProblemList problems)
+    internal static void Check(ComposeFile production, ComposeFile file, string stack, ProblemList problems)
     {
         file = SpecChecks.WithDeclared(file with { Services = [.. file.Services.Select(WithoutVolumePaths)] });
         var locations = new SpecLocator(file, stack);
-        foreach (var problem in new PreviewRules(new(stack)).Check(StackConversion.Convert(file, stack, prune: false)))
+        var (names, spec) = (new PreviewNames(stack), StackConversion.Convert(file, stack, prune: false));
+        foreach (var problem in new PreviewRules(names).Check(spec).Concat(new PreviewAddressPlan(names, production).Check(spec)))
         {
             var location = locations.Find(problem);
             problems.Add(location?.At ?? file.Source.At, $"{location?.Subject ?? problem.Where}: {problem.Message}");

@@ -27,7 +27,9 @@ internal sealed class PreviewPlan(PreviewNames names, TimeSpan lifetime)
         if (file.IsProtected)
             changes.Drop("protection");
         var paths = file.Paths.ToDictionary(path => path.Key, path => WithOwnData(file, path.Key, path.Value), StringComparer.Ordinal);
-        var services = new PreviewRoutePlan(names, file, changes).Plan().Select(service => WithOwnMounts(Plan(service), paths)).ToList();
+        var addresses = new PreviewAddressPlan(names, file);
+        var services = new PreviewRoutePlan(names, file, changes).Plan()
+            .ConvertAll(service => addresses.Plan(WithOwnMounts(Plan(service), paths), changes));
         return file with
         {
             IsProtected = false, Paths = paths, Services = WithOwnImages(services),

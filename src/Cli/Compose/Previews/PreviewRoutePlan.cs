@@ -39,7 +39,7 @@ internal sealed partial class PreviewRoutePlan(PreviewNames names, ComposeFile f
         ];
     }
 
-    private static IEnumerable<string> ListHosts(ComposeService service) => PreviewRules.ListHosts(new ServiceSpec
+    internal static IEnumerable<string> ListHosts(ComposeService service) => PreviewRules.ListHosts(new ServiceSpec
     {
         Labels = service.ServiceLabels, TaskTemplate = new() { ContainerSpec = new() { Labels = service.Labels } },
         Orch = new() { Routes = [.. service.Routes.Select(route => route.Route)] },

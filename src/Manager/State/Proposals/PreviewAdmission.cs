@@ -24,7 +24,7 @@ internal static class PreviewAdmission
             where change.After is { PendingDelete: false } && !ReferenceEquals(change.Before?.Spec, change.After.Spec)
             from stack in new[] { change.Before, change.After }.Select(StackOf).Distinct(StringComparer.Ordinal)
             where StackLifetime.IsPreview(after, stack)
-            from problem in Check(after, stack, change.After!.Spec)
+            from problem in Check(after, stack, change.After!.Spec).Concat(PreviewPorts.Check(after, stack, change.After!.Spec))
             select command is DeployStack or RestoreStack ? At(change.After!.Spec, problem) : problem).ToList();
         if (command is RestoreStack restore && after.Deploys.GetValueOrDefault(restore.Name)?.Pending is { } waiting)
             changed.AddRange(waiting.Spec.Services.SelectMany(spec => Check(after, restore.Name, spec), At));

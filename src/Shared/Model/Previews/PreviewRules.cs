@@ -143,7 +143,10 @@ public sealed class PreviewRules(PreviewNames names)
         if (VolumeMounts.Labels(mount).Keys.Any(label => label.StartsWith(VolumeLabels.BackupPrefix, StringComparison.Ordinal)))
             return $"a preview has no backups, because the repository may be production's: remove those of the volume at {mount.Target}";
         var options = mount.VolumeOptions?.DriverConfig?.Options ?? Empty.Map;
-        return options.Count == 0 || options.GetValueOrDefault("type") == "tmpfs"
+
+        // The kernel ignores the type of a bind mount.
+        var isBind = options.GetValueOrDefault("o", "").Split(',', StringSplitOptions.TrimEntries).Any(flag => flag is "bind" or "rbind");
+        return options.Count == 0 || (options.GetValueOrDefault("type") == "tmpfs" && !isBind)
             ? null
             : $"a preview cannot have the driver_opts of the volume at {mount.Target}, because they may name production's storage";
     }

@@ -82,6 +82,7 @@ public sealed class PreviewPlanTests
             "Preview pr-17 has no backups, no standby copies and failover, no protection, no route for *, no published ports, "
             + "no CPU or memory reservations, no write access to /etc/localtime, no fixed subnets or addresses",
             "Preview pr-17 still has production's host name in the value of APP_URL",
+            "Preview pr-17 may share these outside addresses with production: shop.example (APP_URL)",
         ],
         Read(Production).PreviewChanges);
 
@@ -223,13 +224,13 @@ public sealed class PreviewPlanTests
         Assert.Equal(ModelJson.Digest(spec.Services[0]), ModelJson.Digest(StackConversion.Convert(again, "pr-17", false).Services[0]));
     }
 
-    private static ComposeInputs Inputs(string text) => new()
+    internal static ComposeInputs Inputs(string text) => new()
     {
         Files = [new("compose.yml", Encoding.UTF8.GetBytes(text), null)], Folder = "/app",
         ReadFile = path => path == "/app/token.txt" ? [1] : null, Deployed = new("pr-17", []), ExpireAfter = TimeSpan.FromDays(7),
     };
 
-    private static ComposeFile Read(string text)
+    internal static ComposeFile Read(string text)
     {
         var result = ComposeReader.Read(Inputs(text));
         return result.File ?? throw new InvalidDataException(string.Join("\n", result.Problems));
