@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.Volumes.Api;
@@ -49,6 +50,7 @@ internal static class SwarmRestorePlan
         RestoredWith = BackupQuery.ListRestoredWith(backup),
         Stacks = BackupQuery.ListStacks(backup),
         Lost = [.. backup.Nodes.Values.Where(n => n.ManagerStatus is not null && n.Id != self.Id).Select(Name)],
+        Users = UserAccess.ListNames(backup),
     };
 
     private static string Name(Node node) => node.Description?.Hostname ?? node.Id.Value;

@@ -20,6 +20,9 @@ public static class UserAccess
     public static ClusterUser? FindUser(ClusterState state, string hash, bool isToken) =>
         state.Users.Values.FirstOrDefault(stored => (isToken ? stored.Login.TokenHash : stored.Login.CertificateHash) == hash)?.User;
 
+    public static IReadOnlyList<string> ListNames(ClusterState state) =>
+        [.. state.Users.Values.Select(stored => stored.User.Spec.Name).Order(StringComparer.Ordinal)];
+
     /// <param name="current">Returns the newest state: a stream or a build asks long after its call began.</param>
     /// <param name="listImageNames">Returns the names under which this host has the content of a reference.</param>
     public static ApiUser Describe(ClusterUser user, Func<ClusterState> current, Func<string, IEnumerable<string>>? listImageNames = null)
@@ -32,7 +35,8 @@ public static class UserAccess
             OwnsService = id => Scope().OwnsService(new(id)),
             RefuseImageUse = image => ImagePolicy.RefuseUse(Scope(), image, listImageNames?.Invoke(image)),
             RefuseImageName = image => ImagePolicy.RefuseName(Scope(), image),
-            ExplainStack = stack => LifetimeRights.RefuseSuspended(current(), user.Spec, stack),
+            ExplainStack = stack =>
+                LifetimeRights.RefuseSuspended(current(), user.Spec, stack) ?? PatternRights.RefusePreview(current(), user.Spec, stack),
         };
 
         DeployerScope Scope() => current() is var state && cached is { } known && ReferenceEquals(known.State, state)
@@ -41,8 +45,11 @@ public static class UserAccess
     }
 
     /// <exception cref="ApiException">403: the deployer's constraints keep its builds from this manager.</exception>
-    public static void DemandBuild(RunningManager manager, UserSpec user) =>
-        ApiUser.Demand(UserConstraints.RefuseBuild(user, manager.Cluster.Current.Nodes.GetValueOrDefault(manager.Self)));
+    public static void DemandBuild(RunningManager manager, UserSpec user)
+    {
+        var state = manager.Cluster.Current;
+        ApiUser.Demand(UserConstraints.RefuseBuild(user, state.Nodes.GetValueOrDefault(manager.Self), state.NodeIndex.Managers.Values));
+    }
 
     /// <summary>Whether the caller may get data about the service with this name; null: about no service.</summary>
     public static bool MaySee(ApiRequest request, ClusterState state, string? service) => request.Deployer is not { } deployer

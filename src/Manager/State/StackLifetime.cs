@@ -10,6 +10,14 @@ internal sealed record StackLifetime(string Stack, TimeSpan ExpireAfter, DateTim
     /// <summary>The log index of the last deploy, or of the start of the removal. The leader's commands name it.</summary>
     public ulong Revision { get; init; }
 
+    /// <summary>
+    /// The name of the user who made it; empty for a client that is no user. Null if no owner was recorded: every pattern then covers it.
+    /// </summary>
+    public string? Owner { get; init; }
+
+    /// <summary>The stacks whose backups have filled its volumes; null: none.</summary>
+    public IReadOnlyList<string>? DataSources { get; init; }
+
     /// <summary>The volumes that the stack has declared when they did not exist, by their expanded names. Only these go.</summary>
     public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
 

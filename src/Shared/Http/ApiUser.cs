@@ -22,7 +22,7 @@ public sealed class ApiUser(ClusterUser user)
     /// <summary>The reason why a deployer may not give an image this name; null if it may.</summary>
     public required Func<string, string?> RefuseImageName { get; init; }
 
-    /// <summary>Returns the refusal for a stack that has ceased to be the deployer's; null for any other.</summary>
+    /// <summary>Returns the refusal for a preview that has a name of the deployer's, but is not its own; null for any other.</summary>
     public Func<string, string?>? ExplainStack { get; init; }
 
     /// <summary>Whether the response hides confidential values (<see cref="Model.Problems.Confidential"/>).</summary>

@@ -59,6 +59,11 @@ public sealed record Service
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPruned { get; init; }
 
+    /// <summary>
+    /// Among the stacks with one <c>container_name</c>, the lowest rank has it. 0: no other stack had the name first. Not in Docker's API.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ulong ContainerNameRank { get; init; }
+
     /// <summary>Set while the service's tasks are being removed; such a service no longer shows in the API.</summary>
     public bool PendingDelete { get; init; }
 

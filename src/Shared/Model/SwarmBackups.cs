@@ -78,6 +78,9 @@ public sealed record SwarmRestoreReply
 
     /// <summary>The host names of the other former managers, which are workers that are down now.</summary>
     public IReadOnlyList<string> Lost { get; init => field = value ?? []; } = [];
+
+    /// <summary>The names of the users. They have the tokens and the rights of the backup.</summary>
+    public IReadOnlyList<string> Users { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>Body of <c>POST /orch/swarm/snapshots/read</c>, which a daemon serves also while it is in no swarm.</summary>

@@ -21,7 +21,7 @@ public sealed class DeployerBuildsTests
     [InlineData("""cachefrom=["bank_db"]""", "cachefrom: only an admin")]
     [InlineData("remote=https://192.0.2.1/context.tar", "remote-sources")]
     [InlineData("version=2", "DOCKER_BUILDKIT=0")]
-    [InlineData("t=shop_web&t=bank_db", "build:bank_db")]
+    [InlineData("t=shop_web&t=bank_db", "another stack would run this image")]
     [InlineData("future=1", "future: only an admin")]
     public async Task A_deployer_cannot_build_with(string query, string expected)
     {

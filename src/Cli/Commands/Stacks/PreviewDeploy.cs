@@ -5,6 +5,7 @@ using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Previews;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -35,6 +36,28 @@ internal static class PreviewDeploy
         var needed = ClusterCapabilities.Previews.Release;
         if (await client.ReadReleaseAsync(stop) < needed)
             throw new CommandException($"--expire needs orch {needed} on every manager: upgrade the managers first");
+    }
+
+    /// <summary>Checks a new stack without <c>--expire</c>. A manager refuses it only after its images are built.</summary>
+    /// <exception cref="CommandException">The user may create the stack only as a preview.</exception>
+    internal static async Task RequireOrdinaryAsync(Invocation call, ComposeFile file, string stack, CancellationToken stop)
+    {
+        if (file.Services.Any(service => service.Build is not null) && await FindPatternUserAsync(call, stack, stop) is { } user)
+            throw new CommandException(user.ExplainExpiry(stack));
+    }
+
+    /// <summary>The client's user, if it has the stack's name only through a pattern.</summary>
+    internal static async Task<UserSpec?> FindPatternUserAsync(Invocation call, string stack, CancellationToken stop)
+    {
+        try
+        {
+            var user = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);
+            return user.MatchesPattern(stack) && !user.HasStack(stack) ? user : null;
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            return null; // a release without users
+        }
     }
 
     /// <summary>The lifetime for a deploy that states none; null for an ordinary stack.</summary>

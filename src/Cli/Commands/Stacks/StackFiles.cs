@@ -38,6 +38,8 @@ internal static class StackFiles
         lifetime ??= PreviewDeploy.KeepLifetime(variables, deployed!);
         inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime };
         var file = await ReadAsync(call.Shell, inputs);
+        if (lifetime is null && deployed!.Services.Count == 0)
+            await PreviewDeploy.RequireOrdinaryAsync(call, file, final, stop);
         if (variables.ListUnused() is [_, ..] unused)
         {
             await call.WarnAsync(

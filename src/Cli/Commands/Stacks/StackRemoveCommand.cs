@@ -4,7 +4,6 @@ using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -69,7 +68,8 @@ internal static class StackRemoveCommand
     /// <summary>The data outlasts its stack, so the command also works after a plain removal, and after its own failure.</summary>
     private static async Task RemoveWithDataAsync(Invocation call, string name, bool isForced, CancellationToken stop)
     {
-        if (await FindPreviewAsync(call, name, stop) is not null || await HasOnlyAsPreviewAsync(call, name, stop))
+        // A pattern gives no ordinary stack, so a name without a preview has nothing else that its user could remove.
+        if (await FindPreviewAsync(call, name, stop) is not null || await PreviewDeploy.FindPatternUserAsync(call, name, stop) is not null)
         {
             await RemovePreviewAsync(call, name, isForced, stop);
             return;
@@ -129,20 +129,6 @@ internal static class StackRemoveCommand
     /// <summary>It suggests no similar name: that of an expired preview is similar to those of other people's previews.</summary>
     private static async Task ReportNoDataAsync(Invocation call, string name) =>
         await call.Shell.WriteErrorAsync(StackCommands.DescribeMissing(name));
-
-    /// <summary>A pattern gives no ordinary stack, so a name without a preview has nothing that this user could remove.</summary>
-    private static async Task<bool> HasOnlyAsPreviewAsync(Invocation call, string name, CancellationToken stop)
-    {
-        try
-        {
-            var user = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);
-            return user.MatchesPattern(name) && !user.HasStack(name);
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            return false; // a release without users
-        }
-    }
 
     private static async Task<StackSummary?> FindPreviewAsync(Invocation call, string name, CancellationToken stop) =>
         (await call.Client.GetAsync<IReadOnlyList<StackSummary>>("/orch/stacks", stop))

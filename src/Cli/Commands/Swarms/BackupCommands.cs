@@ -153,6 +153,9 @@ internal static class BackupCommands
         if (reply.Workers > 0)
             lines.Add($"Workers that had a manager at {reply.Addr} reconnect automatically. "
                 + $"On other workers, run: orch swarm join {reply.Addr}");
+        if (reply.Users.Count > 0)
+            lines.Add($"Users with their tokens of that time: {string.Join(", ", reply.Users)}. "
+                + "Repeat each later \"orch user rm\", \"orch user rotate\" and \"orch user update\".");
         if (reply.Volumes.Count > 0)
             lines.Add("Volumes with backups. If the disk of one is lost, its tasks wait until you run its command:");
         lines.AddRange(reply.Volumes.Except(reply.RestoredWith.Keys).Select(volume => DescribeRecovery(reply, volume)));

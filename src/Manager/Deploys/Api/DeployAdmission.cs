@@ -28,6 +28,10 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
     /// <exception cref="ApiException">A stage has refused the deploy.</exception>
     internal async Task<AdmittedDeploy> RunAsync(StackSpec sent)
     {
+        // A forgotten --expire comes first: the later stages would advise grants for what a preview drops.
+        if (request.Deployer is { } deployer && sent.ExpireAfter is null)
+            ApiUser.Demand(LifetimeRights.RefuseOrdinary(access.State, deployer.Spec, name));
+
         // The spec: its networks, its mounts, and what it keeps of the deployed stack.
         var (adopted, ofNetworks) = await AdoptNetworksAsync(sent);
         var (mounts, ofMounts) = await ResolveMountsAsync(adopted);
@@ -50,7 +54,10 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         if (MountResolver.Check(spec) is [_, ..] problems)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
         var tools = new SocketToolPlan(access.State, stack, request.Deployer?.Spec);
-        var groups = new HostGroupPlan(access.State, stack, spec.Paths ?? new(), access.Manager.Self, tools);
+        var groups = new HostGroupPlan(access.State, stack, spec.Paths ?? new(), access.Manager.Self, tools)
+        {
+            Deployer = request.Deployer?.Spec,
+        };
         var resolver = new MountResolver(stack, spec, StackPathAccess.ListMounts(access.State, stack)) { PlanHostGroups = groups.Plan };
         return resolver.Resolve(resolver.Query is { } query ? await StackPathAccess.AskAsync(access, request, stack, query) : []);
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
@@ -84,7 +85,13 @@ internal sealed class StackApi(ClusterAccess access)
             : null;
     }
 
-    private static string DescribeShared(string volume) => $"Volume {volume} stays, because a service of another stack has mounted it.";
+    private static IEnumerable<string> DescribeKept(ClusterState state, StackLifetime preview) =>
+    [
+        .. preview.SharedVolumes.Select(volume => $"Volume {volume} stays, because a service of another stack has mounted it."),
+        .. ServicesOf(state, preview.Stack).SelectMany(service => ExpiringVolumes.ListMounted(service.Spec))
+            .Except(preview.Volumes, StringComparer.Ordinal)
+            .Select(volume => $"Volume {volume} stays, because the preview's file has not created it. An admin can delete it."),
+    ];
 
     private static string? Stack(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 
@@ -126,7 +133,7 @@ internal sealed class StackApi(ClusterAccess access)
             // With "volumes", the client goes on to delete what the notices would call kept.
             var own = request.Flag("volumes") || remove.RemovesPreview ? reply.Warnings.Except(planned.Plan.Notices) : reply.Warnings;
             if (remove.RemovesPreview)
-                own = own.Concat(state.Lifetimes[remove.Name].SharedVolumes.Select(DescribeShared));
+                own = own.Concat(DescribeKept(state, state.Lifetimes[remove.Name]));
             await request.ReplyAsync(reply with { Warnings = [.. warnings, .. own] });
             return;
         }

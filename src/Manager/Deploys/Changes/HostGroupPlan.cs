@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
@@ -8,6 +9,7 @@ using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
@@ -21,6 +23,9 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
 {
     internal const string DialectKey = "\"x-orch: {dialect: compose}\"";
     private const string WayOut = "a service with deploy.placement is placed independently";
+
+    /// <summary>Its constraints are added to the services later, and may exclude the server.</summary>
+    internal UserSpec? Deployer { get; init; }
 
     internal GroupedServices Plan(List<ServiceSpec> services)
     {
@@ -42,7 +47,8 @@ internal sealed class HostGroupPlan(ClusterState state, string stack, StackPaths
     private GroupedServices JoinServer(List<ServiceSpec> services)
     {
         var name = GroupNameOf(stack);
-        var isUsable = state.Nodes.TryGetValue(server, out var node) && NodeFit.TakesVolumes(node);
+        var isUsable = state.Nodes.TryGetValue(server, out var node) && NodeFit.TakesVolumes(node)
+            && (Deployer is null || UserConstraints.FindUnmet(Deployer, node) is null);
         var first = state.Volumes.GetValueOrDefault(name)?.Primary ?? (isUsable ? server : (NodeId?)null);
         var group = services.Select(service => FindDeployedGroup(service, name)).FirstOrDefault(kept => kept is not null)
             ?? PlacementGroup.CreateMovable(name, stack, first?.Value);

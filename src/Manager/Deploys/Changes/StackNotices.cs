@@ -2,6 +2,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
@@ -15,7 +16,11 @@ internal static class StackNotices
         command is RemoveStack remove
             ? ListKept(before, remove.Name).Concat(ListSharedNetworks(after, remove.Name))
             : ListStopped(before, after).Concat(ListStarted(before, after)).Concat(ListReplacedNetworks(before, after))
-                .Concat(ListSkippedMigrations(before, after, command));
+                .Concat(ListSkippedMigrations(before, after, command))
+                .Concat(ListTakenNames(after, command));
+
+    private static IEnumerable<string> ListTakenNames(ClusterState after, Command command) =>
+        command is DeployStack deploy ? ComposeContainerNames.DescribeTaken(after, deploy.Name) : [];
 
     /// <summary>A migration whose tasks stay the same would write the same files.</summary>
     private static IEnumerable<string> ListSkippedMigrations(ClusterState before, ClusterState after, Command command) => (

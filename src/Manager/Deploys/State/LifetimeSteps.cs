@@ -75,6 +75,7 @@ internal static class LifetimeSteps
 
         if (command is not DeployStack deploy)
             return;
+        RecordOwner(draft, before, deploy);
         foreach (var spec in deploy.Spec.Services)
             RecordVolumes(draft, before, command, spec);
         foreach (var volume in deploy.Spec.ClusterVolumes)
@@ -129,6 +130,18 @@ internal static class LifetimeSteps
             : $"service {old.Spec.Name} was made without an expiry, so it cannot become a part of preview {stack}";
         if (refusal is not null)
             draft.Refuse(RefusalKind.Conflict, refusal);
+    }
+
+    /// <summary>Only the first deploy names the owner, so an admin's deploy takes no preview from its deployer.</summary>
+    private static void RecordOwner(Draft draft, ClusterState before, DeployStack deploy)
+    {
+        if (!draft.Has(ClusterCapabilities.NameOwners) || draft.State.Lifetimes.GetValueOrDefault(deploy.Name) is not { } lifetime)
+            return;
+        if (!StackLifetime.IsPreview(before, deploy.Name))
+            lifetime = lifetime with { Owner = before.Users.GetValueOrDefault(deploy.UserId ?? "")?.User.Spec.Name ?? "" };
+        if (deploy.Fills is [_, ..] fills)
+            lifetime = lifetime with { DataSources = [.. (lifetime.DataSources ?? []).Union(fills.Select(fill => fill.SourceStack))] };
+        draft.Put(StoredKinds.Lifetimes, lifetime);
     }
 
     /// <summary>The leader's commands are never refused. They only bring specs that a client's entry has had.</summary>

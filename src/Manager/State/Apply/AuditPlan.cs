@@ -32,6 +32,8 @@ internal static class AuditPlan
             actions = [.. actions.GroupBy(one => $"{one.Type} {one.Action}", StringComparer.Ordinal).SelectMany(same => Merge([.. same]))];
         if (isCurrent && Describe(command) is { } own)
             actions.Add(own);
+        if (command is DeployStack { Fills: [var fill, ..] } && ApplyRules.Includes(command.Rules, ClusterCapabilities.NameOwners))
+            actions.Add(new("stack", "data-from", fill.SourceStack, fill.SourceStack));
         var (trail, address) = (state.Audit, isCurrent ? command.ClientAddress : null);
         foreach (var (type, action, id, name) in actions)
         {

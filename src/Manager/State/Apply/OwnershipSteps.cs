@@ -2,6 +2,7 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
@@ -24,6 +25,7 @@ internal static class OwnershipSteps
         if (!draft.Has(ClusterCapabilities.Ownership))
             return;
         KeepRegistryFolder(draft, before, command);
+        RankContainerNames(draft, before);
         IEnumerable<ServiceSpec> specs = command switch
         {
             CreateService create => [create.Spec],
@@ -154,6 +156,17 @@ internal static class OwnershipSteps
             return;
         if (StackNames.HasServices(before, stack) && PatternRights.ListRepositories(before, stack).Any())
             Put(draft, new(Ownership.RegistryFolder, stack, stack));
+    }
+
+    private static void RankContainerNames(Draft draft, ClusterState before)
+    {
+        if (!draft.Has(ClusterCapabilities.NameOwners))
+            return;
+        foreach (var (_, old, service) in draft.Services.ChangesSince(before.Services))
+        {
+            if (service is not null && ComposeContainerNames.FindStated(old) != ComposeContainerNames.FindStated(service))
+                draft.Record(service with { ContainerNameRank = ComposeContainerNames.Rank(before, service, draft.Version.Index) });
+        }
     }
 
     private static void ClaimMiddlewares(Draft draft, ServiceSpec spec)

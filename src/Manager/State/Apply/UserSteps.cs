@@ -50,6 +50,8 @@ internal static class UserSteps
             : UserPolicy.Check(user, command, before, draft.State, draft.Changes());
         if (command.IsDryRun && problems.Count == 0 && draft.Refused is null)
             problems = QuotaPolicy.Check(command.UserId, command, before, draft.State);
+        if (command.IsDryRun && draft.Refused is not null)
+            problems = problems.ConvertAll(UserGrants.WithoutAdvice);
         foreach (var problem in problems)
             draft.Refuse(RefusalKind.Denied, problem.Message, problem.Where);
     }

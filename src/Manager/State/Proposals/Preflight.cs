@@ -9,6 +9,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Previews;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Model.Volumes.Csi;
@@ -115,7 +116,8 @@ internal static class Preflight
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
         problems = [.. PreviewAdmission.Explain(state, command), .. problems];
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal;
-        return new(also?.Kind == RefusalKind.Denied ? RefusalKind.Denied : RefusalKind.Invalid, [.. problems, .. also?.Problems ?? []]);
+        problems = [.. problems, .. (also?.Problems ?? []).Select(UserGrants.WithoutAdvice)];
+        return new(also?.Kind == RefusalKind.Denied ? RefusalKind.Denied : RefusalKind.Invalid, problems);
     }
 
     /// <summary>An older manager would stop its daemon at the first entry whose rules it lacks.</summary>

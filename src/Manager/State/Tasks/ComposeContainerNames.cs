@@ -37,23 +37,54 @@ internal static class ComposeContainerNames
     {
         var changed = after.Services.ChangesSince(before.Services).Where(change => HaveChanged(change.Before, change.After)).ToList();
         var own = changed.Where(change => change is { Before: not null, After: not null }).Select(change => change.Key);
-        var hasRivals = before.Users != after.Users || (changed.Count > 0 && after.Users.Count > 0);
+        var hasName = changed.Exists(change => (FindStated(change.Before) ?? FindStated(change.After)) is not null);
+        var hasRivals = hasName || before.Users != after.Users || (changed.Count > 0 && after.Users.Count > 0);
         return own.Union(
             from service in hasRivals ? after.Services.Values : []
             where FindStated(service) is { } name && IsTaken(before, service, name) != IsTaken(after, service, name)
             select service.Id);
     }
 
+    /// <summary>The rank of a service that states a name in the entry with this index. A renamed service keeps that of its stack.</summary>
+    /// <remarks>Apply depends on the result, so a change here needs a capability. It passes over all services.</remarks>
+    internal static ulong Rank(ClusterState before, Service service, ulong index)
+    {
+        if (FindStated(service) is not { } name)
+            return 0;
+        var named = before.Services.Values.Where(other => FindStated(other) == name).ToList();
+        return named.Find(other => StackOf(other) == StackOf(service))?.ContainerNameRank ?? (named.Count > 0 ? index : 0);
+    }
+
+    /// <summary>A sentence for each service of the stack whose name another stack keeps.</summary>
+    internal static IEnumerable<string> DescribeTaken(ClusterState state, string stack) =>
+        from service in state.ServiceIndex.InStack(stack)
+        let name = FindStated(service)
+        where name is not null && ListHolders(state, service, name).Any(holder => !holder.PendingDelete)
+        select $"another stack keeps the container_name {name}, so tools on the Docker socket find the container of {service.Spec.Name} as "
+            + TaskNames.FindNumbered(service.Spec.Name, service.Spec.Labels, 1);
+
+    internal static string? FindStated(Service? service) => service?.Spec.Labels.GetValueOrDefault(ComposeRules.ContainerNameLabel);
+
     private static bool HaveChanged(Service? before, Service? after) => before is null || after is null
         || FindStated(before) != FindStated(after) || Dialect.IsCompose(before.Spec.Labels) != Dialect.IsCompose(after.Spec.Labels);
 
-    /// <summary>A name in a deployer's stack gives way to any other stack, or it would attract an admin's calls for that one.</summary>
-    private static bool IsTaken(ClusterState state, Service service, string name) =>
-        StackNames.FromLabels(service.Spec.Labels) is { } stack && StackNames.HasDeployer(state, stack)
-        && state.Services.Values.Any(other =>
-            StackNames.FromLabels(other.Spec.Labels) != stack && (FindStated(other) == name || MayBeNumbered(other, name)));
+    private static bool IsTaken(ClusterState state, Service service, string name) => ListHolders(state, service, name).Any();
 
-    private static string? FindStated(Service service) => service.Spec.Labels.GetValueOrDefault(ComposeRules.ContainerNameLabel);
+    /// <summary>
+    /// The other stacks' services that have the name instead. A deployer's stack also gives way to a numbered name, and to an equal rank,
+    /// which means that the order was not recorded.
+    /// </summary>
+    private static IEnumerable<Service> ListHolders(ClusterState state, Service service, string name)
+    {
+        var (stack, rank) = (StackOf(service), service.ContainerNameRank);
+        var hasDeployer = stack is not null && StackNames.HasDeployer(state, stack);
+        return rank == 0 && !hasDeployer ? [] : state.Services.Values.Where(other => StackOf(other) != stack && Holds(other));
+
+        bool Holds(Service other) => (hasDeployer && MayBeNumbered(other, name))
+            || (FindStated(other) == name && (other.ContainerNameRank < rank || (hasDeployer && other.ContainerNameRank == rank)));
+    }
+
+    private static string? StackOf(Service service) => StackNames.FromLabels(service.Spec.Labels);
 
     private static bool MayBeNumbered(Service service, string name) =>
         TaskNames.FindNumbered(service.Spec.Name, service.Spec.Labels, 1) == name[..(name.LastIndexOf('-') + 1)] + "1";

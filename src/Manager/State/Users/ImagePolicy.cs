@@ -43,13 +43,15 @@ internal static class ImagePolicy
         if (!ImageReference.TryParse(reference, out var image, out var problem))
             return problem;
         var (name, grant) = (image!.FamiliarRepository, $"{UserGrants.Build}:{image.FamiliarRepository}");
-        if (!IsOwn(scope, image) || scope.Used.IsForeignImage(image) || HasOtherOwner(scope, image))
-        {
-            var example = $"{scope.User.Stacks[0].Replace('*', '1')}_app";
-            return UserGrants.Refuse(scope.User, $"the name {name} is not one of the user's, such as {example}, and", grant);
-        }
+        var isOfOtherStack = scope.Used.IsForeignImage(image) || HasOtherOwner(scope, image);
+        if (IsOwn(scope, image) && !isOfOtherStack)
+            return RefuseReplacing(scope, Identify(scope, image), name, grant);
+        var subject = $"the name {name} is not one of the user's, such as {scope.User.Stacks[0].Replace('*', '1')}_app,";
 
-        return RefuseReplacing(scope, Identify(scope, image), name, grant);
+        // The usual cause is production's file under another stack's name, so the grant would be the wrong advice.
+        return isOfOtherStack && !UserGrants.Allow(scope.User, grant)
+            ? $"{subject} and another stack would run this image: choose another name"
+            : UserGrants.Refuse(scope.User, $"{subject} and", grant);
     }
 
     /// <summary>As <see cref="RefuseName"/>, for a repository that the deployer's token at the cluster's registry allows.</summary>

@@ -33,12 +33,10 @@ internal static class LifetimeRights
             : null;
     }
 
-    private static string? RefuseOrdinary(ClusterState state, UserSpec user, string stack)
+    internal static string? RefuseOrdinary(ClusterState state, UserSpec user, string stack)
     {
         if (PatternRights.WithPreviews(user, state).HasStack(stack))
             return null;
-        return PatternRights.WithUnusedNames(user, () => state).HasStack(stack)
-            ? $"user {user.Name} may create stack {stack} only as a preview, which expires: add --expire 7d"
-            : null;
+        return PatternRights.WithUnusedNames(user, () => state).HasStack(stack) ? user.ExplainExpiry(stack) : null;
     }
 }

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Users;
 namespace Orchestrator.Manager.State.Users;
 
 /// <summary>
-/// Decides which of the stacks that match a deployer's pattern are the deployer's: the previews, and the names that nobody has used.
+/// Decides which of the stacks that match a deployer's pattern are the deployer's: its previews, and the names that nobody has used.
 /// The result reaches every rule through <see cref="UserSpec.HasStack"/>.
 /// </summary>
 internal static class PatternRights
@@ -17,12 +17,12 @@ internal static class PatternRights
     /// <param name="created">The stack that the judged command makes a preview.</param>
     internal static UserSpec WithPreviews(UserSpec user, ClusterState state, string? created = null) => !user.HasPatterns
         ? user
-        : user with { Covers = stack => IsCovered(state, stack) || (stack == created && IsUnused(state, user, stack)) };
+        : user with { Covers = stack => IsCovered(state, user, stack) || (stack == created && IsUnused(state, user, stack)) };
 
     /// <summary>For reads, and for the builds, files, secrets and variables that come before a first deploy.</summary>
     internal static UserSpec WithUnusedNames(UserSpec user, Func<ClusterState> current) => !user.HasPatterns
         ? user
-        : user with { Covers = stack => current() is var state && (IsCovered(state, stack) || IsUnused(state, user, stack)) };
+        : user with { Covers = stack => current() is var state && (IsCovered(state, user, stack) || IsUnused(state, user, stack)) };
 
     /// <summary>The stacks that the user has by name, and those with versions that it has through a pattern.</summary>
     internal static IEnumerable<string> ListStacks(ClusterState state, UserSpec user) => !user.HasPatterns
@@ -48,8 +48,28 @@ internal static class PatternRights
     internal static IEnumerable<Repository> ListRepositories(ClusterState state, string stack) =>
         state.Repositories.Values.Where(repository => FolderOf(repository.Name) == stack);
 
+    /// <summary>The reason why a preview that matches the user's pattern is not the user's; null for any other stack.</summary>
+    internal static string? RefusePreview(ClusterState state, UserSpec user, string stack) =>
+        user.MatchesPattern(stack) && state.Lifetimes.GetValueOrDefault(stack) is { } preview ? RefuseForeign(preview, user) : null;
+
     /// <summary>A suspended preview may have the data of an ordinary stack.</summary>
-    private static bool IsCovered(ClusterState state, string stack) => state.Lifetimes.GetValueOrDefault(stack) is { IsSuspended: false };
+    private static bool IsCovered(ClusterState state, UserSpec user, string stack) =>
+        state.Lifetimes.GetValueOrDefault(stack) is { IsSuspended: false } preview && RefuseForeign(preview, user) is null;
+
+    /// <summary>The data of a stack that the user has by name needs no grant. A preview has no backups, so it is never a source.</summary>
+    private static string? RefuseForeign(StackLifetime preview, UserSpec user)
+    {
+        if (preview.Owner is { } owner && owner != user.Name)
+        {
+            return $"preview {preview.Stack} belongs to another user: choose another name. "
+                + "If several repositories have previews, give each its own prefix";
+        }
+
+        return (preview.DataSources ?? []).Except(user.Stacks, StringComparer.Ordinal)
+            .Select(source => UserGrants.Refuse(
+                user, $"preview {preview.Stack} has the data of stack {source}, and so", $"{UserGrants.DataFrom}:{source}"))
+            .FirstOrDefault(refusal => refusal is not null);
+    }
 
     private static string FolderOf(string repository) => repository.Split('/')[0];
 
@@ -59,7 +79,7 @@ internal static class PatternRights
         if (HasObjects(state, stack) || HasRecords(state, stack) || HasVolumes(state, stack))
             return false;
         var isNamedByUser = state.Users.Values.Any(stored => stored.User.Spec.Stacks.Contains(stack, StringComparer.Ordinal));
-        return !isNamedByUser && !HasOthersSettings(state, stack) && !HasOlderImages(state, user, stack);
+        return !isNamedByUser && !HasOthersSettings(state, user, stack) && !HasOlderImages(state, user, stack);
     }
 
     private static bool HasObjects(ClusterState state, string stack) => StackNames.HasServices(state, stack)
@@ -79,16 +99,15 @@ internal static class PatternRights
         return state.Volumes.Keys.Concat(plain).Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
     }
 
-    /// <summary>Whether anybody but the deployers of such previews has stored a variable, a secret or a config for the stack.</summary>
-    private static bool HasOthersSettings(ClusterState state, string stack)
+    /// <summary>Whether anybody but the user has stored a variable, a secret or a config for the stack.</summary>
+    private static bool HasOthersSettings(ClusterState state, UserSpec user, string stack)
     {
-        var deployers = state.Users.Values.Select(stored => stored.User).Where(user => user.Spec.MatchesPattern(stack)).ToList();
         var stored = state.StackEnvs.GetValueOrDefault(stack);
         var authors = (stored?.Env ?? []).Select(variable => stored!.Authors?.GetValueOrDefault(variable.Split('=', 2)[0]));
-        if (authors.Any(author => !deployers.Exists(user => user.Spec.Name == author)))
+        if (authors.Any(author => author != user.Name))
             return true;
         if (state.StackHistories.GetValueOrDefault(stack) is { Revisions: [_, ..] revisions })
-            return revisions.Any(revision => !deployers.Exists(user => user.CallerName == revision.Stamp.By));
+            return revisions.Any(revision => revision.Stamp.By != ClusterUser.CallerPrefix + user.Name);
         return state.Secrets.Values.Concat<StoredPayload>(state.Configs.Values)
             .Any(payload => StackSteps.InStack(payload.Content.Labels, stack));
     }

@@ -30,11 +30,18 @@ internal static class UserConstraints
         (user.Constraints ?? []).FirstOrDefault(text => node is null || PlacementConstraint.Parse(text, out _)?.Holds(node) != true);
 
     /// <summary>The reason why the deployer may not build on the node; null if it may.</summary>
-    internal static string? RefuseBuild(UserSpec user, Node? node) =>
-        FindUnmet(user, node) is { } unmet
-            ? $"a build runs on the manager that takes it, and {node?.Description?.Hostname} does not meet the constraint {unmet} of user "
-                + $"{user.Name}: connect to a manager that does, or build the image elsewhere and push it to a registry"
-            : null;
+    internal static string? RefuseBuild(UserSpec user, Node? node, IEnumerable<Node> managers)
+    {
+        if (FindUnmet(user, node) is not { } unmet)
+            return null;
+        var other = managers.Where(manager => manager.Status.State == NodeState.Ready && FindUnmet(user, manager) is null)
+            .Select(ManagerAddresses.ForUsers).FirstOrDefault(address => address is not null);
+        var advice = other is var (host, port)
+            ? $"connect to a manager that does, with ORCH_HOST=tcp://{new UriBuilder("tcp", host, port).Uri.Authority}"
+            : "no manager that is up does, so build the image elsewhere and push it to a registry";
+        return $"a build runs on the manager that takes it, and {node?.Description?.Hostname} does not meet the constraint {unmet} of user "
+            + $"{user.Name}: {advice}";
+    }
 
     private static List<string> ListMissing(IReadOnlyList<string>? constraints, TaskSpec task) =>
     [

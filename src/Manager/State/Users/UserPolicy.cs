@@ -41,7 +41,7 @@ internal static class UserPolicy
             return CheckCommand(user, command, before, after, changes);
 
         // The rules about shared names have to see the new stack as the deployer's.
-        after = after with { Lifetimes = after.Lifetimes.SetItem(stack, new(stack, lifetime, command.At)) };
+        after = after with { Lifetimes = after.Lifetimes.SetItem(stack, new(stack, lifetime, command.At) { Owner = user.Name }) };
         return CheckCommand(PatternRights.WithPreviews(user, before, stack), command, before, after, changes);
     }
 

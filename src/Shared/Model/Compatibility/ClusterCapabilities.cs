@@ -178,6 +178,12 @@ public static partial class ClusterCapabilities
         ],
     });
 
+    /// <summary>Without it, all deployers of a pattern share its previews, and no stack is the first with a container name.</summary>
+    public static ClusterCapability NameOwners { get; } = Add(new("the owner of a preview or of a container name", Release15, Managers)
+    {
+        StoredProperties = ["StackLifetime.Owner", "StackLifetime.DataSources", "ContainerNameRank"],
+    });
+
     /// <summary>A node of an older release reports no measurement, and is taken to have memory for every task.</summary>
     public static ClusterCapability Measurements { get; } = Add(new("placement by measured memory and disk space", Release14, Managers)
     {

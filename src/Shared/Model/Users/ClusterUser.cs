@@ -71,6 +71,9 @@ public sealed record UserSpec
     /// <summary>A stack for an example in a message. A pattern is no name, so a placeholder stands for it.</summary>
     public string ChooseExampleStack() => Stacks.FirstOrDefault(entry => !StackPattern.IsPattern(entry), "STACK");
 
+    /// <summary>The refusal of an ordinary stack under a name that the user has only through a pattern.</summary>
+    public string ExplainExpiry(string stack) => $"user {Name} may create stack {stack} only as a preview, which expires: add --expire 7d";
+
     /// <summary>The end of a refusal for a stack whose name begins like a pattern; empty for any other.</summary>
     public string ExplainPattern(string stack)
     {

@@ -37,6 +37,8 @@ public static class UserGrants
     public const string Volume = "volume";
     public const string VolumeDrivers = "volume-drivers";
 
+    private const string Advice = ": an admin can run \"orch user update ";
+
     /// <summary>Each kind as it is written, with a placeholder for its value.</summary>
     public static IReadOnlyList<string> Forms { get; } =
     [
@@ -59,11 +61,17 @@ public static class UserGrants
     {
         if (Allow(user, needed))
             return null;
-        var advice = $"{subject} needs a grant: an admin can run \"orch user update {user.Name} --grant-add {ShellQuoting.Quote(needed)}\"";
+        var advice = $"{subject} needs a grant{Advice}{user.Name} --grant-add {ShellQuoting.Quote(needed)}\"";
         if (user.GetsReleasedTexts)
             return advice;
         return Check(Normalize(needed)) is null ? advice + DescribeRisk(needed) : $"{subject} needs an admin: no grant can name it";
     }
+
+    /// <summary>
+    /// The refusal without its command, for a request that also has a mistake which no grant mends. The grant would stay after the
+    /// correction, which may not need it.
+    /// </summary>
+    public static Problem WithoutAdvice(Problem refusal) => refusal with { Message = refusal.Message.Split(Advice, 2)[0] };
 
     private static string DescribeRisk(string grant) => grant.Split(':', 2) switch
     {

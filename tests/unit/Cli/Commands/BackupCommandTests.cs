@@ -60,7 +60,8 @@ public sealed class BackupCommandTests : IAsyncLifetime
     public async Task A_restore_says_what_is_there_and_what_comes_next()
     {
         engine.On("POST /orch/swarm/restore", """
-            {"NodeID":"n1","Created":"2026-03-01T12:00:00Z","Replaces":"host1","Services":2,"Secrets":1,"Configs":0,"Networks":3,"Addr":"192.0.2.1:2377","Workers":1,"Lost":["host2","host3"]}
+            {"NodeID":"n1","Created":"2026-03-01T12:00:00Z","Replaces":"host1","Services":2,"Secrets":1,"Configs":0,"Networks":3,"Addr":"192.0.2.1:2377","Workers":1,"Lost":["host2","host3"],
+             "Users":["ann","ci"]}
             """);
         File.WriteAllBytes(At("file"), [1, 2, 3]);
         var ran = await RunAsync("restore", "--advertise-addr", "eth0", "file");
@@ -70,6 +71,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
             This node (n1) is its only manager, with the id and the labels of host1.
             Managers that are now down: host2, host3. Remove them with "orch node rm", and add new ones: orch swarm join-token manager
             Workers that had a manager at 192.0.2.1:2377 reconnect automatically. On other workers, run: orch swarm join 192.0.2.1:2377
+            Users with their tokens of that time: ann, ci. Repeat each later "orch user rm", "orch user rotate" and "orch user update".
 
             """, ran.Out);
         var sent = ModelJson.Read<SwarmRestoreRequest>(System.Text.Encoding.UTF8.GetBytes(engine.Calls.Single().Body));

@@ -29,6 +29,22 @@ public sealed class DataSourceTests
     }
 
     [Fact]
+    public async Task A_filled_preview_keeps_needing_the_grant_and_the_audit_trail_names_its_source()
+    {
+        var scene = await CreateAsync("data-from:shop");
+        await scene.SucceedAsync("ci", "PUT", Route, Body("shop", "data"));
+        Assert.Contains("data-from", (await scene.AdminAsync("GET", "/orch/audit")).Text, StringComparison.Ordinal);
+
+        var (user, again) = (scene.User("ci"), Preview(Web("pr-17", Mounting("pr-17", "data"))));
+        scene.Propose(new UpdateUser(user.Id, user.Version.Index, user.Spec with { Grants = [] }) { At = scene.Scene.Now });
+        await scene.RefusedAsync("PUT", Route, again, "has the data of stack shop, and so needs a grant");
+        Assert.DoesNotContain("pr-17", (await scene.SucceedAsync("ci", "GET", "/services")).Text, StringComparison.Ordinal);
+
+        scene.Propose(new UpdateUser(user.Id, scene.User("ci").Version.Index, user.Spec) { At = scene.Scene.Now });
+        await scene.SucceedAsync("ci", "PUT", Route, again);
+    }
+
+    [Fact]
     public async Task Snapshots_of_one_set_belong_together_whatever_their_times()
     {
         var scene = await CreateAsync("data-from:shop");

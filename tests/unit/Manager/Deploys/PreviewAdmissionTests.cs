@@ -1,8 +1,10 @@
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Tests.Unit.Shared.Http;
 
@@ -116,6 +118,57 @@ public sealed class PreviewAdmissionTests
             var spec = Read(stack, "services: {web: {image: web, volumes: [./up:/up]}}", lifetime);
             var reply = await SucceedAsync(null, stack, spec with { Paths = new() { Sources = [folder] } });
             return reply.Warnings.Count(warning => warning.Contains("mounts ./up too", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task No_change_gives_a_preview_a_nodes_address_with_the_port_of_its_counterpart()
+    {
+        var node = "192.0.2.9";
+        scene.Users.Do(new JoinNode(Scene.NodeOf(9) with { Status = new() { Addr = node } }) { At = scene.Users.Scene.Now });
+        await SucceedAsync(null, "shop", Read("shop", "services: {db: {image: db, ports: ['6000:5432']}}", null));
+        await SucceedAsync(null, "tools", Read("tools", "services: {mail: {image: mail, ports: ['2525:25']}}", null));
+        await SucceedAsync(null, "pr-1", Plan("pr-1", FileWith(2525)));
+
+        var expected = $"{node}:6000 in URL leads to production's port 6000, because a preview publishes no port: use db:5432";
+        var deploy = await DeployAsync(null, "pr-2", Plan("pr-2", FileWith(6000)));
+        Assert.EndsWith(expected, FileScene.MessageOf(deploy), StringComparison.Ordinal);
+        var update = await scene.UpdateAsync(null, "pr-1_web", spec => spec with
+        {
+            TaskTemplate = spec.TaskTemplate with { ContainerSpec = spec.TaskTemplate.ContainerSpec! with { Env = [$"URL={node}:6000"] } },
+        });
+        Assert.EndsWith(expected, FileScene.MessageOf(update), StringComparison.Ordinal);
+
+        string FileWith(int port) => $"services: {{db: {{image: db}}, web: {{image: web, environment: ['URL=x://u:p@{node}:{port}']}}}}";
+    }
+
+    [Fact]
+    public async Task Services_that_use_their_host_do_not_begin_on_a_manager_that_the_deployers_constraints_exclude()
+    {
+        scene.Users.Add(new() { Name = "previews", Role = UserRole.Deployer, Stacks = ["pr-*"], Constraints = ["node.role==worker"] });
+        var spec = Plan("pr-1", "services: {web: {image: web, extra_hosts: ['host.docker.internal:host-gateway']}}");
+        await SucceedAsync("previews", "pr-1", spec with { Paths = new() { Dialect = "compose" } });
+        var group = Assert.Single(scene.Users.Spec("pr-1_web").TaskTemplate.ContainerSpec!.Mounts);
+        Assert.Null(PathMounts.Label(group, PathMounts.NodeLabel));
+    }
+
+    [Fact]
+    public void Five_times_the_writable_folders_allocate_less_than_ten_times_the_memory()
+    {
+        Measure(10); // fills static fields
+        Assert.InRange(Measure(250), 0, 10 * Measure(50));
+
+        static long Measure(int count)
+        {
+            var paths = Enumerable.Range(1, count).Select(n => FormattableString.Invariant($"plugins/{n}")).ToList();
+            var spec = Plan("pr-1", $"services: {{web: {{image: web, volumes: [{string.Join(',', paths.Select(p => $"./{p}:/{p}"))}]}}}}");
+            var settings = new Dictionary<string, string>(StringComparer.Ordinal) { ["orch.data"] = "follow" };
+            var sources = paths.ConvertAll(path =>
+                new StatedSource($"/app/{path}") { Place = $"./{path}", Entry = CheckoutEntry.Folder, Settings = settings });
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            var resolved = new MountResolver("pr-1", spec with { Paths = new() { Sources = sources } }, new()).Resolve([]);
+            Assert.Equal(count, resolved.Preview.Folders.Count(folder => folder.Record.Volume is not null));
+            return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }
 

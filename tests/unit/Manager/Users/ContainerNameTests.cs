@@ -7,10 +7,35 @@ namespace Orchestrator.Tests.Unit.Manager.Users;
 public sealed class ContainerNameTests
 {
     [Theory]
-    [InlineData("payroll")]
-    [InlineData("hr-web-1")]
-    public async Task A_deployers_container_name_gives_way_to_another_stack_that_comes_later(string name)
+    [InlineData("ci", "eu")]
+    [InlineData("ci", null)]
+    [InlineData(null, null)]
+    public async Task The_first_stack_keeps_a_name_and_the_second_deploy_says_so(string? firstUser, string? secondUser)
     {
+        var scene = await CreateAsync();
+        var (first, second) = (firstUser is null ? "hr" : "shop", secondUser is null ? "staging" : "shop_eu");
+
+        // The age of a service does not count.
+        await scene.SucceedAsync(secondUser, "PUT", $"/orch/stacks/{second}", In(second, "other"));
+        var quiet = await scene.SucceedAsync(firstUser, "PUT", $"/orch/stacks/{first}", In(first, "payroll"));
+        Assert.DoesNotContain("another stack keeps", quiet.Text, StringComparison.Ordinal);
+        var reply = await scene.SucceedAsync(secondUser, "PUT", $"/orch/stacks/{second}", In(second, "payroll"));
+        Assert.Contains("another stack keeps the container_name payroll", reply.Text, StringComparison.Ordinal);
+        var update = In(first, "payroll").Replace("web:1", "web:2", StringComparison.Ordinal);
+        await scene.SucceedAsync(firstUser, "PUT", $"/orch/stacks/{first}", update);
+        scene.Run();
+        Assert.Equal([$"{first}_web"], ComposeContainerNames.FindTasks(scene.State, "payroll").Select(task => task.ServiceName).Distinct());
+
+        var (before, heir) = (scene.State, scene.State.ServiceIndex.Named($"{second}_web")!.Id);
+        await scene.SucceedAsync(firstUser, "PUT", $"/orch/stacks/{first}", In(first, "renamed"));
+        Assert.Contains(heir, ComposeContainerNames.ListChanged(before, scene.State));
+        Assert.Equal(heir, TaskContainers.TryFind(scene.State, "payroll", TaskNaming.Any)?.ServiceId);
+    }
+
+    [Fact]
+    public async Task A_deployers_container_name_gives_way_to_the_numbered_name_of_a_stack_that_comes_later()
+    {
+        var name = "hr-web-1";
         var scene = await CreateAsync();
         await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", name));
         scene.Run();

@@ -151,7 +151,7 @@ public sealed class DeployerTests
     [Fact]
     public Task A_deployer_cannot_run_backups_on_the_host() => RefusedAsync(
         Service("'Mounts':[{'Type':'volume','Source':'shop_x','Target':'/x','VolumeOptions':{'Labels':{'orch.backup.to':'/etc'}}}]"),
-        "--grant-add backups");
+        "a volume with backups needs a grant");
 
     [Fact]
     public Task A_deployer_cannot_bind_a_path_below_a_granted_one() =>

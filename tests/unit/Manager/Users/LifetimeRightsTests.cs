@@ -54,7 +54,7 @@ public sealed class LifetimeRightsTests
         await scene.RefusedAsync("DELETE", Route, null, Advice);
         await scene.RefusedAsync("GET", $"{Route}/env", null, Advice);
         var mount = "'Mounts':[{'Type':'volume','Source':'pr-8_data','Target':'/d'}]";
-        await scene.RefusedAsync("PUT", "/orch/stacks/pr-9", Preview(Web("pr-9", mount)), "--grant-add volume:pr-8_data");
+        await scene.RefusedAsync("PUT", "/orch/stacks/pr-9", Preview(Web("pr-9", mount)), "volume pr-8_data is not one of the user");
         Assert.Contains("pr-8", PatternRights.ListExcluded(scene.State, scene.User("ci").Spec));
     }
 

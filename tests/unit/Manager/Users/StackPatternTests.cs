@@ -51,17 +51,17 @@ public sealed class StackPatternTests
         await (await CreateAsync()).RefusedAsync(method, $"/orch/stacks/{path}", method == "PUT" ? Preview(Web(path)) : null, refusal);
 
     [Theory]
-    [InlineData("'Mounts':[{'Type':'volume','Source':'shop_data','Target':'/d'}]", "", "", "--grant-add volume:shop_data")]
-    [InlineData("'Mounts':[{'Type':'volume','Source':'prod_data','Target':'/d'}]", "", "", "--grant-add volume:prod_data")]
-    [InlineData("'Mounts':[{'Type':'volume','Source':'prod_new_data','Target':'/d'}]", "", "", "--grant-add volume:prod_new_data")]
-    [InlineData("'Mounts':[{'Type':'volume','Source':'pr-later_data','Target':'/d'}]", "", "", "--grant-add volume:pr-later_data")]
-    [InlineData("'Mounts':[{'Type':'bind','Source':'/etc','Target':'/d'}]", "", "", "--grant-add bind:/etc")]
-    [InlineData("'Secrets':[{'SecretName':'bank_key','File':{'Name':'k'}}]", "", "", "--grant-add secret:bank_key")]
-    [InlineData("'Secrets':[{'SecretName':'prod-password','File':{'Name':'k'}}]", "", "", "--grant-add secret:prod-password")]
+    [InlineData("'Mounts':[{'Type':'volume','Source':'shop_data','Target':'/d'}]", "", "", "volume shop_data is not one")]
+    [InlineData("'Mounts':[{'Type':'volume','Source':'prod_data','Target':'/d'}]", "", "", "volume prod_data is not one")]
+    [InlineData("'Mounts':[{'Type':'volume','Source':'prod_new_data','Target':'/d'}]", "", "", "volume prod_new_data is not one")]
+    [InlineData("'Mounts':[{'Type':'volume','Source':'pr-later_data','Target':'/d'}]", "", "", "volume pr-later_data is not one")]
+    [InlineData("'Mounts':[{'Type':'bind','Source':'/etc','Target':'/d'}]", "", "", "/etc needs a grant")]
+    [InlineData("'Secrets':[{'SecretName':'bank_key','File':{'Name':'k'}}]", "", "", "secret bank_key is not part")]
+    [InlineData("'Secrets':[{'SecretName':'prod-password','File':{'Name':'k'}}]", "", "", "secret prod-password is not part")]
     [InlineData("'Orch':{'Privileged':true}", "", "", "--grant-add privileged")]
-    [InlineData("", "'Networks':[{'Target':'bank_net'}]", "", "--grant-add network:bank_net")]
-    [InlineData("", "", "'Orch':{'Routes':[{'Host':'bank.example','Path':'/admin','Port':80}]}", "--grant-add route:bank.example")]
-    [InlineData("", "", "'EndpointSpec':{'Ports':[{'TargetPort':22,'PublishedPort':22}]}", "--grant-add port:22")]
+    [InlineData("", "'Networks':[{'Target':'bank_net'}]", "", "network bank_net is not part")]
+    [InlineData("", "", "'Orch':{'Routes':[{'Host':'bank.example','Path':'/admin','Port':80}]}", "bank.example is used outside")]
+    [InlineData("", "", "'EndpointSpec':{'Ports':[{'TargetPort':22,'PublishedPort':22}]}", "port 22, which the hosts")]
     public async Task A_preview_uses_nothing_of_others_even_with_the_grant_for_their_data(
         string container, string task, string service, string refusal)
     {
@@ -70,14 +70,15 @@ public sealed class StackPatternTests
     }
 
     [Theory]
-    [InlineData("prod_db")]
-    [InlineData("prod_db_extra")]
-    [InlineData("shop_web")]
-    [InlineData("registry.example/prod/app")]
-    public async Task A_deployer_neither_names_nor_runs_the_image_of_an_ordinary_stack(string image)
+    [InlineData("prod_db", "build:prod_db")]
+    [InlineData("prod_db_extra", "build:prod_db_extra")]
+    [InlineData("shop_web", "build:shop_web")]
+    [InlineData("bank_db", "another stack would run this image: choose another name")]
+    [InlineData("registry.example/prod/app", "build:registry.example/prod/app")]
+    public async Task A_deployer_neither_names_nor_runs_the_image_of_an_ordinary_stack(string image, string advice)
     {
         var caller = Caller(await CreateAsync());
-        Assert.Contains($"build:{image}", caller.RefuseImageName(image), StringComparison.Ordinal);
+        Assert.Contains(advice, caller.RefuseImageName(image), StringComparison.Ordinal);
         Assert.Contains("such as pr1_app,", caller.RefuseImageName(image), StringComparison.Ordinal);
         Assert.Contains($"image:{image}", caller.RefuseImageUse(image), StringComparison.Ordinal);
     }

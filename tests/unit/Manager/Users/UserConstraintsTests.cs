@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
 
@@ -57,7 +58,10 @@ public sealed class UserConstraintsTests
         var scene = await CreateConfinedAsync();
         var node = scene.State.Nodes.Values.First();
         node = node with { Spec = node.Spec with { Labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["pool"] = pool } } };
-        Assert.Equal(isAllowed, UserConstraints.RefuseBuild(scene.User("ci").Spec, node) is null);
+        Assert.Equal(isAllowed, UserConstraints.RefuseBuild(scene.User("ci").Spec, node, [node]) is null);
+        var manager = node with { Status = new() { State = NodeState.Ready }, ManagerStatus = new() { Addr = "10.0.0.1:2377" } };
+        var advice = UserConstraints.RefuseBuild(scene.User("ci").Spec, null, [manager]);
+        Assert.Contains(isAllowed ? "ORCH_HOST=tcp://10.0.0.1:2378" : "no manager that is up does", advice, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -89,6 +89,14 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_deployer_of_previews_who_forgets_the_flag_builds_nothing()
+    {
+        await File.WriteAllTextAsync(folder["compose.yml"], "services: {web: {image: shop_app, build: ., pull_policy: build}}");
+        engine.On("GET /orch/whoami", """{"Name":"ci","Role":"deployer","Stacks":["pr-*"]}""");
+        await AssertRefusedAsync("only as a preview, which expires: add --expire 7d", "pr-17");
+    }
+
+    [Fact]
     public async Task A_manager_of_an_older_release_gets_no_preview()
     {
         release = "0.13.0";
