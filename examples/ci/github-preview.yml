@@ -1,15 +1,22 @@
-# A workflow for GitHub Actions that deploys each pull request as a preview, such as https://pr-17.shop.example, and removes it when the
-# pull request is closed. Copy it to .github/workflows. docs/reference/previews.md has its changes, and the DNS record that it needs.
+# A workflow for GitHub Actions that deploys each pull request as a preview, such as https://shop-pr-17.shop.example, and removes it when
+# the pull request is closed. Copy it to .github/workflows. docs/reference/previews.md has its changes, and the DNS record that it needs.
 #
-# Create a user that may deploy only previews, and open port 2378 of the managers (docs/reference/users.md):
+# Every repository has a pull request 17, so STACK begins with the repository's name, such as shop. If that name has anything but lower-case
+# letters, digits and "-", write another prefix there. Create a user that may deploy only this repository's previews, and open port 2378 of
+# the managers (docs/reference/users.md):
 #
-#     orch user create previews --role deployer --stack 'pr-*' --address orch.shop.example
+#     orch user create shop-previews --role deployer --stack 'shop-pr-*' --address orch.shop.example
 #
 # In the repository's settings, save the printed token as the secret ORCH_PREVIEW_TOKEN, and the URL of your release of the client as the
 # variable ORCH_RELEASE. For a release in a private repository, take the step "Install the client" from github-deploy.yml.
 #
 # Everybody who can push a branch can use the token. A pull request from a fork gets no secret, and so no preview. Do not change the event
 # to pull_request_target: that would give a stranger's files to the token.
+#
+# GitHub starts no workflow for a pull request with a merge conflict. If one is closed in that state, its preview stays until it expires.
+#
+# Each preview orders a certificate, and Let's Encrypt issues about 50 a week for a domain. Previews can use up those of production, so with
+# many pull requests give the route "challenge: wildcard", or set DOMAIN to a name in a separate domain.
 name: preview
 
 on:
@@ -24,7 +31,7 @@ concurrency: preview-${{ github.event.pull_request.number }}
 
 # The number is all that a command gets of the pull request: its title and its branch's name are texts that anybody chooses.
 env:
-  STACK: pr-${{ github.event.pull_request.number }}
+  STACK: ${{ github.event.repository.name }}-pr-${{ github.event.pull_request.number }}
   ORCH_RELEASE: ${{ vars.ORCH_RELEASE }}
 
 defaults:
@@ -56,7 +63,7 @@ jobs:
         env:
           ORCH_TOKEN: ${{ secrets.ORCH_PREVIEW_TOKEN }}
           # A preview has none of production's stored variables, so set those of your files here. Only a file with ${DOMAIN} needs this one.
-          DOMAIN: pr-${{ github.event.pull_request.number }}.shop.example
+          DOMAIN: ${{ env.STACK }}.shop.example
         run: |
           : "${ORCH_TOKEN:?the secret is not set}"
           # If a service has "env_file: .env", first store its values: orch stack env set --env-file preview.env "$STACK"
