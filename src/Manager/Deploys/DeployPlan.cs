@@ -99,10 +99,11 @@ internal static class DeployPlan
             ServiceIds = deploy.Before.Where(item => item.Service is not null && state.ServiceIndex.Named(item.Name) is null)
                 .ToDictionary(item => item.Name, _ => ids.Next(), StringComparer.Ordinal),
         };
-        if (Try(state, rollback) is not { } refusal)
+        var dryRun = CommandApplier.DryRun(state, rollback);
+        if ((dryRun.Outcome.Refusal?.Message ?? ReplicaMount.FindRollbackProblem(state, dryRun.State)) is not { } blocker)
             return rollback;
         var failure = command.Failure!;
-        return failed with { Failure = failure with { Message = $"{failure.Message}; it is not rolled back: {refusal.Message}" } };
+        return failed with { Failure = failure with { Message = $"{failure.Message}; it is not rolled back: {blocker}" } };
     }
 
     /// <summary>An automatic rollback has nobody to ask, so a service that would lose its data stays as it is.</summary>

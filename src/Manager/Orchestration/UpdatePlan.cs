@@ -2,6 +2,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
@@ -124,7 +125,9 @@ internal static class UpdatePlan
             return Fail(context, reason);
         if (context.FindRemoved(previous.TaskTemplate) is { } removed)
             return Fail(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}");
-        return RouteChecks.FindRollbackProblem(context.State, service) is { } conflict
+        var after = context.State with { Services = context.State.Services.SetItem(service.Id, service with { Spec = previous }) };
+        var conflict = RouteChecks.FindRollbackProblem(context.State, service) ?? ReplicaMount.FindRollbackProblem(context.State, after);
+        return conflict is not null
             ? Fail(context, $"{reason}; it is not rolled back, because of the previous spec: {conflict}")
             : new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = context.Now };
     }
