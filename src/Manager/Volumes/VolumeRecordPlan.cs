@@ -39,6 +39,8 @@ internal static class VolumeRecordPlan
         var policy = VolumeLabels.Parse(options.Labels);
         if (volume.CopiesKeptUntil is not null && policy.Copies < volume.Policy.Copies)
             policy = VolumeLabels.Parse((options = WithFormerCopies(options, volume)).Labels);
+        if (volume.Share is not null)
+            policy = policy with { Data = VolumeDataMode.Follow }; // the settings may be those of a mount without the key
         var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false, Restore: null };
         return volume with { Options = options, Policy = isRestoring ? policy with { Backup = volume.Policy.Backup } : policy };
     }
@@ -75,6 +77,7 @@ internal static class VolumeRecordPlan
             CopiesKeptUntil = volume.CopiesKeptUntil > now ? volume.CopiesKeptUntil : null,
             Users = [.. volume.Users.Where(user => IsUser(state, volume, user))],
             Share = SharePlan.Next(state, volume),
+            SharedWith = [.. volume.SharedWith.Union(volume.Share?.Services ?? []).Where(state.Services.ContainsKey)],
             FormerCopies = [.. volume.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node)).Select(c => KeepIfUncovered(state, c))],
         });
         edited = keptAt <= now ? VolumeEdits.KeepSources(edited) : edited;

@@ -87,5 +87,38 @@ public sealed class SharedFolderTests : IAsyncLifetime
         Assert.Equal(["precious", "precious", "precious"], seen.Select(container => container.Observe().Files["data/row"]));
     }
 
+    [Fact]
+    public async Task Two_stacks_get_and_lose_the_key_one_after_another_and_always_see_the_data()
+    {
+        await DeployAsync("app", "copies: 1");
+        await DeployAsync("blog", "copies: 1");
+        lab.Primary.Containers.Values.First(container => container.IsRunning).Write("data/row", "precious");
+        lab.Primary.Events++;
+
+        Assert.Matches("for app_web, but not for blog_web.* to all of its mounts", await ChangeAsync("app", "data: shared, copies: 1"));
+        Assert.DoesNotMatch("but not for", await ChangeAsync("blog", "data: shared, copies: 1"));
+        Assert.Equal((3, 0), (NodesInUse, Folder.Users.Count));
+        Assert.Matches("for blog_web, but not for app_web", await ChangeAsync("app", "copies: 1"));
+        Assert.DoesNotMatch("but not for", await ChangeAsync("blog", "copies: 1"));
+        Assert.Equal((1, null, 1), (NodesInUse, Folder.Share, Folder.Standbys.Count));
+
+        async Task<string> ChangeAsync(string stack, string settings)
+        {
+            var output = await DeployAsync(stack, settings);
+            var seen = lab.Cluster.Hosts.SelectMany(host => host.Containers.Values).Where(container => container.IsRunning);
+            Assert.Equal(Enumerable.Repeat("precious", 6), seen.Select(container => container.Observe().Files["data/row"]));
+            return output;
+        }
+
+        async Task<string> DeployAsync(string stack, string settings)
+        {
+            var text = $"services: {{{Web}}}\nvolumes: {{data: {{name: {Volume}, x-orch: {{{settings}}}}}}}";
+            var file = await lab.WriteAsync($"{stack}/compose.yml", text);
+            var result = (await lab.TryAsync(["stack", "deploy", "--detach", "--resolve-image", "never", "-c", file, stack])).Succeeded();
+            await lab.PassAsync(60);
+            return result.Output + result.Error;
+        }
+    }
+
     private static string Declare(string settings) => $"volumes: {{data: {{x-orch: {{{settings}}}}}}}";
 }

@@ -22,7 +22,7 @@ internal sealed class MountAdmission(ClusterAccess access, ApiRequest request, C
         var (split, external) = (new SplitVolumePlan(before, after, command), new ExternalVolumePlan(before, after, command));
         var ofWrites = split.BuildQuery() is { } writes ? await StackPathAccess.AskAsync(access, request, stack, writes) : [];
         var ofDrivers = external.BuildQuery() is { } drivers ? await AskAsync([.. before.Nodes.Values], drivers) : [];
-        return [.. split.List(ofWrites), .. external.List(ofDrivers)];
+        return [.. split.List(ofWrites), .. external.List(ofDrivers), .. PartlySharedPlan.List(before, after)];
     }
 
     internal async Task<Dictionary<SourceChange, PathReport>> CompareCopiesAsync(IEnumerable<DeviceMovePlan> moves)

@@ -37,7 +37,8 @@ internal static class SlotVolumes
         For(task).Any(mounted => mounted.Name == volume && !mounted.Mount.ReadOnly);
 
     /// <summary>
-    /// The keys of the service's volumes. It claims one that its slots own and write, or to which it gives copies or backups.
+    /// The keys of the service's volumes. It claims one that its slots own and write, to which it gives copies or backups, or which it
+    /// mounts as a shared folder. The slots of all services that mount a claimed volume as a plain one run on its node.
     /// </summary>
     internal static IEnumerable<(string Key, bool IsClaim)> Keys(Service? service) =>
         service is not { PendingDelete: false, Spec.TaskTemplate.ContainerSpec.Mounts: { Count: > 0 } mounts }
@@ -45,7 +46,7 @@ internal static class SlotVolumes
             : mounts.Where(mount => service.Spec.Mode.IsGlobal ? mount.IsSharedFolder : VolumeMounts.IsOwnable(mount))
                 .GroupBy(mount => VolumeMounts.Key(service.Id.Value, mount), StringComparer.Ordinal)
                 .Select(same => (same.Key, same.Any(mount =>
-                    IsForSlots(mount) && MayOwn(service, mount) && (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount)))));
+                    mount.IsSharedFolder || (MayOwn(service, mount) && (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount))))));
 
     /// <summary>Each slot has the volume alone, or all slots share it.</summary>
     internal static bool MayOwn(Service service, Mount mount) => IsSingle(service) || VolumeMounts.IsPerSlot(mount)

@@ -108,12 +108,8 @@ internal static class VolumeBackupSteps
             };
     }
 
-    private static bool HasOneOnEachNode(Draft draft, string name, (ServiceId Service, bool IsClaim) use)
-    {
-        var service = draft.Services[use.Service];
-        var isOneVolume = SlotVolumes.IsSingle(service) || SharedFolders.FindMount(service.Spec.TaskTemplate, name) is not null;
-        return !isOneVolume && !(use.IsClaim && draft.Has(ClusterCapabilities.SharedVolumes));
-    }
+    private static bool HasOneOnEachNode(Draft draft, (ServiceId Service, bool IsClaim) use) =>
+        !SlotVolumes.IsSingle(draft.Services[use.Service]) && !(use.IsClaim && draft.Has(ClusterCapabilities.SharedVolumes));
 
     /// <summary>The client names the node that has read a repository in a folder, so its user may not have chosen it.</summary>
     private static string? CheckTarget(Draft draft, OwnedVolume? volume, NodeId node)
@@ -134,7 +130,7 @@ internal static class VolumeBackupSteps
             : VolumeReasons.FindMissingSecret(draft.State, from)
             ?? (node is { } named ? CheckTarget(draft, volume, named) : null)
             ?? (volume is not null ? CheckMounts(draft, volume)
-                : draft.ServiceIndex.References.Mounting(part.Name).Any(use => HasOneOnEachNode(draft, part.Name, use))
+                : draft.ServiceIndex.References.Mounting(part.Name).Any(use => HasOneOnEachNode(draft, use))
                     ? "several replicas mount it, each on its own node: scale the service to one replica"
                 : node is null ? "no node is ready, active and of release 0.11.0 or later"
                 : null);

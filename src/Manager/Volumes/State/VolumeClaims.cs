@@ -40,11 +40,11 @@ internal static class VolumeClaims
     internal static bool IsClaimed(ClusterState state, string key) => state.ServiceIndex.References.Mounting(key).Any(use => use.IsClaim);
 
     /// <summary>
-    /// Whether the service's spec mounts the volume, and some service claims it. A single reader makes no record, but goes to the data of
-    /// one that exists.
+    /// Whether the service's spec mounts it as a plain volume, and some service claims it. A single reader makes no record, but goes to
+    /// the data of one that exists.
     /// </summary>
     internal static bool IsClaimed(ClusterState state, Service service, SlotVolume mounted) => !service.PendingDelete && AreAvailable(state)
-        && (service.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).Any(mount => mount.Source == mounted.Mount.Source)
+        && VolumeMounts.All(service.Spec.TaskTemplate).Any(mount => mount.Source == mounted.Mount.Source && !mount.IsSharedFolder)
         && (IsClaimed(state, VolumeMounts.Key(service.Id.Value, mounted.Mount))
             || (SlotVolumes.IsSingle(service) && state.Volumes.ContainsKey(mounted.Mount.Source!)));
 
@@ -57,14 +57,15 @@ internal static class VolumeClaims
             return VolumeClaim.Unowned;
         if (volume is null)
             return VolumeClaim.Create;
+        var isFree = volume is { Users.Count: 0, Share: null };
         if (FindStarted(state, task, mounted).FirstOrDefault(other => other.NodeId != volume.Primary) is { } elsewhere)
         {
-            return elsewhere.Id == task.Id && volume is { Users.Count: 0, IsChanging: false } && IsUp(state, task)
+            return elsewhere.Id == task.Id && isFree && !volume.IsChanging && IsUp(state, task)
                 ? VolumeClaim.Adopt
                 : VolumeClaim.Separate;
         }
 
-        return volume.Users.Count == 0 || task.NodeId == volume.Primary || !HasOtherNode(state, task, mounted, volume)
+        return isFree || task.NodeId == volume.Primary || !HasOtherNode(state, task, mounted, volume)
             ? VolumeClaim.Join
             : VolumeClaim.Separate;
     }
@@ -92,7 +93,7 @@ internal static class VolumeClaims
     /// <summary>The slot has data of its own on another node, or its constraints keep it from the volume's other users.</summary>
     private static bool HasOtherNode(ClusterState state, ServiceTask task, SlotVolume mounted, OwnedVolume volume)
     {
-        if (FindFormerNode(state, task, mounted) is { } former)
+        if (!volume.SharedWith.Contains(task.ServiceId) && FindFormerNode(state, task, mounted) is { } former)
             return former != volume.Primary;
         if (!state.Nodes.TryGetValue(volume.Primary, out var primary) || NodeFit.Allows(primary, task.Spec))
             return false;

@@ -26,7 +26,8 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         var changed = WithSettings(spec).Where(mount => stored is null || !WithSettings(stored).Any(old => IsSame(old, mount))).ToList();
         return CheckAlone(spec).Except(stored is null ? [] : CheckAlone(stored))
             .Concat(changed.SelectMany(mount => CheckSecrets(mount).Concat(CheckOthers(spec.Name, mount))))
-            .Concat(SharedFolderChecks.Check(state, spec, stored, volume => Mounts[volume]).Select(text => new Problem(Where, text)))
+            .Concat(new SharedFolderChecks(state, change, name => Mounts[name]).Check(spec, stored)
+                .Select(text => new Problem(Where, text)))
             .Concat(changed.Exists(VolumeMounts.NeedsOwner)
                 ? ClusterCapabilities.VolumeSettings.Check(state.NodeIndex.Outdated.Values, Where)
                 : [])
@@ -74,7 +75,7 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
 
     /// <summary>A mount without settings agrees with any others.</summary>
     private IEnumerable<Problem> CheckOthers(string service, Mount mount) => Mounts[VolumeMounts.Key(service, mount)]
-        .Where(other => HasOwnSettings(mount) && HasOwnSettings(other.Mount) && !IsSame(other.Mount, mount)).Take(1)
+        .Where(other => HasOwnSettings(mount) && HasOwnSettings(other.Mount) && !Agree(other.Mount, mount)).Take(1)
         .Select(other => new Problem(Where,
             $"volume {mount.Source} has other settings in service {other.Service.Name} (at '{other.Mount.Target}'): "
             + "give both the same, or leave them out in one"));
@@ -83,6 +84,14 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         VolumeMounts.All(spec.TaskTemplate).Where(mount => VolumeMounts.Settings(mount).Any());
 
     private static bool HasOwnSettings(Mount mount) => VolumeMounts.Labels(mount).Any(VolumeLabels.IsOwnSetting);
+
+    /// <summary><see cref="SharedFolderChecks"/> judges the mode of a volume that only one of the two mounts as a shared folder.</summary>
+    private static bool Agree(Mount a, Mount b) => a.IsSharedFolder == b.IsSharedFolder
+        ? IsSame(a, b)
+        : WithoutMode(a).SequenceEqual(WithoutMode(b)) || !WithoutMode(a).Any() || !WithoutMode(b).Any();
+
+    private static IEnumerable<KeyValuePair<string, string>> WithoutMode(Mount mount) =>
+        VolumeMounts.Settings(mount).Where(label => label.Key != VolumeLabels.Data);
 
     private static bool IsSame(Mount a, Mount b) =>
         a.Source == b.Source && VolumeMounts.Settings(a).SequenceEqual(VolumeMounts.Settings(b));

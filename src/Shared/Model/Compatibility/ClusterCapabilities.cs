@@ -144,7 +144,7 @@ public static partial class ClusterCapabilities
     public static ClusterCapability SharedFolders { get; } = Add(new("data: shared", Release15, Managers)
     {
         IsUsedBy = spec => Volumes.SharedFolders.AreMountedBy(spec.TaskTemplate),
-        StoredProperties = ["Share", "Description.GlusterFS", "Status.IsServerStopped", "Status.DatabaseFile"],
+        StoredProperties = ["Share", "SharedWith", "Description.GlusterFS", "Status.IsServerStopped", "Status.DatabaseFile"],
     });
 
     /// <summary>Without it, every deploy warns of all the changes that it holds back.</summary>
@@ -161,6 +161,15 @@ public static partial class ClusterCapabilities
 
     /// <summary>A node says which of its volumes have a device or a plugin, and compares a volume's files with those of a device.</summary>
     public static ClusterCapability DeviceChecks { get; } = Add(new("the check of a volume with driver options", Release15, OneNode));
+
+    /// <summary>Without it, a version may have a migration that has failed, and a rollback brings that back.</summary>
+    public static ClusterCapability ProvenMigrations { get; } = Add(new("versions without a failed migration", Release15, Managers));
+
+    /// <summary>Without it, a node that lacks an external volume's options gets its tasks, and creates an empty volume.</summary>
+    public static ClusterCapability DeviceInventory { get; } = Add(new("the nodes' volumes with driver options", Release15, Managers)
+    {
+        StoredProperties = ["Volumes.Devices"],
+    });
 
     /// <summary>Without it, a deploy may drop a file in silence, and a rollback restores the values of its version.</summary>
     public static ClusterCapability RecordedInputs { get; } = Add(new("a record of a stack's files and variables", Release14, Managers)

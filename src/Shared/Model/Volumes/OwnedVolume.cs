@@ -27,6 +27,9 @@ public sealed record OwnedVolume
     /// <summary>Null: no service mounts it as a shared folder.</summary>
     public VolumeShare? Share { get; init; }
 
+    /// <summary>The services that have ever had it as a shared folder. The former nodes of their slots no longer count.</summary>
+    public IReadOnlyList<ServiceId> SharedWith { get; init => field = value ?? []; } = [];
+
     public VolumePolicy Policy { get => field ?? new(); init; } = new();
 
     /// <summary>The mount's labels and driver options, with which another node creates the volume.</summary>

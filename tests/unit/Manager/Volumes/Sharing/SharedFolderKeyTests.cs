@@ -41,6 +41,23 @@ public sealed class SharedFolderKeyTests : SharedFolderScene
         Assert.Equal((Id(3), 3, 2UL), (Folder.Primary, Folder.Users.Count, Folder.Epoch));
     }
 
+    [Theory]
+    [InlineData("", 3)]
+    [InlineData("", 0)]
+    [InlineData("data=local", 3)]
+    public void Replicas_that_lose_the_key_go_to_the_data_and_not_to_the_nodes_that_they_had_before_it(string first, ulong replicas)
+    {
+        Cluster.Run(Web(3, first));
+        Update(Web(3));
+        Do(new MoveVolume("uploads", Id(3), 0) { At = Now });
+        Update(Web(replicas));
+
+        Update(Web(replicas, ""));
+        Update(Web(3, ""));
+
+        Assert.Equal([0, 0, 3], Cluster.Spread());
+    }
+
     [Fact]
     public void The_data_of_a_node_without_the_program_moves_when_it_gets_the_key()
     {

@@ -30,13 +30,15 @@ public sealed class SharedFolderRefusalTests : SharedFolderScene
     [Theory]
     [InlineData("", Shared)]
     [InlineData(Shared, "")]
-    public void Two_services_change_the_key_in_one_deploy_and_not_alone(string from, string to)
+    public void Two_services_change_the_key_in_one_deploy_only_together(string from, string to)
     {
         Cluster.Run(Web(1, from), Web(1, from, "other"));
-        var both = new DeployStack("app", new() { Services = [Web(1, to), Web(1, to, "other")] }, [], [new("a"), new("b")]) { At = Now };
 
-        Assert.Contains("to all of its mounts", Preflight.Check(Cluster.State, UpdateTo(Web(1, to)))?.Message, StringComparison.Ordinal);
-        Assert.Null(Preflight.Check(Cluster.State, both));
+        Assert.Contains("to all of its mounts", Preflight.Check(Cluster.State, Deploy(from))?.Message, StringComparison.Ordinal);
+        Assert.Null(Preflight.Check(Cluster.State, Deploy(to)));
+
+        DeployStack Deploy(string ofOther) =>
+            new("app", new() { Services = [Web(1, to), Web(1, ofOther, "other")] }, [], [new("a"), new("b")]) { At = Now };
     }
 
     [Fact]
