@@ -164,7 +164,7 @@ internal sealed class RebalancePlan
 
     /// <summary>The new task needs its resources beside the old one's, which <see cref="Candidate.Passes"/> counts.</summary>
     private bool MayTake(ServiceSpread service, ServiceTask task, Candidate node) => node.Passes(task) && !HasFailedOn(service, node)
-        && node.MemoryShortage(task) == 0
+        && node.MemoryShortage(task) == 0 && !AffinityRules.ListStandbysToAvoid(state, task.ServiceId).Contains(node.Node.Id)
         && (scope.Returned is null || service.NewestTaskAt >= scope.Returned.GetValueOrDefault(node.Node.Id)?.From)
         && (TaskVolumes.Used(state, task).FirstOrDefault() is not { } volume
             || (NodeFit.TakesVolumes(node.Node) && new VolumeGroup(state, volume).FindOtherWriter(node.Node.Id) is null));

@@ -51,7 +51,10 @@ internal sealed class GroupScheduler(ClusterState state)
         return (left, left.Count == 0 ? null : Explain(left[0], group.Pin));
     }
 
-    /// <summary>Tries the nodes in three tiers: sound ones, those with a condition, and those with a penalty by its end.</summary>
+    /// <summary>
+    /// Tries the nodes in four tiers: sound ones, the standbys of services that are apart, those with a condition, and those with a penalty
+    /// by its end.
+    /// </summary>
     private void PlaceOnBest(NodeFilter filter, List<ServiceTask> left, DateTimeOffset now, List<TaskPlacement> placed)
     {
         var penalized = left[0].Penalties?.Where(p => p.Until > now).OrderBy(p => p.Until).Select(p => p.NodeId).ToList() ?? [];
@@ -62,16 +65,24 @@ internal sealed class GroupScheduler(ClusterState state)
             return;
         }
 
+        var standbys = AffinityRules.ListStandbysToAvoid(state, left[0].ServiceId);
         PlaceOnFormerNodes(left, IsSound, placed);
-        if (left.Count > 0)
-            PlaceOnAny(filter, left, IsSound, placed);
-        PlaceOnPredecessors(left, null, IsSound, placed);
+        PlaceInTier(filter, left, standbys.Count == 0 ? IsSound : node => IsSound(node) && !standbys.Contains(node.Node.Id), placed);
+        if (standbys.Count > 0)
+            PlaceInTier(filter, left, node => IsSound(node) && standbys.Contains(node.Node.Id), placed);
         if (left.Count > 0 && Array.Exists(candidates.All, node => node.IsImpaired))
             PlaceOnAny(filter, left, node => node.IsImpaired && !penalized.Contains(node.Node.Id), placed);
         foreach (var node in penalized)
             PlaceOnOne(node, filter, left, placed);
 
         bool IsSound(Candidate node) => !node.IsImpaired && (penalized.Count == 0 || !penalized.Contains(node.Node.Id));
+    }
+
+    private void PlaceInTier(NodeFilter filter, List<ServiceTask> left, Func<Candidate, bool> isInTier, List<TaskPlacement> placed)
+    {
+        if (left.Count > 0)
+            PlaceOnAny(filter, left, isInTier, placed);
+        PlaceOnPredecessors(left, null, isInTier, placed);
     }
 
     /// <summary>A replica starts again where its container's files are, or the services that run with it.</summary>

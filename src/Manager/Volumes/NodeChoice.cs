@@ -70,12 +70,15 @@ internal sealed class NodeChoice(VolumeGroup group)
         var nodes = State.Nodes.Values.Where(node => !excluded.Contains(node.Id) && MayReceive(node) && SuitsShutdown(node.Id));
         var byZone = Services.SelectMany(service => State.Tasks.IndexFor(service).LiveByNode)
             .ToLookup(count => Zone(State.Nodes.GetValueOrDefault(count.Key)), count => count.Value, StringComparer.Ordinal);
-        var ordered = nodes.OrderBy(IsImpaired)
+        var avoided = Services.SelectMany(service => AffinityRules.ListStandbysToAvoid(State, service)).ToHashSet();
+        var ordered = nodes.OrderBy(Tier)
             .ThenByDescending(node => group.Volumes.Count(volume => volume.CopyOn(node.Id) is not null))
             .ThenBy(node => byZone[Zone(node)].Sum())
             .ThenBy(node => TasksOfServices(node.Id) + Arriving(node.Id).Count(IsOfServices))
             .ThenBy(node => Candidates.Find(node.Id)!.Tasks + Arriving(node.Id).Count());
-        return PreferMemory(ordered.Where(node => HasCapacity(node.Id)), (a, b) => IsImpaired(a) == IsImpaired(b));
+        return PreferMemory(ordered.Where(node => HasCapacity(node.Id)), (a, b) => Tier(a) == Tier(b));
+
+        (bool, bool) Tier(Node node) => (IsImpaired(node), avoided.Contains(node.Id));
     }
 
     /// <summary>

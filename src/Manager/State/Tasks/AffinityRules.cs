@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
@@ -30,6 +31,18 @@ internal static class AffinityRules
     /// <summary>Whether this template of the owner keeps the other service's tasks away.</summary>
     internal static bool Excludes(Service owner, TaskSpec template, Service other) =>
         ListExcluded(owner, template).Any(key => StackPeers.FullName(owner.Spec, key) == other.Spec.Name);
+
+    /// <summary>The services that are apart from this one by the present specs, whichever of the two has the rule.</summary>
+    internal static IEnumerable<Service> ListExclusive(ClusterState state, Service service) =>
+        Rules(service.Spec.TaskTemplate).Apart.Select(key => state.ServiceIndex.FindPeer(service.Spec, key)).OfType<Service>()
+            .Concat(state.ServiceIndex.Naming(service.Spec).Where(other => Excludes(other, other.Spec.TaskTemplate, service)));
+
+    /// <summary>The nodes that could no longer take over a volume of another service if they had a task of this one.</summary>
+    internal static IReadOnlySet<NodeId> ListStandbysToAvoid(ClusterState state, ServiceId id) =>
+        AreUsed(state) && state.Services.TryGetValue(id, out var service)
+            ? ListExclusive(state, service).SelectMany(other => state.VolumeIndex.UsedBy(other.Id))
+                .SelectMany(name => state.Volumes[name].Standbys).ToHashSet()
+            : FrozenSet<NodeId>.Empty;
 
     /// <summary>The services that run with this one.</summary>
     internal static IEnumerable<Service> ListFollowers(ClusterState state, Service service) => state.ServiceIndex.Naming(service.Spec)

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
@@ -47,11 +48,7 @@ internal static class FailoverRules
     {
         var name = VolumeReasons.Hostname(state, standby.Id);
         if (!NodeFit.TakesVolumes(standby) || unit.Exists(volume => volume.UnfitStandbys.Contains(standby.Id)))
-        {
-            return $"node {name}, which has the copy, cannot run its tasks: check its availability, its resources, their constraints, "
-                + "and the services that \"with\" or \"apart\" names";
-        }
-
+            return $"node {name}, which has the copy, cannot run its tasks: {ExplainUnfit(state, unit, standby.Id)}";
         if (unit.Select(volume => FindMissingImage(state, volume, standby.Id)).FirstOrDefault(image => image is not null) is { } image)
             return $"node {name}, which has the copy, cannot get the image {ImageNames.Shorten(image)}";
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
@@ -62,6 +59,24 @@ internal static class FailoverRules
         return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, wentBack, now))
             .FirstOrDefault(blocker => blocker is not null);
     }
+
+    private static string ExplainUnfit(ClusterState state, List<OwnedVolume> unit, NodeId standby)
+    {
+        var conflicts =
+            from id in unit.SelectMany(volume => volume.Users).Select(user => user.ServiceId).Distinct()
+            let service = state.Services.GetValueOrDefault(id)
+            where service is not null
+            from other in AffinityRules.ListExclusive(state, service)
+            where state.Tasks.IndexFor(other.Id).LiveByNode.ContainsKey(standby)
+            select $"it runs {other.Spec.Name}, which is apart from {service.Spec.Name}. Add a node{AdviseToMove(state, other)}";
+        return conflicts.FirstOrDefault() ?? "check its availability, its resources and their constraints";
+    }
+
+    /// <summary>An update does not move a service that has volumes, or that others run with.</summary>
+    private static string AdviseToMove(ClusterState state, Service service) =>
+        LocalVolumes.MayPin(service.Spec.TaskTemplate) || AffinityRules.ListFollowers(state, service).Any()
+            ? ""
+            : $", or if there is another for {service.Spec.Name}, move it with \"orch service update --force {service.Spec.Name}\"";
 
     /// <summary>The tasks could not start, and a primary that returns would have lost writes for nothing.</summary>
     private static string? FindUncopied(List<OwnedVolume> unit) => unit.Find(volume => volume.Policy.Copies == 0) switch

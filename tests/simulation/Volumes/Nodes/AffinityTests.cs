@@ -135,6 +135,41 @@ public sealed class AffinityTests
     }
 
     [Theory]
+    [InlineData("batch", "db")]
+    [InlineData("db", "batch")]
+    public void A_drain_avoids_the_standby_of_a_service_that_is_apart_while_there_is_another_node(string owner, string named)
+    {
+        using var lab = new PlacementLab(1, workers: 4);
+        var batch = Spec("batch", apart: owner == "batch" ? named : null);
+        lab.Deploy(Spec("db", volume: "copies=1", apart: owner == "db" ? named : null), batch);
+        lab.Pass(30);
+        var (standby, first) = (Number(lab.Volume.Standbys.Single()), lab.NodesOf("batch").Single());
+        var spare = Enumerable.Range(2, 4).Except([standby, first, Number(lab.Volume.Primary)]).Single();
+        var filler = Spec("filler", 2);
+        Placement onSpare = new() { Constraints = [$"node.id==node-{spare}"] };
+        lab.Deploy(filler with { TaskTemplate = filler.TaskTemplate with { Placement = onSpare } });
+
+        Drain(first);
+        Assert.Equal((spare, standby), (lab.NodesOf("batch").Single(), Number(lab.Volume.Standbys.Single())));
+        Assert.Empty(lab.VolumeProblemLines);
+
+        Drain(spare);
+        Assert.Equal([standby], lab.NodesOf("batch"));
+        Assert.Matches("it runs batch, which is apart from db.*orch service update --force batch", Assert.Single(lab.VolumeProblemLines));
+
+        lab.Lab.SetAvailability(first, NodeAvailability.Active);
+        lab.Deploy(batch with { TaskTemplate = batch.TaskTemplate with { ForceUpdate = 1 } });
+        lab.Pass(60);
+        Assert.Empty(lab.VolumeProblemLines);
+
+        void Drain(int node)
+        {
+            lab.Lab.SetAvailability(node, NodeAvailability.Drain);
+            lab.Pass(60);
+        }
+    }
+
+    [Theory]
     [MemberData(nameof(Seeds))]
     public void Through_random_changes_services_that_are_apart_never_share_a_node(ulong seed)
     {
