@@ -89,6 +89,11 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.Volumes: null }
         && ClusterCapabilities.VolumeInventory.IsAvailable(state.NodeIndex.Managers.Values);
 
+    /// <summary>The same for its volumes with driver options.</summary>
+    internal static bool LacksDevices(ClusterState state, SessionRequest request) => request.Description.Volumes?.Devices.Count > 0
+        && !state.NodeIndex.WithDeviceVolumes.ContainsKey(request.NodeId)
+        && ClusterCapabilities.DeviceInventory.IsAvailable(state.NodeIndex.Managers.Values);
+
     /// <summary>The same for the names of the node's own networks.</summary>
     internal static bool LacksNetworkNames(ClusterState state, SessionRequest request) => HasNetworkNames(request.Description)
         && state.Nodes.GetValueOrDefault(request.NodeId) is { Description: { } stored } && !HasNetworkNames(stored)

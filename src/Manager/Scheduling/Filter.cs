@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.Volumes.Scheduling;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -47,6 +48,7 @@ internal sealed record Filter(
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}")
             { Cause = ProblemTypes.TaskPluginMissing },
         new(MountsSharedFolders, (_, n) => $"no GlusterFS for shared folders on {Nodes(n)}: {SharedFolders.InstallAdvice}"),
+        new(ExternalVolumeFit.Tests, (_, n) => $"missing external volume on {Nodes(n)}") { Details = ExternalVolumeFit.Explain },
         new((task, set) => set.ClusterVolumes.Tests(task), (_, n) => $"cluster volume not available on {Nodes(n)}")
         {
             Details = (task, n, set) => $": {set.ClusterVolumes.Explain(task, n)}",

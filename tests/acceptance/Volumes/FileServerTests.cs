@@ -63,6 +63,24 @@ public sealed class FileServerTests : IDisposable
         Assert.Equal("cat", await app.ExecAsync("web.2", "cat /uploads/photo"));
     }
 
+    [Fact]
+    public async Task A_node_that_comes_later_gets_no_task_until_it_has_the_external_volume()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        File.WriteAllText(server["photo"], "cat\n");
+        var create = $"volume create --opt type=none --opt o=bind --opt device={server.Path} share";
+        await lab.Orch().RunAsync("node update --availability drain host2");
+        await lab.Orch().RunAsync(create);
+        await lab.Orch().RunAsync(
+            "service create -d --name web --mode global --mount src=share,dst=/a --no-resolve-image busybox tail -f /a/photo");
+
+        await lab.Orch().RunAsync("node update --availability active host2");
+        await lab.Orch().EventuallyAsync("service ps --no-trunc web", "missing external volume on 1 node");
+        await lab.Orch("host2").RunAsync(create);
+
+        await lab.Orch().EventuallyAsync("service logs web", "host2.*cat");
+    }
+
     private static string Compose(string mount, string volumes) =>
         $"services: {{web: {{{AppFolder.Idle}, volumes: [{mount}], deploy: {{replicas: 2, update_config: {{monitor: 1s}}}}}}}}\n{volumes}";
 }

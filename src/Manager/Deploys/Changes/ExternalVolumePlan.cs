@@ -21,8 +21,7 @@ internal sealed class ExternalVolumePlan(ClusterState before, ClusterState after
            where change.After is { PendingDelete: false }
            where !ReferenceEquals(change.Before?.Spec.TaskTemplate, change.After!.Spec.TaskTemplate)
            from mount in VolumeMounts.All(change.After!.Spec.TaskTemplate).DistinctBy(mount => mount.Source)
-           where VolumeMounts.IsOwnable(mount) && !mount.Source!.Contains("{{", StringComparison.Ordinal)
-           where PathMounts.Label(mount, StackSpec.NamespaceLabel) is null
+           where VolumeMounts.IsExternal(mount)
            select (change.After, mount, change.Before),
     ];
 

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -67,6 +68,9 @@ internal static class NodeSteps
             draft.Put(command.Node with { CreatedAt = draft.At });
     }
 
+    private static NodeVolumes? KnownVolumes(Draft draft, NodeVolumes? volumes) =>
+        volumes is null || draft.Has(ClusterCapabilities.DeviceInventory) ? volumes : volumes with { Devices = [] };
+
     internal static void Register(Draft draft, RegisterNode command)
     {
         if (draft.Nodes.TryGetValue(command.Id, out var node))
@@ -78,7 +82,7 @@ internal static class NodeSteps
             var description = command.Description with
             {
                 TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo,
-                Volumes = draft.Has(ClusterCapabilities.VolumeInventory) ? command.Description.Volumes : null,
+                Volumes = draft.Has(ClusterCapabilities.VolumeInventory) ? KnownVolumes(draft, command.Description.Volumes) : null,
                 TunnelMtu = draft.Has(ClusterCapabilities.PathMtus) ? command.Description.TunnelMtu : null,
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 Boot = draft.Has(ClusterCapabilities.NodeBoots) ? command.Description.Boot : null,

@@ -26,6 +26,9 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     /// <summary>The nodes that report volumes without an owner.</summary>
     internal BTreeMap<NodeId, Node> WithPlainVolumes { get; private init; } = BTreeMap<NodeId, Node>.Empty;
 
+    /// <summary>The nodes that report volumes with driver options.</summary>
+    internal BTreeMap<NodeId, Node> WithDeviceVolumes { get; private init; } = BTreeMap<NodeId, Node>.Empty;
+
     /// <summary>The number of nodes in each state, by the number of the <see cref="NodeState"/>.</summary>
     internal BTreeMap<int, int> ByState { get; private init; } = BTreeMap<int, int>.Empty;
 
@@ -65,6 +68,7 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
             Down = Down.SetOrRemove(id, node?.Status.State == NodeState.Down ? node : null),
             WithConditions = WithConditions.SetOrRemove(id, node?.Status.Conditions.Count > 0 ? node : null),
             WithPlainVolumes = WithPlainVolumes.SetOrRemove(id, node?.Description?.Volumes?.Plain.Count > 0 ? node : null),
+            WithDeviceVolumes = WithDeviceVolumes.SetOrRemove(id, node?.Description?.Volumes?.Devices.Count > 0 ? node : null),
             ByState = node is null ? byState : byState.AddCount((int)node.Status.State, 1, null),
             Numbers = hasSameRanges && before?.Number == node?.Number ? Numbers
                 : Recount(Numbers, TunnelAddress.NumberOf(before), TunnelAddress.NumberOf(node)),

@@ -11,6 +11,9 @@ public sealed record NodeVolumes
 
     /// <summary>The services whose containers have anonymous volumes. Only a node sees those that an image declares.</summary>
     public IReadOnlyList<string> AnonymousUsers { get; init => field = value ?? []; } = [];
+
+    /// <summary>The names of the volumes whose options mount a device or a file server. The options may hold a password.</summary>
+    public IReadOnlyList<string> Devices { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>A named volume in a node's data root that the cluster does not own.</summary>

@@ -34,6 +34,10 @@ public static class VolumeMounts
     /// <summary>Whether the mount names a volume whose data is in orch's data root.</summary>
     public static bool IsOwnable(Mount mount) => mount.Type == "volume" && FindBlocker(mount) is null;
 
+    /// <summary>The mount has no options, and no stack makes its volume. So each node's volume of that name decides what it is.</summary>
+    public static bool IsExternal(Mount mount) =>
+        IsOwnable(mount) && !mount.Source!.Contains("{{", StringComparison.Ordinal) && !Labels(mount).ContainsKey(StackSpec.NamespaceLabel);
+
     public static bool IsPerSlot(Mount mount) => IsTemplateWith(mount.Source, ".Slot");
 
     /// <summary>Equal for the mounts of services that share a volume, or one for each slot.</summary>

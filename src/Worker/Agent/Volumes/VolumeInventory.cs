@@ -49,15 +49,20 @@ internal sealed class VolumeInventory
     /// <summary>Returns whether <see cref="Current"/> has changed.</summary>
     internal bool Refresh()
     {
-        var volumes = store.List().Where(view => view.Volume is { IsDirectory: true, Owner: null, Kept: null }).ToList();
+        var all = store.List();
+        var volumes = all.Where(view => view.Volume is { IsDirectory: true, Owner: null, Kept: null }).ToList();
         var plain = volumes.Where(view => !view.IsAnonymous).Select(Describe)
             .OrderByDescending(volume => (volume.HasFiles, volume.CreatedAt)).Take(NodeVolumes.MaxPlain).ToList();
         var users = volumes.Where(view => view.IsAnonymous).SelectMany(view => view.Users).Select(serviceOf).OfType<string>()
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
+        var devices = all.Where(view => view is { IsAnonymous: false, Volume: { IsLocal: true, IsDirectory: false } })
+            .Select(view => view.Volume.Name).Order(StringComparer.Ordinal).ToList();
         var known = current ?? new();
-        if (plain.SequenceEqual(known.Plain) && users.SequenceEqual(known.AnonymousUsers, StringComparer.Ordinal))
+        if (plain.SequenceEqual(known.Plain) && users.SequenceEqual(known.AnonymousUsers) && devices.SequenceEqual(known.Devices))
             return false;
-        current = plain.Count + users.Count == 0 ? null : new() { Plain = plain, AnonymousUsers = users };
+        current = plain.Count + users.Count + devices.Count == 0
+            ? null
+            : new() { Plain = plain, AnonymousUsers = users, Devices = devices };
         return true;
     }
 

@@ -57,6 +57,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             PlacementConstraint.AllHold(task.Spec.Placement, node),
             VolumeDrivers.PluginsOf(task.Spec).All(plugin => VolumeDrivers.Has(node.Description, plugin)),
             true, // these tasks have no shared folders
+            true, // nor external volumes
             true, // nor cluster volumes
             NodeFit.HasPlatform(task.Spec.Placement?.Platforms ?? [], node),
             !others.SelectMany(t => t.HostPorts).Any(port => task.HostPorts.Any(port.ConflictsWith)),

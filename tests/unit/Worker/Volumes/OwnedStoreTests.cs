@@ -237,6 +237,11 @@ public sealed class OwnedStoreTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(seed.Mountpoint, "file"), "row", None);
         Assert.True(inventory.Refresh());
         Assert.True(inventory.Current is { Plain: [{ Name: "seed", HasFiles: true }], AnonymousUsers: ["service of c1"] });
+
+        var options = new Dictionary<string, string> { ["type"] = "none", ["o"] = "bind", ["device"] = root };
+        await store.CreateAsync(new() { Name = "share", DriverOpts = options }, None);
+        Assert.True(inventory.Refresh());
+        Assert.True(inventory.Current is { Plain: [{ Name: "seed" }], Devices: ["share"] });
     }
 
     private static KeptCopyCheck ConfirmSourcesExcept(string? unconfirmed = null) => (kept, _) => Task.FromResult(
