@@ -67,6 +67,25 @@ public sealed class QuotaTests
     }
 
     [Fact]
+    public async Task A_disk_quota_refuses_a_new_shared_folder_but_no_update_or_removal_of_one()
+    {
+        const string Refusal = "shop_web cannot have a shared folder, because the disk quota of user ci";
+        var scene = await LimitAsync(new() { Replicas = 9 });
+        await scene.SucceedAsync("ci", "PUT", Deploy, Stack(Mounting("shared", "web:1")));
+        Set(scene, new() { DiskBytes = 1L << 30 });
+
+        await scene.SucceedAsync("ci", "PUT", Deploy, Stack(Mounting("shared", "web:2")));
+        await scene.SucceedAsync("ci", "PUT", Deploy, Stack(Mounting("follow", "web:2")));
+        await scene.RefusedAsync("PUT", Deploy, Stack(Mounting("shared", "web:2")), Refusal);
+        await scene.RefusedAsync("POST", Update(scene), Mounting("shared", "web:2"), Refusal);
+        await scene.RefusedAsync("POST", $"{Deploy}/rollback", null, Refusal);
+
+        static string Mounting(string mode, string image) => Service(
+            $"'Mounts':[{{'Type':'volume','Source':'shop_files','Target':'/f','VolumeOptions':{{'Labels':{{'orch.data':'{mode}'}}}}}}]",
+            image: image);
+    }
+
+    [Fact]
     public async Task Of_two_requests_that_are_judged_on_one_state_only_one_passes()
     {
         var scene = await LimitAsync(Memory);
