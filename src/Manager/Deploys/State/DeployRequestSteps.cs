@@ -86,7 +86,8 @@ internal static class DeployRequestSteps
         var items = worked switch
         {
             0 => [],
-            _ when worked == history.NewestNumber => StackHistory.ReadItems(before, deploy.Name),
+            _ when worked == history.NewestNumber =>
+                StackHistorySteps.WithoutFailedMigrations(draft, before, history, StackHistory.ReadItems(before, deploy.Name)),
             _ => [.. history.ItemsAt(worked).Values],
         };
         var previous = unproven?.Status.PreviousVersion ?? worked;

@@ -70,6 +70,23 @@ internal static class StackHistorySteps
         draft.Put(StoredKinds.StackHistories, history with { Revisions = [.. revisions] });
     }
 
+    /// <summary>
+    /// A failed migration keeps its spec for a console and a retry, but is part of no version. A rollback to that spec would run it, or
+    /// count it as completed. The newest version's item takes its place. Without one, it stays only for a service that names it.
+    /// </summary>
+    internal static List<StackItem> WithoutFailedMigrations(Draft draft, ClusterState state, StackHistory history, List<StackItem> items)
+    {
+        return draft.Has(ClusterCapabilities.ProvenMigrations) ? [.. items.Select(Replace).OfType<StackItem>()] : items;
+
+        StackItem? Replace(StackItem item)
+        {
+            if (item.Service is null || state.ServiceIndex.Named(item.Name) is not { Migration.Hold: MigrationHold.Failed })
+                return item;
+            var isNamed = state.ServiceIndex.DependentsOf(item.Name).Any();
+            return history.ItemsAt(history.NewestNumber).GetValueOrDefault(item.Key) ?? (isNamed ? item : null);
+        }
+    }
+
     private static StackHistory Next(Draft draft, ClusterState before, Command command, ChangedStack changed)
     {
         var (stack, items, written) = changed;
@@ -96,7 +113,7 @@ internal static class StackHistorySteps
         };
         if (series is { HasRevision: true })
             (stamp, history) = (history.Revisions[^1].Stamp, history with { Revisions = [.. history.Revisions.SkipLast(1)] });
-        var changes = Difference(history.ItemsAt(history.NewestNumber), items);
+        var changes = Difference(history.ItemsAt(history.NewestNumber), WithoutFailedMigrations(draft, draft.State, history, items));
         var hasRevision = changes.Count > 0 || series is { HasRevision: true };
         return (hasRevision ? Append(draft, history, new(stamp, changes)) : history) with
         {

@@ -31,6 +31,28 @@ public sealed class RollbackDataTests
         Assert.Equal((DeployState.RolledBack, "9"), (lab.Finish(), lab.Serving("db")));
     }
 
+    [Theory]
+    [InlineData("serve")]
+    [InlineData("crash")]
+    public void No_rollback_brings_back_a_migration_that_has_failed(string program)
+    {
+        Deploy(WebServer("db", 1), WebServer("web", 1));
+        Assert.Equal(DeployState.RolledBack, Release(2, "work 3 1", "serve"));
+
+        if (Release(3, "work 3 0", program) == DeployState.Done)
+            Assert.Null(lab.RollBack().Refusal);
+
+        Assert.Equal((DeployState.RolledBack, "1"), (lab.Finish(), lab.Serving("web")));
+        lab.Pass(30);
+        Assert.Equal(["migrate:2", "migrate:3"], lab.Started.Where(image => image.StartsWith("migrate", StringComparison.Ordinal)));
+
+        DeployState Release(int version, string migration, string web)
+        {
+            var setup = Migration(version, migration) with { Orch = new() { DependsOn = [Needs("db")] } };
+            return Deploy(WebServer("db", version), setup, WebServer("web", version, web, Needs("migrate", DependencyCondition.Completed)));
+        }
+    }
+
     [Fact]
     public void A_database_that_fails_itself_or_has_another_volume_goes_back()
     {
