@@ -109,7 +109,10 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 new(options.Time, options.Logs.CreateLogger<GossipLoop>()) { Jitter = () => options.Random.Fraction() });
         managers = new(options.NodeId, new(self.Value), cluster, raft) { Statuses = MemberStatuses, Conditions = options.Conditions };
         cluster.SetReleaseSource(MemberStatuses);
-        forwarding = new(cluster, self, raft, new ControlLink(peers.Control), options.Time);
+        forwarding = new(cluster, self, raft, new ControlLink(peers.Control), options.Time)
+        {
+            ReachesMajority = () => managers.View.ReachesMajority,
+        };
         var leader = new ControlCaller(() => [.. peers.All.OrderBy(IsAway)], peers.Control, options.Time);
         admission = new(() => new() { NodeId = options.NodeId, Member = self.Value, Address = options.Address() }, cluster, managers,
             leader, new(options.Time, log)) { Renew = RenewAsync };

@@ -75,7 +75,7 @@ internal static class NodeProblems
     {
         var connected = view.Connected();
         var (reachable, missing) = (connected.Count, state.NodeIndex.Managers.Keys.Except(connected).ToList());
-        var isMajority = reachable > 1 && reachable * 2 > view.Voters;
+        var isMajority = reachable > 1 && view.ReachesMajority;
         var problem = NoLeader.On(
             new(ProblemSubject.Cluster, "", VolumeReasons.Hostname(state, manager)), ("part", manager.Value),
             ("reachable", reachable), ("managers", view.Voters), ("majority", isMajority), ("pair", !isMajority && view.Voters == 2),

@@ -53,6 +53,8 @@ public sealed record ManagersView(NodeId Self, NodeId? Leader, ImmutableArray<Ma
 
     internal int ReachableVoters => Members.Count(member => member is { Votes: true, Reachable: true });
 
+    internal bool ReachesMajority => Connected().Count * 2 > Voters;
+
     /// <summary>The voters that this manager reaches according to gossip, which also works without a leader, and itself.</summary>
     internal List<NodeId> Connected() =>
     [

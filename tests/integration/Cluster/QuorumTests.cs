@@ -28,9 +28,11 @@ public sealed class QuorumTests
         {
             Assert.NotEqual(0, refused.ExitCode);
             Assert.Contains("The swarm does not have a leader", refused.Error, StringComparison.Ordinal);
-            Assert.Contains("--force-new-cluster", refused.Error, StringComparison.Ordinal);
         }
 
+        await Shell.EventuallyAsync(
+            "the advice for a lost quorum", () => world[2].OrchAsync("service", "ls"),
+            refused => refused.Error.Contains("--force-new-cluster", StringComparison.Ordinal));
         (await world[2].OrchAsync("swarm", "init", "--force-new-cluster")).Succeeded();
         await Shell.EventuallyAsync(
             "the old managers down and the worker back", () => NodeStates(world), s => s is "down down ready/leader ready");

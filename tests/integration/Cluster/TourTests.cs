@@ -138,7 +138,7 @@ public sealed class TourTests(ITestOutputHelper output)
         var refused = await lab.OrchAsync("host1", "config", "create", "lost", "/etc/hostname");
         output.WriteLine($"without a quorum, after {Stopwatch.GetElapsedTime(asked).TotalSeconds:F1} s: {refused.Error.Trim()}");
         Assert.NotEqual(0, refused.ExitCode);
-        Assert.Contains("--force-new-cluster", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("The swarm does not have a leader", refused.Error, StringComparison.Ordinal);
         Assert.Superset(before, await ContainersAsync(lab));
 
         asked = Stopwatch.GetTimestamp();

@@ -29,10 +29,16 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
     /// <summary>Readers get an error after this time if the leader does not answer this manager, even if it answers others.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>An election on busy hosts can take this long, and gossip may miss the other managers meanwhile.</summary>
+    private static readonly TimeSpan SlowElection = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
 
     private volatile CurrentLeader lead = new(null, time.GetTimestamp());
     private volatile bool stopped;
+
+    /// <summary>Whether this manager and those that it reaches are a majority.</summary>
+    internal Func<bool> ReachesMajority { get; init; } = static () => false;
 
     /// <summary>Follows changes of the leader until cancelled.</summary>
     internal async Task RunAsync(CancellationToken stop)
@@ -90,7 +96,7 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
         }
         catch (OperationCanceledException) when (deadline.HasPassed)
         {
-            throw new ClusterUnavailableException(lead.Leader is null ? NoLeader : Silent);
+            throw new ClusterUnavailableException(lead.Leader is null ? ExplainNoLeader() : Silent);
         }
     }
 
@@ -108,7 +114,7 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
             {
                 var left = LeaderTimeout - time.GetElapsedTime(now.Since);
                 if (left <= TimeSpan.Zero)
-                    throw new ClusterUnavailableException(NoLeader + (unsure() ? Unsure : ""));
+                    throw new ClusterUnavailableException(ExplainNoLeader() + (unsure() ? Unsure : ""));
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, now.Ended);
                 await Task.Delay(left.RoundedUp(), time, either.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
@@ -138,9 +144,14 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
         }
     }
 
-    internal const string NoLeader =
-        "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online. "
-        + NewClusterAdvice;
+    /// <summary>A new cluster beside a majority that lives would be a second cluster with the same nodes and volumes.</summary>
+    private string ExplainNoLeader() =>
+        NoLeader + (time.GetElapsedTime(lead.Since) < SlowElection || ReachesMajority() ? RetryAdvice : NewClusterAdvice);
+
+    internal const string NoLeader = "The swarm does not have a leader. It's possible that too few managers are online. "
+        + "Make sure more than half of the managers are online. ";
+
+    internal const string RetryAdvice = "An election may be in progress: try again in some seconds, or run \"orch problems\".";
 
     internal const string NewClusterAdvice =
         "If the others are lost for good, run \"orch swarm init --force-new-cluster\" on a remaining manager: "

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
@@ -32,6 +33,30 @@ public sealed class LeaderForwarderTests
         var read = forwarding.FreshAsync(TestContext.Current.CancellationToken);
         forwarding.Dispose();
         Assert.Equal(LeaderForwarder.Stopped, (await Assert.ThrowsAsync<ClusterUnavailableException>(() => read)).Message);
+    }
+
+    [Theory]
+    [InlineData(4, false, false)]
+    [InlineData(60, true, false)]
+    [InlineData(60, false, true)]
+    public async Task A_new_cluster_is_advised_only_without_a_majority_and_after_the_time_of_an_election(
+        int seconds, bool reachesMajority, bool isAdvised)
+    {
+        var time = new FakeTimeProvider();
+        using var forwarding = new LeaderForwarder(new Cluster(1), new PeerId(1), new StubRaft(time), new StubLeaderLink(), time)
+        {
+            ReachesMajority = () => reachesMajority,
+        };
+        time.Advance(TimeSpan.FromSeconds(seconds));
+
+        var stop = TestContext.Current.CancellationToken;
+        var write = () => forwarding.ProposeAsync(new RemoveService(new("web")) { At = default }, stop);
+        foreach (var call in (Func<Task>[])[write, () => forwarding.FreshAsync(stop)])
+        {
+            var message = (await Assert.ThrowsAsync<ClusterUnavailableException>(call)).Message;
+            Assert.StartsWith("The swarm does not have a leader", message, StringComparison.Ordinal);
+            Assert.Equal(isAdvised, message.Contains("--force-new-cluster", StringComparison.Ordinal));
+        }
     }
 
     private sealed class StubLeaderLink : ILeaderLink
