@@ -1,7 +1,5 @@
 using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.State.Apply;
-using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
