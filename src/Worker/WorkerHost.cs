@@ -268,7 +268,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Stop = Stop, DiskQuotas = DiskQuotas,
                 TaskCounters = Containers.Usage.ReadTaskCounters, Incidents = Incidents, FreeResources = ReadFreeResources,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
-                Unreadable = Unreadable,
+                Unreadable = Unreadable, LogMask = (logs as DaemonLoggers)?.Mask,
                 Conditions = Conditions, ImageRepairs = new(images.Repair, Conditions, options.Time),
                 Jitter = Jitter,
             },

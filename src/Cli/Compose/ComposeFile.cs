@@ -33,6 +33,9 @@ internal sealed record ComposeFile
     /// <summary>The effects of the variables that other deployers have stored; null if the files use none.</summary>
     public IReadOnlyList<VariableUse>? VariableUses { get; init; }
 
+    /// <summary>The stored variables that the files use, which the output of their builds hides.</summary>
+    public IReadOnlyDictionary<string, string> StoredValues { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Null unless the cluster records them.</summary>
     public StackInputs? Inputs { get; init; }
     public IReadOnlyList<ComposeService> Services { get; init; } = [];

@@ -8,6 +8,7 @@ using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Compose;
 
@@ -21,11 +22,12 @@ internal static class ComposeReader
     {
         var used = new Dictionary<string, string>(StringComparer.Ordinal);
         var result = ReadWithProjectName(inputs with { Stored = name => inputs.Stored(name) is { } value ? used[name] = value : null });
-        var hidden = used.Where(pair => inputs.Files.All(file => file.Bytes.Span.IndexOf(Encoding.UTF8.GetBytes(pair.Value)) < 0)).ToList();
+        var mask = new ValueMask(
+            used.Where(pair => inputs.Files.All(file => file.Bytes.Span.IndexOf(Encoding.UTF8.GetBytes(pair.Value)) < 0)));
         return result with
         {
-            Problems = [.. result.Problems.Select(problem => problem with { Message = StoredValueText.Hide(problem.Message, hidden) })],
-            Warnings = [.. result.Warnings.Select(warning => StoredValueText.Hide(warning, hidden))],
+            Problems = [.. result.Problems.Select(problem => problem with { Message = mask.Hide(problem.Message) })],
+            Warnings = [.. result.Warnings.Select(mask.Hide)],
         };
     }
 

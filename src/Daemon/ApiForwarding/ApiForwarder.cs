@@ -63,7 +63,11 @@ internal sealed class ApiForwarder(
         if (task.NodeId == manager.Self)
             await local(request.With("id", id));
         else if (route.ShowsTasks && request.IsRedacted)
-            await InspectAsync(request, proxy, manager.Cluster.Current, task, route.PathOf(id));
+            await RedactAsync<ContainerInspect>(request, proxy, manager.Cluster.Current, task, route.PathOf(id));
+        else if (route.Template == "/containers/{id}/top" && request.IsMasked)
+            await RedactAsync<ContainerTopReply>(request, proxy, manager.Cluster.Current, task, route.PathOf(id));
+        else if (route.Template == "/containers/{id}/logs" && request.IsMasked)
+            await RedactLogAsync(request, manager.Logs, task);
         else if (route.MakesExec)
             await MakeExecAsync(request, proxy, manager.Cluster.Current, task, id);
         else
@@ -175,12 +179,28 @@ internal sealed class ApiForwarder(
     }
 
     /// <summary>The other node knows no users, so this manager reads the response and hides what the caller may not see.</summary>
-    private static async Task InspectAsync(ApiRequest request, RemoteEngineClient proxy, ClusterState state, ServiceTask task, string path)
+    private static async Task RedactAsync<T>(
+        ApiRequest request, RemoteEngineClient proxy, ClusterState state, ServiceTask task, string path)
     {
-        var inspected = await AskAsync(request, proxy, state, task, (request.Flag("size") ? $"{path}?size=1" : path, null));
-        await (inspected.Status == StatusCodes.Status200OK
-            ? request.ReplyAsync(ModelJson.Read<ContainerInspect>(inspected.Body))
-            : RelayAsync(request, inspected));
+        var response = await AskAsync(request, proxy, state, task, (path + request.Http.Request.QueryString.Value, null));
+        await (response.Status == StatusCodes.Status200OK
+            ? request.ReplyAsync(ModelJson.Read<T>(response.Body))
+            : RelayAsync(request, response));
+    }
+
+    /// <summary>The same for a log, which this manager reads as that of the task.</summary>
+    private async Task RedactLogAsync(ApiRequest request, ITaskLogs logs, ServiceTask task)
+    {
+        var query = request.LogQuery(time.GetUtcNow());
+        var frames = await request.LogAsync(task.Spec.ContainerSpec is { Tty: true } ? LogFraming.Raw : LogFraming.Multiplexed, query);
+        try
+        {
+            await frames.WriteAllAsync(logs.ReadAsync(task, query, request.Stop), (record, to) => to.Write(record), request.Stop);
+        }
+        catch (NodeSilentException silent)
+        {
+            await frames.WriteErrorAsync($"Error grabbing logs: {silent.Message}", request.Stop);
+        }
     }
 
     private static async Task<NodeResponse> AskAsync(

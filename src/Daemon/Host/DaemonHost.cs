@@ -127,6 +127,7 @@ public sealed class DaemonHost
         try
         {
             var membership = new NodeMembership();
+            logs.Mask.FindClusterMask = () => membership.FindMask(user: null);
             var (failed, worker) = await StartAsync(membership, stop);
             var reload = new SettingsReload(startup, settings, changed => Use(changed, worker), log) { Conditions = worker.Conditions };
             signals.OnReload(() => Reload(reload));
@@ -275,6 +276,7 @@ public sealed class DaemonHost
         StartLoop("audit trail", recorder.RunAsync);
         var audit = HostAudit.Create(recorder, membership, worker.Containers, logs, time);
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>()) { Shutdown = shutdown, Audit = audit };
+        router.Mask = user => membership.FindMask(user) ?? logs.Mask.Current;
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
         {
             Events = worker.Events,

@@ -1,9 +1,12 @@
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Masking;
 using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
 
@@ -52,6 +55,9 @@ internal sealed class NodeMembership
 
     /// <exception cref="ClusterUnavailableException">No manager runs here.</exception>
     internal ICluster RequireCluster() => Manager?.Cluster ?? throw new ClusterUnavailableException(UnavailableReason);
+
+    /// <summary>See <see cref="ClusterMasks.OfUser"/>; null while no manager runs here.</summary>
+    internal ValueMask? FindMask(UserSpec? user) => Manager is { } manager ? ClusterMasks.For(manager.Cluster.Current).OfUser(user) : null;
 
     /// <summary>Warnings about the addresses with which this node takes part.</summary>
     internal IReadOnlyList<string> Warnings() => member?.AddressProblem is { } problem ? [$"WARNING: {problem}"] : [];

@@ -24,7 +24,7 @@ internal sealed class LogResponse(ApiRequest request, RunningManager manager, Lo
 
     internal async Task WriteAsync()
     {
-        var frames = await request.LogAsync(IsFramed ? LogFraming.Multiplexed : LogFraming.Raw, request.Flag("timestamps"));
+        var frames = await request.LogAsync(IsFramed ? LogFraming.Multiplexed : LogFraming.Raw, logs.Query);
         if (hasNoticeFrames && logs.Query.Grep is not null)
             await frames.WriteScopeAsync(LogNoticePlan.DescribeScope(logs, manager.Cluster.Current), request.Stop);
         foreach (var notice in logs.Query.HasPeriod() ? LogNoticePlan.Describe(logs.Service.Spec.Name, logs.Archives) : [])
@@ -65,7 +65,8 @@ internal sealed class LogResponse(ApiRequest request, RunningManager manager, Lo
         if (hasDetails)
             sent.Remember(line.Task);
         // The attributes may hold values of the environment.
-        frames.Write(line.Record, hasDetails ? Context(line.Task, request.IsRedacted ? null : line.Record.Attributes) : "");
+        var details = hasDetails ? Context(line.Task, request.IsRedacted ? null : line.Record.Attributes) : "";
+        frames.Write(line.Record, details, line.Task.Id.Value);
     }
 
     /// <summary>The docker client uses the three ids to find the task that wrote a line.</summary>

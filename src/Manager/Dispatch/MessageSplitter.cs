@@ -60,6 +60,7 @@ internal sealed class MessageSplitter
 
     private long Bytes(TaskAssignment assignment, ClusterState state) =>
         TaskBytes + sizes.GetValue(assignment.Task.Spec, spec => new(ModelJson.Write((TaskSpec)spec).Length)).Value
+        + (assignment.StoredValues?.Sum(variable => (long)variable.Length) ?? 0)
         + (assignment.ServiceLabels.Count == 0 ? 0L : sizes.GetValue(state.Services[assignment.Task.ServiceId].Spec, LabelBytes).Value);
 
     private static StrongBox<int> LabelBytes(object spec) =>

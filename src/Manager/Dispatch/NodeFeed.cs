@@ -207,6 +207,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         IsSampled = task.IsLive && IsSampled(state.ServiceIndex.Autoscaled.GetValueOrDefault(task.ServiceId)),
         Metrics = dispatch.Metrics.For(task.Id),
+        StoredValues = TaskMasks.ListForNode(state, task),
         HoldsVolumes = VolumeHolders.Includes(state, task),
         FormerTasks = FormerContainers.Describe(state, task),
         ContainerNames = ComposeContainerNames.List(state, task),

@@ -30,7 +30,8 @@ internal sealed class ReportWriter(Cluster cluster, Func<RpcException> notLeadin
     {
         try
         {
-            var faulty = await writer.WriteAsync([.. report.Updates.Select(u => new NodeUpdate(report.NodeId, u))], stop);
+            var updates = report.Updates.Select(update => new NodeUpdate(report.NodeId, TaskMasks.Hide(cluster.Current, update)));
+            var faulty = await writer.WriteAsync([.. updates], stop);
             foreach (var (node, update) in faulty)
                 log.ReportFaulty(node, update.TaskId, update.Status.State);
             if (faulty is [var first, ..])

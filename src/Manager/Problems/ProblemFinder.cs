@@ -3,6 +3,7 @@ using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
@@ -123,11 +124,11 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
         foreach (var problem in found)
         {
             var key = FreeKey(problem);
-            known[key] = problem with { Key = key, Since = Start(problem, before.GetValueOrDefault(key), now) };
+            known[key] = Mask(state, problem) with { Key = key, Since = Start(problem, before.GetValueOrDefault(key), now) };
         }
 
         foreach (var kept in KeptEvents.List(state))
-            known.TryAdd(kept.Key, kept);
+            known.TryAdd(kept.Key, Mask(state, kept));
         var open = ListOpen(state, now);
         var linked = ProblemEffects.Link(state, InOrder(open), now);
         var early = delays.FindEarly(linked, now);
@@ -136,6 +137,18 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
         var past = known.Values.Where(problem => problem.IsPast || problem.Type.IsAcceptable)
             .Concat(open.Where(problem => problem.Type == ProblemTypes.NodeFailedOver));
         return new(state, now, shown, [.. past], unknown) { MayHideOld = delays.MayHideOld };
+    }
+
+    /// <summary>Alerts and every reader get their texts from the arguments. The <c>part</c> is a name, which is in the key too.</summary>
+    private static ClusterProblem Mask(ClusterState state, ClusterProblem problem)
+    {
+        var masks = ClusterMasks.For(state);
+        var mask = problem.Stack is { } stack ? masks.OfStack(stack) : masks.All;
+        return mask.IsEmpty ? problem : problem with
+        {
+            Arguments = problem.Arguments.ToDictionary(
+                entry => entry.Key, entry => entry.Key == "part" ? entry.Value : mask.HideInMessage(entry.Value), StringComparer.Ordinal),
+        };
     }
 
     /// <summary>An acknowledgement ends a past problem, and makes a notice of a present one.</summary>

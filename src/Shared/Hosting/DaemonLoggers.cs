@@ -3,11 +3,15 @@ using Microsoft.Extensions.Logging;
 namespace Orchestrator.Shared.Hosting;
 
 /// <summary>The daemon's loggers. Every part has one, so they also lead it to the daemon's <see cref="WorkFailures"/>.</summary>
+/// <remarks>They hide stored values in every line but those of the audit, whose text no deployer may change.</remarks>
 public sealed class DaemonLoggers(ILoggerFactory inner, WorkFailures failures) : ILoggerFactory
 {
     public WorkFailures Failures => failures;
 
-    public ILogger CreateLogger(string categoryName) => new DaemonLogger(inner.CreateLogger(categoryName), failures);
+    public HostMask Mask { get; } = new();
+
+    public ILogger CreateLogger(string categoryName) =>
+        new DaemonLogger(inner.CreateLogger(categoryName), failures, categoryName == LogFilter.AuditCategory ? null : Mask);
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
@@ -21,7 +25,7 @@ public static class LoggerFailures
     public static WorkFailures? Failures(this ILogger log) => (log as DaemonLogger)?.Failures;
 }
 
-internal sealed class DaemonLogger(ILogger target, WorkFailures failures) : ILogger
+internal sealed class DaemonLogger(ILogger target, WorkFailures failures, HostMask? hostMask) : ILogger
 {
     internal WorkFailures Failures => failures;
 
@@ -30,6 +34,21 @@ internal sealed class DaemonLogger(ILogger target, WorkFailures failures) : ILog
     public bool IsEnabled(LogLevel logLevel) => target.IsEnabled(logLevel);
 
     public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        target.Log(logLevel, eventId, state, exception, formatter);
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        if (hostMask?.Current is not { IsEmpty: false } mask)
+        {
+            target.Log(logLevel, eventId, state, exception, formatter);
+            return;
+        }
+
+        var shown = exception is null ? null : new MaskedException(mask.HideInMessage(exception.ToString()));
+        target.Log(logLevel, eventId, state, shown, (values, _) => mask.HideInMessage(formatter(values, exception)));
+    }
+
+    /// <summary>Stands for another exception in the log, with that exception's whole text.</summary>
+    private sealed class MaskedException(string text) : Exception(text)
+    {
+        public override string ToString() => Message;
+    }
 }

@@ -49,6 +49,9 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Whether the response hides what is <see cref="Model.Problems.Confidential"/>.</summary>
     public bool IsRedacted => ResponseJson.IsRedacted(Http);
 
+    /// <summary>Whether the response has stored values to hide, so that another node's bytes cannot be passed on.</summary>
+    public bool IsMasked => ResponseJson.FindMask(Http) is { IsEmpty: false };
+
     /// <summary>
     /// Call it before each change that may follow a long preparation. It drops a call whose client has disconnected before the first one,
     /// because that client may have sent a newer request since.
@@ -168,7 +171,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Responds with a JSON body, in the form that clients of the call's version expect.</summary>
     public async Task ReplyAsync<T>(T value, int status = StatusCodes.Status200OK)
     {
-        var body = ResponseJson.Write(value, Version, IsRedacted);
+        var body = ResponseJson.Write(value, Version, ResponseJson.FindMask(Http));
         Http.Response.StatusCode = status;
         Http.Response.ContentType = "application/json";
         Http.Response.ContentLength = body.Length;
@@ -196,14 +199,17 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     public Task<JsonLines> LinesAsync() => JsonLines.StartAsync(Http, Version);
 
     /// <summary>Begins a log stream, and sends its headers before the first record is there.</summary>
-    public async Task<LogFrames> LogAsync(LogFraming framing, bool timestamps)
+    public async Task<LogFrames> LogAsync(LogFraming framing, LogQuery query)
     {
         Http.Response.ContentType = framing == LogFraming.Raw || Version.CompareTo(new(1, 42)) < 0
             ? "application/vnd.docker.raw-stream"
             : "application/vnd.docker.multiplexed-stream";
         await Http.Response.StartAsync(Stop);
         await Http.Response.BodyWriter.FlushAsync(Stop);
-        return new(Http.Response.BodyWriter, framing, timestamps);
+        return new(Http.Response.BodyWriter, framing, Flag("timestamps"))
+        {
+            Masked = Http.Features.Get<MaskFeature>() is { } mask ? new(mask.Current, query) : null,
+        };
     }
 
     /// <summary>

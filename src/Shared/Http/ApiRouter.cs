@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Model.Masking;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Shared.Http;
 
@@ -32,6 +34,9 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
 
     /// <summary>A <see cref="Part"/> has none: the manager that passes a call on has recorded it.</summary>
     public CallAudit? Audit { get; init; }
+
+    /// <summary>Returns the stored values that a user's redacted responses hide. An error hides none: it repeats the request.</summary>
+    public Func<UserSpec?, ValueMask> Mask { get; set; } = _ => ValueMask.None;
 
     public void Map(string method, string template, Permission permission, ApiHandler handler) =>
         routes.Add(new ApiRoute(method, template.Split('/', StringSplitOptions.RemoveEmptyEntries), permission, handler));
@@ -151,6 +156,8 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
             Task HandleAsync()
             {
                 request.User?.Admit(route);
+                if (request.IsRedacted)
+                    http.Features.Set(new MaskFeature(() => Mask(request.User?.Spec)));
                 return route.Handler(request);
             }
         }

@@ -21,8 +21,26 @@ public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timest
     private const byte ErrorKind = 3;
     private const int FlushThreshold = 32 << 10;
 
+    /// <summary>Null unless the response is redacted.</summary>
+    internal MaskedLog? Masked { get; init; }
+
     /// <summary>Puts one record into the target's buffer; <paramref name="details"/> are already encoded, empty for none.</summary>
-    public void Write(LogRecord record, string details = "")
+    /// <param name="source">Tells the tasks of a merged log apart.</param>
+    public void Write(LogRecord record, string details = "", string source = "")
+    {
+        if (Masked is null)
+            WriteFrame(record, details);
+        else
+            WriteFrames(Masked.Add(source, new(record, details)));
+    }
+
+    private void WriteFrames(IEnumerable<DetailedRecord> lines)
+    {
+        foreach (var (record, details) in lines)
+            WriteFrame(record, details);
+    }
+
+    private void WriteFrame(LogRecord record, string details)
     {
         var head = (timestamps ? ApiTimes.Fixed(record.Time) + " " : "") + (details.Length > 0 ? details + " " : "");
         var length = Encoding.UTF8.GetByteCount(head) + record.Line.Length;
@@ -78,6 +96,8 @@ public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timest
                 break;
             write(reader.Current, this);
         }
+
+        WriteFrames(Masked?.Finish() ?? []);
     }
 
     /// <summary>Labels and context as <c>key=value</c> pairs joined by commas, each part escaped as in a query.</summary>

@@ -173,6 +173,9 @@ public sealed record TaskAssignment
     /// <summary>The metrics that are read in this task; null instead of an empty list.</summary>
     public IReadOnlyList<MetricOrder>? Metrics { get; init; }
 
+    /// <summary>The stored values in the task's spec, as <c>NAME=VALUE</c>, which the node's log hides. Null if it has none.</summary>
+    public IReadOnlyList<string>? StoredValues { get; init; }
+
     /// <summary>The node gives the volumes that the image declares the names that a deploy would have given them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NamesImageVolumes { get; init; }
 

@@ -75,6 +75,9 @@ internal sealed record AgentOptions
     /// <summary>Null: the node keeps no history (the simulation).</summary>
     public Tasks.TaskIncidents? Incidents { get; init; }
 
+    /// <summary>Gets the stored values of the tasks. Null: the log hides none (the simulation).</summary>
+    public HostMask? LogMask { get; init; }
+
     /// <summary>Null: the node has no image store (the simulation).</summary>
     public Execution.ImageRepairLoop? ImageRepairs { get; init; }
 

@@ -342,6 +342,7 @@ internal sealed class NodeAgent(
         await work.TryAsync("taking on a task", async () =>
         {
             executor.UseAssignment(task);
+            options.LogMask?.Add(task.Task.Id, task.StoredValues);
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
                 options.Volumes?.Agent.Writers.Update(task);
@@ -372,6 +373,7 @@ internal sealed class NodeAgent(
         {
             options.Stop?.Remove(runner);
             options.Volumes?.Agent.Writers.Remove(runner.Id);
+            options.LogMask?.Remove(runner.Id);
         }
 
         ended.Enqueue(runner);

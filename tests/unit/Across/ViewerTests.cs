@@ -3,6 +3,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json.Contracts;
+using Orchestrator.Shared.Model.Masking;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Tests.Unit.Compatibility;
 using Orchestrator.Tests.Unit.Manager;
@@ -47,7 +48,8 @@ public sealed class ViewerTests
     public void A_viewer_gets_the_names_of_the_variables_of_containers_and_images()
     {
         var config = new ImageRunConfig { Env = [$"A={Password}", "B"] };
-        var text = Encoding.UTF8.GetString(ResponseJson.Write(new ImageInspect { Id = "x", Config = config }, ApiVersion.Newest, true));
+        var image = new ImageInspect { Id = "x", Config = config };
+        var text = Encoding.UTF8.GetString(ResponseJson.Write(image, ApiVersion.Newest, ValueMask.None));
         Assert.Contains("""["A=(hidden)","B"]""", text, StringComparison.Ordinal);
     }
 

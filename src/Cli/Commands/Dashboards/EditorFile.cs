@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
@@ -30,7 +31,7 @@ internal static class EditorFile
                 config => index.Find(config) is { } text ? config with { Data = Encoding.UTF8.GetBytes(Mark(text)) } : config)],
         };
         var file = ComposeWriter.Write(RecoveredFile.Build(marked, stack, networkName, FindVariable));
-        return markers.Find(file).Refill(StoredValueText.Reference).Text;
+        return markers.Find(file).Refill(ValueMask.Reference).Text;
 
         string Mark(FilledField text) => text.Filled.Refill(markers.MarkerOf).Text;
 

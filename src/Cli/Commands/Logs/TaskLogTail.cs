@@ -1,5 +1,5 @@
-using System.Text;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -24,10 +24,10 @@ internal static class TaskLogTail
         var path = EngineClient.Query($"/tasks/{task}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{LogExcerpt.MaxRead}"));
         try
         {
-            var mask = LogMask.Read(call.Client, stack, service, deadline.Token);
-            await LogLines.ReadAsync(call.Client, path, service.TaskTemplate, (_, bytes) =>
+            var masked = new MaskedLines(StoredVariables.ReadMask(call.Client, stack, service, deadline.Token));
+            await LogLines.ReadAsync(call.Client, path, service.TaskTemplate, (kind, bytes) =>
             {
-                var line = mask.Hide(Encoding.UTF8.GetString(bytes.Span)).TrimEnd();
+                var line = masked.Decode(kind, bytes).TrimEnd();
                 lines.Add(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
                 return Task.CompletedTask;
             }, deadline.Token);

@@ -1,7 +1,7 @@
-using System.Text;
 using System.Threading.Channels;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Logs;
+using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
@@ -87,9 +87,9 @@ internal sealed class MigrationLog(Invocation call, string stack, ulong deploy, 
         var path = EngineClient.Query($"/tasks/{task.Id}/logs", ("stdout", "1"), ("stderr", "1"), ("follow", "1"));
         try
         {
-            var mask = LogMask.Read(call.Client, stack, new() { Name = task.ServiceName, TaskTemplate = task.Spec }, ends.Token);
-            await LogLines.ReadAsync(
-                call.Client, path, task.Spec, (_, bytes) => AddAsync(mask.Hide(Encoding.UTF8.GetString(bytes.Span))), ends.Token);
+            var service = new ServiceSpec { Name = task.ServiceName, TaskTemplate = task.Spec };
+            var masked = new MaskedLines(StoredVariables.ReadMask(call.Client, stack, service, ends.Token));
+            await LogLines.ReadAsync(call.Client, path, task.Spec, (kind, bytes) => AddAsync(masked.Decode(kind, bytes)), ends.Token);
         }
         catch (Exception e) when (!ends.IsCancellationRequested
             && e is EngineException or EngineUnreachableException or IOException or InvalidDataException)

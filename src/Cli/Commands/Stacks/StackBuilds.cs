@@ -5,6 +5,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -14,6 +15,10 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// </summary>
 internal sealed class StackBuilds(Invocation call, ComposeFile file, string stack, TerminalWriter output, StackTags registry)
 {
+    /// <summary>A build's output ends up in the logs of CI, and in the record of a watched branch.</summary>
+    private ValueMask Mask => field ??=
+        new(MaskedValuePlan.Choose(file.StoredValues, new(() => string.Join('\0', file.Services.Select(ImageOf)))));
+
     /// <returns>The results by the image's name. Null: the daemon reported none.</returns>
     internal async Task<Dictionary<string, BuiltImage?>> RunAsync(IEnumerable<ComposeService> chosen, CancellationToken stop)
     {
@@ -121,8 +126,8 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
             await output.WriteLineAsync($"Building {ImageOf(service)} for service {service.Name}");
         try
         {
-            var progress = status is null ? output : new(status);
-            var result = await BuildCommand.RunAsync(call, build with { Tags = [.. tags] }, ListFlags(services), inputs, progress, stop);
+            await using var masked = new MaskedWriter(status ?? output.Raw, Mask);
+            var result = await BuildCommand.RunAsync(call, build with { Tags = [.. tags] }, ListFlags(services), inputs, new(masked), stop);
             status?.Succeed();
             return result;
         }
@@ -131,7 +136,8 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
             status?.Fail();
             var hint = status is null ? "" : "\nTo see the full build output, rerun the command with | cat";
             var instead = here is null ? "" : "\nTo deploy the existing image on this host, set pull_policy: missing";
-            throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {e.Message}{hint}{instead}");
+            var reason = Mask.HideInMessage(e.Message);
+            throw new CommandException($"{build.At}: the build of service {services[0].Name} failed: {reason}{hint}{instead}");
         }
     }
 }

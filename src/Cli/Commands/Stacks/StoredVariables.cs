@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -19,6 +20,21 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     internal StackEnv Stored => field ??= Fetch();
 
     private Dictionary<string, string> Values => field ??= EnvironmentList.ByName(Stored.Env);
+
+    /// <summary>The mask for the lines of a task that a deploy shows. They end up in the logs of CI.</summary>
+    /// <param name="stack">Null: the stack that the task's labels name, if any.</param>
+    /// <param name="service">The service's name and the task's spec, which has a variable's former value until the next deploy.</param>
+    internal static ValueMask ReadMask(EngineClient client, string? stack, ServiceSpec service, CancellationToken stop)
+    {
+        stack ??= service.TaskTemplate.ContainerSpec?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+        return stack is null ? ValueMask.None : CreateMask(new StoredVariables(client, stack, stop).Stored, service);
+    }
+
+    internal static ValueMask CreateMask(StackEnv stored, ServiceSpec service)
+    {
+        var running = new FieldIndex(stored.Inputs?.Fields ?? []).Find(service).SelectMany(text => text.Filled.ListValues());
+        return new(EnvironmentList.ByName(stored.Env).Concat(running));
+    }
 
     /// <summary>The inputs with these variables.</summary>
     internal ComposeInputs AddTo(ComposeInputs inputs) => inputs with
@@ -52,12 +68,10 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     /// <param name="files">See <see cref="StackInputs.Files"/>.</param>
     internal ComposeFile WithUses(ComposeFile file, ComposeInputs inputs, IReadOnlyList<string> files)
     {
+        var used = Values.Where(pair => asked.Contains(pair.Key)).ToDictionary(StringComparer.Ordinal);
         if (Stored.Inputs is not null)
-        {
-            var used = Values.Where(pair => asked.Contains(pair.Key)).ToDictionary(StringComparer.Ordinal);
             file = file with { Inputs = new() { Files = files, Fields = VariableFieldFinder.Find(file, inputs, stack, used) } };
-        }
-
+        file = file with { StoredValues = used };
         var uses = usedOfOthers.ToList().ConvertAll(name => FindUse(name, file, inputs)).FindAll(use => use.Objects.Count > 0);
         return uses.Count == 0 ? file : file with { VariableUses = uses };
     }

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Masking;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys.Changes;
@@ -35,11 +36,12 @@ internal static class HiddenValuePlan
             keys.Add(ChangedSetting.ImageKey);
         var inKeys = ListValues(filled.Where(text => SpecValues.NamesItem(text.Field.Key))).OrderByDescending(pair => pair.Value.Length)
             .ToList();
+        var mask = new ValueMask(values);
         return
         [
             .. from setting in settings
-               let holdsValue = keys.Contains(setting.Key) || MayHold(setting, values)
-               select HideInKey(holdsValue ? setting with { Before = null, After = null } : setting, inKeys, values),
+               let holdsValue = keys.Contains(setting.Key) || MayHold(setting, values, mask)
+               select HideInKey(holdsValue ? setting with { Before = null, After = null } : setting, inKeys, mask),
         ];
     }
 
@@ -51,18 +53,21 @@ internal static class HiddenValuePlan
         text.Filled.Refill(_ => "7").Text is var altered && altered != text.Filled.Text ? altered : text.Filled.Refill(_ => "8").Text;
 
     /// <summary>For other clients' deploys, and for settings without a field. Those that viewers see hold no password.</summary>
-    private static bool MayHold(ChangedSetting setting, List<KeyValuePair<string, string>> values) => !Confidential.IsShown(setting)
-        && values.Exists(pair => setting.Key == $"environment.{pair.Key}"
-            || StoredValueText.Holds(setting.Before, pair.Value) || StoredValueText.Holds(setting.After, pair.Value));
+    private static bool MayHold(ChangedSetting setting, List<KeyValuePair<string, string>> values, ValueMask mask)
+    {
+        var isVariable = values.Exists(pair => setting.Key == $"environment.{pair.Key}");
+        return !Confidential.IsShown(setting) && (isVariable || Holds(setting.Before) || Holds(setting.After));
 
-    private static ChangedSetting HideInKey(
-        ChangedSetting setting, List<KeyValuePair<string, string>> inKeys, List<KeyValuePair<string, string>> values)
+        bool Holds(string? text) => text is [_, ..] && (mask.Hide(text) != text || values.Exists(pair => pair.Value == text));
+    }
+
+    private static ChangedSetting HideInKey(ChangedSetting setting, List<KeyValuePair<string, string>> inKeys, ValueMask mask)
     {
         var key = setting.Key!.Split('[', 2) switch
         {
             [("ports" or "x-orch.routes") and var list, var item] => $"{list}[" + inKeys.Where(pair => pair.Value.Length > 0).Aggregate(
-                item, (rest, pair) => rest.Replace(pair.Value, StoredValueText.Reference(pair.Key), StringComparison.Ordinal)),
-            _ when setting.Key.Split('.') is ["labels", ..] or ["deploy", "labels", ..] => StoredValueText.Hide(setting.Key, values),
+                item, (rest, pair) => rest.Replace(pair.Value, ValueMask.Reference(pair.Key), StringComparison.Ordinal)),
+            _ when setting.Key.Split('.') is ["labels", ..] or ["deploy", "labels", ..] => mask.Hide(setting.Key),
             _ => setting.Key,
         };
         return key == setting.Key

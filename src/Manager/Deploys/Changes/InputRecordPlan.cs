@@ -54,7 +54,7 @@ internal static partial class InputRecordPlan
         var outdated = Find(new(record.Fields), spec).Select(text => text.Field)
             .Where(field => field.Key != VariableField.EnvFileKey || stated is { Files.Count: > 0 });
         var index = new FieldIndex(added.Concat(record.Fields.Except(outdated)));
-        var fields = Find(before, index, ListKept(before, stack)).Concat(Find(after, index, ListKept(after, stack))).Distinct();
+        var fields = new[] { before, after }.SelectMany(state => Find(state, index, StackHistory.ListKept(state, stack))).Distinct();
         var next = record with
         {
             Files = files, FormerFiles = files,
@@ -104,17 +104,6 @@ internal static partial class InputRecordPlan
         state.Deploys.GetValueOrDefault(stack)?.Status is { HasEnded: true, HasSucceeded: false, IsRollback: false }
             ? Read(state, stack).FormerFiles
             : Read(state, stack).Files;
-
-    /// <summary>The items of every version that a history of the stack or of one of its services shows.</summary>
-    private static IEnumerable<StackItem> ListKept(ClusterState state, string stack)
-    {
-        var history = StackHistory.Read(state, stack);
-        var ofServices = from service in state.ServiceIndex.InStack(stack)
-                         let own = ServiceHistory.Read(state, service)
-                         from revision in own.Revisions.Append(own.Newest with { Spec = own.Base ?? service.Spec })
-                         select new StackItem(StackItem.ServiceKind, service.Spec.Name, service.Id.Value) { Service = revision };
-        return [.. history.Base, .. history.KeptItems(), .. StackHistory.ReadItems(state, stack), .. ofServices];
-    }
 
     private static IEnumerable<VariableField> Find(ClusterState state, FieldIndex index, IEnumerable<StackItem> items)
     {

@@ -86,6 +86,17 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
         .. state.ServiceIndex.InStack(name).Where(service => !service.IsPruned).Select(service => StackItem.From(state, service)),
     ];
 
+    /// <summary>The items of every version that a history of the stack or of one of its services shows.</summary>
+    internal static IEnumerable<StackItem> ListKept(ClusterState state, string stack)
+    {
+        var history = Read(state, stack);
+        var ofServices = from service in state.ServiceIndex.InStack(stack)
+                         let own = ServiceHistory.Read(state, service)
+                         from revision in own.Revisions.Append(own.Newest with { Spec = own.Base ?? service.Spec })
+                         select new StackItem(StackItem.ServiceKind, service.Spec.Name, service.Id.Value) { Service = revision };
+        return [.. history.Base, .. history.KeptItems(), .. ReadItems(state, stack), .. ofServices];
+    }
+
     internal bool Has(int number) => Revisions.Any(r => r.Stamp.Number == number);
 
     internal GitCommit? CommitOf(int number) => Revisions.FirstOrDefault(r => r.Stamp.Number == number)?.Stamp.Commit;

@@ -1,9 +1,11 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
+using Orchestrator.Shared.Model.Masking;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Http.Json;
@@ -15,33 +17,46 @@ namespace Orchestrator.Shared.Http.Json;
 public static class ResponseJson
 {
     /// <summary>By the version at which the rules change next, because each set of contracts takes memory.</summary>
-    private static readonly ConcurrentDictionary<(ApiVersion Next, bool IsRedacted), JsonContext> Known = new();
+    private static readonly ConcurrentDictionary<ApiVersion, JsonContext> Plain = new();
 
-    internal static byte[] Write<T>(T value, ApiVersion version, bool isRedacted = false) =>
-        ModelJson.Context.Write(Contract(typeof(T), version, isRedacted), value);
+    /// <summary>The same for redacted responses. These contracts last as long as their mask.</summary>
+    private static readonly ConditionalWeakTable<ValueMask, ConcurrentDictionary<ApiVersion, JsonContext>> Redacted = [];
+
+    /// <param name="mask">Null unless the response is redacted.</param>
+    internal static byte[] Write<T>(T value, ApiVersion version, ValueMask? mask = null) =>
+        ModelJson.Context.Write(Contract(typeof(T), version, mask), value);
 
     /// <summary>The contract of a response for the caller's version and role.</summary>
     internal static JsonType<T> For<T>(HttpContext http, ApiVersion version) =>
-        new(ModelJson.Context, Contract(typeof(T), version, IsRedacted(http)));
+        new(ModelJson.Context, Contract(typeof(T), version, FindMask(http)));
+
+    /// <summary>Null unless the response is redacted.</summary>
+    internal static ValueMask? FindMask(HttpContext http) =>
+        IsRedacted(http) ? http.Features.Get<MaskFeature>()?.Current() ?? ValueMask.None : null;
 
     internal static bool IsRedacted(HttpContext http) =>
         http.Features.Get<ApiUser>()?.IsRedacted == true || http.Request.Headers.ContainsKey(ApiRequest.RedactHeader);
 
-    internal static JsonContract Contract(Type type, ApiVersion version, bool isRedacted = false)
+    internal static JsonContract Contract(Type type, ApiVersion version, ValueMask? mask = null)
     {
         var next = PropertyRules.Changes.FirstOrDefault(change => version.CompareTo(change) < 0);
-        return ModelJson.Contract(type, Known.GetOrAdd(
-            (next, isRedacted),
-            static (key, version) => new(ModelJson.Options, (owner, members) => Shape(owner, members, version, key.IsRedacted)), version));
+        var known = mask is null ? Plain : Redacted.GetOrCreateValue(mask);
+        return ModelJson.Contract(type, known.GetOrAdd(next, static (_, call) => CreateContext(call.version, call.mask), (version, mask)));
     }
 
-    private static void Shape(Type type, List<JsonMember> members, ApiVersion version, bool isRedacted)
+    private static JsonContext CreateContext(ApiVersion version, ValueMask? mask) =>
+        new(ModelJson.Options, (owner, members) => Shape(owner, members, version, mask))
+        {
+            Rewrite = mask is { IsEmpty: false } ? mask.Hide : null,
+        };
+
+    private static void Shape(Type type, List<JsonMember> members, ApiVersion version, ValueMask? mask)
     {
         var rules = PropertyRules.For(type, version);
         foreach (var member in members)
         {
-            if (isRedacted && Confidential.Find(type, member) is { } hide)
-                member.Replace((owner, value) => value is null ? null : hide(owner, value));
+            if (mask is not null)
+                Redact(type, member, mask);
             if (rules.Nullable.Contains(member.Name))
                 member.Omitted = Omitted.Null;
             else if (rules.Named.TryGetValue(member.Name, out var json))
@@ -56,6 +71,23 @@ public static class ResponseJson
                 members.Add(JsonMember.Constant(name, json));
         }
     }
+
+    /// <summary>The context hides stored values in all strings but the words of a command and the keys of labels.</summary>
+    private static void Redact(Type type, JsonMember member, ValueMask mask)
+    {
+        if (Confidential.Find(type, member) is { } hide)
+            member.Replace((owner, value) => value is null ? null : hide(owner, value));
+        if (mask.IsEmpty)
+            return;
+        if (member.Contract is StringOrListContract)
+            member.Replace((_, value) => ((IReadOnlyList<string>?)value)?.Select(mask.Hide).ToList());
+        else if (member.Type == typeof(IReadOnlyDictionary<string, string>))
+            member.Replace((_, value) => value is IReadOnlyDictionary<string, string> map ? HideKeys(map, mask) : null);
+    }
+
+    private static Dictionary<string, string> HideKeys(IReadOnlyDictionary<string, string> map, ValueMask mask) => map
+        .Select(entry => KeyValuePair.Create(mask.Hide(entry.Key), entry.Value)).DistinctBy(entry => entry.Key, StringComparer.Ordinal)
+        .ToDictionary(StringComparer.Ordinal);
 
     /// <param name="json">The JSON that is written for no value; null: nothing.</param>
     private static void Apply(JsonMember member, string? json)

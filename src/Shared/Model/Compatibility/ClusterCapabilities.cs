@@ -170,6 +170,8 @@ public static partial class ClusterCapabilities
     {
         StoredProperties = ["Volumes.Devices"],
     });
+    /// <summary>An older node's own log shows the stored values that a health check or a hook prints.</summary>
+    public static ClusterCapability MaskedLogs { get; } = Add(new("a daemon's log without stored values", Release15, OneNode));
 
     /// <summary>Without it, a deploy may drop a file in silence, and a rollback restores the values of its version.</summary>
     public static ClusterCapability RecordedInputs { get; } = Add(new("a record of a stack's files and variables", Release14, Managers)

@@ -26,6 +26,9 @@ public sealed record LogQuery
 /// <summary>One write of a container, up to a line.</summary>
 public sealed record LogRecord
 {
+    /// <summary>A longer line is divided into records of this size.</summary>
+    public const int ChunkBytes = 16 * 1024;
+
     public required DateTimeOffset Time { get; init; }
     /// <summary><c>stdout</c> or <c>stderr</c>.</summary>
     public required string Stream { get; init; }

@@ -187,7 +187,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
         var query = request.LogQuery(parts.Time.GetUtcNow());
         var tty = parts.Containers.Inspect(reference).Config.Tty;
         var records = parts.Containers.ReadLogsAsync(reference, query, request.Stop);
-        var frames = await request.LogAsync(tty ? LogFraming.Raw : LogFraming.Multiplexed, request.Flag("timestamps"));
+        var frames = await request.LogAsync(tty ? LogFraming.Raw : LogFraming.Multiplexed, query);
         var details = request.Flag("details");
         await frames.WriteAllAsync(
             records, (record, frame) => frame.Write(record,

@@ -6,6 +6,7 @@ using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.State.Masking;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -96,6 +97,7 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     internal ApiRouter Router()
     {
         var router = ApiCall.Router();
+        router.Mask = user => ClusterMasks.For(Current).OfUser(user);
         var host = new ClusterApiHost(this, Pin) { LookUpDigest = LookUpDigest, ListSnapshots = ListSnapshots };
         ClusterApi.Map(router, this, host, Time, NullLoggerFactory.Instance);
         return router;

@@ -1,6 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Commands.Dashboards;
-using Orchestrator.Cli.Commands.Logs;
+using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -190,7 +190,8 @@ public sealed class StoredValueTests
         await scene.DeployAsync(Release(1));
         await scene.StoreAsync("PASSWORD=new-password");
 
-        var mask = LogMask.Create(await scene.SendAsync<StackEnv>("GET", "/env"), scene.Files.State.ServiceIndex.Named("shop_web")!.Spec);
+        var stored = await scene.SendAsync<StackEnv>("GET", "/env");
+        var mask = StoredVariables.CreateMask(stored, scene.Files.State.ServiceIndex.Named("shop_web")!.Spec);
 
         Assert.Equal("URL=db://app:${PASSWORD}@db/1", mask.Hide(Url));
     }

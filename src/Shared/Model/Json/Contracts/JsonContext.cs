@@ -22,6 +22,9 @@ public sealed class JsonContext(JsonOptions options, Action<Type, List<JsonMembe
         SkipValidation = true,
     };
 
+    /// <summary>Changes each string before it is written. Keys, ids, times and the names of enums stay as they are.</summary>
+    public Func<string, string>? Rewrite { get; init; }
+
     /// <summary>Formats with the same options share their contracts.</summary>
     public static JsonContext For(JsonOptions options) => Shared.GetOrAdd((int)options, static key => new((JsonOptions)key));
 

@@ -15,7 +15,7 @@ public static class JsonScalars
     /// <summary>Saves an allocation for each flag that is written.</summary>
     public static object Box(bool value) => value ? True : False;
 
-    public static JsonContract ForString(JsonContext context) => context.Share(new StringContract());
+    public static JsonContract ForString(JsonContext context) => context.Share(new StringContract(context.Rewrite));
 
     public static JsonContract ForBoolean(JsonContext context) => context.Share(new BooleanContract(context));
 
@@ -55,13 +55,14 @@ public static class JsonScalars
     public static JsonContract ForPhysicalAddress(JsonContext context) => context.Share(
         new TextContract(typeof(PhysicalAddress), "a MAC address", text => PhysicalAddress.TryParse(text, out var mac) ? mac : null));
 
-    private sealed class StringContract() : JsonContract(typeof(string))
+    private sealed class StringContract(Func<string, string>? rewrite) : JsonContract(typeof(string))
     {
         public override object ParseKey(string name) => name;
 
         protected override object ReadValue(ref Utf8JsonReader reader) => ReadString(ref reader);
 
-        protected override void WriteValue(Utf8JsonWriter writer, object value) => writer.WriteStringValue((string)value);
+        protected override void WriteValue(Utf8JsonWriter writer, object value) =>
+            writer.WriteStringValue(rewrite is null ? (string)value : rewrite((string)value));
     }
 
     private sealed class BooleanContract(JsonContext context) : JsonContract(typeof(bool))

@@ -17,7 +17,7 @@ internal sealed class StepOutputTail
         {
             var lines = text.ToString().TrimEnd('\n').Split('\n');
             var shown = string.Join('\n', LogExcerpt.Select([.. lines.TakeLast(LogExcerpt.MaxRead)]));
-            return shown[Math.Max(0, shown.Length - MaxShownLength)..];
+            return shown.Length > MaxShownLength ? $"…{shown[^MaxShownLength..]}" : shown;
         }
     }
 

@@ -1,0 +1,31 @@
+namespace Orchestrator.Shared.Model.Masking;
+
+/// <summary>Chooses the stored values that can be replaced in any text without harm to what the text says about other things.</summary>
+public static class MaskedValuePlan
+{
+    /// <summary>A longer run of letters or digits is no word, version, date or address.</summary>
+    private const int MaxOrdinaryLength = 15;
+
+    /// <summary>Parts of the names of variables that are hidden even if their value is a word.</summary>
+    private static readonly string[] SecretNames = ["PASS", "PW", "SECRET", "TOKEN", "KEY", "SALT"];
+
+    /// <param name="names">The names of objects. Clients refer to objects by them, so a value that is part of one is shown.</param>
+    public static List<KeyValuePair<string, string>> Choose(IEnumerable<KeyValuePair<string, string>> values, Lazy<string> names) =>
+    [
+        .. from pair in values.Distinct()
+           where pair.Value.Length >= ValueMask.MinLength
+           where !IsOrdinary(pair.Value) || IsSecretName(pair.Key)
+           where !names.Value.Contains(pair.Value, StringComparison.Ordinal)
+           select pair,
+    ];
+
+    private static bool IsSecretName(string name) => SecretNames.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Such as <c>warning</c>, <c>Production</c>, <c>604800</c> and <c>2027-01-04</c>.</summary>
+    private static bool IsOrdinary(string value) => value.Length <= MaxOrdinaryLength && (IsWord(value) || IsNumber(value));
+
+    private static bool IsWord(string value) =>
+        value.All(char.IsAsciiLetterUpper) || (char.IsAsciiLetter(value[0]) && value.Skip(1).All(char.IsAsciiLetterLower));
+
+    private static bool IsNumber(string value) => value.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or ':');
+}
