@@ -42,7 +42,10 @@ internal sealed record UserClients(CommandRunner Outside, CommandRunner Admin, s
         Docker.WithInput($"FROM busybox\n{instruction}\n").RefusedAsync($"build -t shop_bad {flags} -", reason);
 
     /// <summary>The responses to every route of the API that reads, with the names of the stack bank as its arguments.</summary>
-    internal Task<string> ReadEverythingAsync(string token)
+    internal Task<string> ReadEverythingAsync(string token) =>
+        ReadEverythingAsync(token, "bank", "bank_web", "bank_web.1", "bank_data", "bank_key", "bank_conf", "bank_app");
+
+    internal Task<string> ReadEverythingAsync(string token, params string[] names)
     {
         var routes = Directory.EnumerateFiles(Checkout.At("docs"), "permissions.md", SearchOption.AllDirectories).SelectMany(File.ReadLines)
             .Where(line => line.StartsWith("- `GET /", StringComparison.Ordinal)).Select(line => line.Split('`')[1][4..].Split('/'))
@@ -50,7 +53,7 @@ internal sealed record UserClients(CommandRunner Outside, CommandRunner Admin, s
         Assert.NotEmpty(routes);
         var urls =
             from route in routes
-            from name in (string[])["bank", "bank_web", "bank_web.1", "bank_data", "bank_key", "bank_conf", "bank_app"]
+            from name in names
             let path = string.Join('/', route.Select(part => part.StartsWith('{') ? name : part))
             select $"url = https://{token.Split('@')[^1].Split('+')[0]}{path}?stdout=1&since=1&path=/run/secrets/key\n";
 
