@@ -170,6 +170,7 @@ public static partial class ClusterCapabilities
     {
         StoredProperties = ["Volumes.Devices"],
     });
+
     /// <summary>An older node's own log shows the stored values that a health check or a hook prints.</summary>
     public static ClusterCapability MaskedLogs { get; } = Add(new("a daemon's log without stored values", Release15, OneNode));
 
