@@ -94,6 +94,11 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         && !state.NodeIndex.WithDeviceVolumes.ContainsKey(request.NodeId)
         && ClusterCapabilities.DeviceInventory.IsAvailable(state.NodeIndex.Managers.Values);
 
+    /// <summary>The same for its GlusterFS, which an upgrade may install before the last manager is new.</summary>
+    internal static bool LacksGlusterFs(ClusterState state, SessionRequest request) => request.Description.HasGlusterFs is not null
+        && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.HasGlusterFs: null }
+        && ClusterCapabilities.SharedFolders.IsAvailable(state.NodeIndex.Managers.Values);
+
     /// <summary>The same for the names of the node's own networks.</summary>
     internal static bool LacksNetworkNames(ClusterState state, SessionRequest request) => HasNetworkNames(request.Description)
         && state.Nodes.GetValueOrDefault(request.NodeId) is { Description: { } stored } && !HasNetworkNames(stored)

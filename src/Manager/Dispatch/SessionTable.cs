@@ -189,7 +189,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             if (NodeRegistrar.LacksCsiPlugins(state, session.Request) || NodeRegistrar.LacksPath(state, session.Request)
                 || NodeRegistrar.LacksVolumes(state, session.Request) || NodeRegistrar.HasOtherStop(state, session.Request)
                 || NodeRegistrar.LacksNetworkNames(state, session.Request) || NodeRegistrar.LacksBoot(state, session.Request)
-                || NodeRegistrar.LacksDevices(state, session.Request))
+                || NodeRegistrar.LacksDevices(state, session.Request) || NodeRegistrar.LacksGlusterFs(state, session.Request))
                 session.HasNewDescription = true;
             if (session.HasNewDescription && !wasListed)
                 described.Add(session);

@@ -86,6 +86,7 @@ internal static class NodeSteps
                 TunnelMtu = draft.Has(ClusterCapabilities.PathMtus) ? command.Description.TunnelMtu : null,
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 Boot = draft.Has(ClusterCapabilities.NodeBoots) ? command.Description.Boot : null,
+                HasGlusterFs = draft.Has(ClusterCapabilities.SharedFolders) ? command.Description.HasGlusterFs : null,
                 CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
                 UsedRanges = draft.Has(ClusterCapabilities.ComposeNetworks)
                     ? command.Description.UsedRanges
