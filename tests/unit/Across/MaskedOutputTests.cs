@@ -44,7 +44,7 @@ public sealed class MaskedOutputTests
 
     private UserScene Users => scene.Files.Users;
 
-    private ServiceTask WebTask => Users.Scene.Tasks.First();
+    private ServiceTask WebTask => Users.Scene.Tasks[0];
 
     [Theory]
     [InlineData("", "")]
