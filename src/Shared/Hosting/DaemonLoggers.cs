@@ -22,14 +22,29 @@ public sealed class DaemonLoggers(ILoggerFactory inner, WorkFailures failures) :
 public static class LoggerFailures
 {
     /// <summary>Null in a process that has no conditions, such as the shim.</summary>
-    public static WorkFailures? Failures(this ILogger log) => (log as DaemonLogger)?.Failures;
+    public static WorkFailures? Failures(this ILogger log)
+    {
+        using var scope = log.BeginScope(FailureScope.Request);
+        return (scope as FailureScope)?.Failures;
+    }
+}
+
+/// <summary>A typed logger wraps the daemon's own, so no cast finds that. But it passes on the request for a scope.</summary>
+internal sealed class FailureScope(WorkFailures? failures) : IDisposable
+{
+    internal static FailureScope Request { get; } = new(failures: null);
+
+    internal WorkFailures? Failures => failures;
+
+    public void Dispose()
+    {
+    }
 }
 
 internal sealed class DaemonLogger(ILogger target, WorkFailures failures, HostMask? hostMask) : ILogger
 {
-    internal WorkFailures Failures => failures;
-
-    public IDisposable? BeginScope<TState>(TState state) where TState : notnull => target.BeginScope(state);
+    public IDisposable? BeginScope<TState>(TState state) where TState : notnull =>
+        state is FailureScope ? new FailureScope(failures) : target.BeginScope(state);
 
     public bool IsEnabled(LogLevel logLevel) => target.IsEnabled(logLevel);
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Daemon.Conditions;
@@ -42,7 +43,7 @@ public sealed class DaemonConditionTests
     {
         var clock = new FakeTimeProvider();
         using var logs = new DaemonLoggers(NullLoggerFactory.Instance, new(clock));
-        var work = new LoopWork("agent", clock, logs.CreateLogger("test"));
+        var work = new LoopWork("agent", clock, logs.CreateLogger<LoopWork>());
         for (var attempt = 0; attempt < 3; attempt++)
             work.ReportFailure("making networks", new IOException("no memory"));
         Assert.Empty(logs.Failures.ListRepeated());
