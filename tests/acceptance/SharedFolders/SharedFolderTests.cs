@@ -85,8 +85,8 @@ public sealed class SharedFolderTests
         // Calls may fail here, because the primary's lease can end before the managers are back.
         var reports = await UploadDuringAsync(lab, app, () => lab.CrashDaemonsAsync([.. lab.Hosts]));
 
-        var whole = await app.ExecAsync("web.1", "cd /uploads; for name in $(cat log); do test -s $name.upload && echo; done | wc -l");
-        Assert.InRange(int.Parse(whole, CultureInfo.InvariantCulture), reports.Sum(report => (int)report["stored"]!), int.MaxValue);
+        var found = await app.ExecAsync("web.1", "cd /uploads; for name in $(cat log); do test -s $name.upload && echo; done | wc -l");
+        Assert.InRange(int.Parse(found, CultureInfo.InvariantCulture), reports.Sum(report => (int)report["stored"]!), int.MaxValue);
     }
 
     [Fact]
