@@ -12,12 +12,19 @@ public static class MaskedValuePlan
     /// <param name="names">The names of objects. Clients refer to objects by them, so a value that is part of one is shown.</param>
     public static List<KeyValuePair<string, string>> Choose(IEnumerable<KeyValuePair<string, string>> values, Lazy<string> names) =>
     [
-        .. from pair in values.Distinct()
-           where pair.Value.Length >= ValueMask.MinLength
-           where !IsOrdinary(pair.Value) || IsSecretName(pair.Key)
-           where !names.Value.Contains(pair.Value, StringComparison.Ordinal)
+        .. from pair in values.SelectMany(ListSecretParts).Distinct()
+           where pair.Value.Length >= ValueMask.MinLength && !names.Value.Contains(pair.Value, StringComparison.Ordinal)
            select pair,
     ];
+
+    /// <summary>A program may print the password of a URL by itself.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> ListSecretParts(KeyValuePair<string, string> variable)
+    {
+        if (!IsOrdinary(variable.Value) || IsSecretName(variable.Key))
+            yield return variable;
+        if (Uri.TryCreate(variable.Value, UriKind.Absolute, out var url) && url.UserInfo.Split(':', 2) is [_, var password])
+            yield return new(variable.Key, Uri.UnescapeDataString(password));
+    }
 
     private static bool IsSecretName(string name) => SecretNames.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
 

@@ -70,6 +70,13 @@ public sealed class ValueMaskTests
     public void Common_values_and_parts_of_names_are_not_chosen(string name, string value, bool isChosen) =>
         Assert.Equal(isChosen, MaskedValuePlan.Choose([new(name, value)], new(() => "shop_db\0postgres:16")).Count == 1);
 
+    [Theory]
+    [InlineData("postgres://app:sun%40shine@db/app", "login ${URL} of postgres")]
+    [InlineData("postgres://postgres:postgres@db/app", "login sun@shine of postgres")]
+    [InlineData("", "login sun@shine of postgres")]
+    public void The_password_of_a_url_is_hidden_by_itself_unless_it_is_part_of_a_name(string url, string shown) => Assert.Equal(
+        shown, new ValueMask(MaskedValuePlan.Choose([new("URL", url)], new(() => "postgres:16"))).Hide("login sun@shine of postgres"));
+
     private static ValueMask Create(params (string Name, string Value)[] values) =>
         new(values.Select(pair => KeyValuePair.Create(pair.Name, pair.Value)));
 }
