@@ -14,7 +14,11 @@ namespace Orchestrator.Cli.Compose.Previews;
 internal sealed class PreviewAddressPlan(PreviewNames names, ComposeFile file)
 {
     private readonly List<DroppedPort> ports =
-        [.. file.Services.SelectMany(service => service.Ports, (service, port) => new DroppedPort(service.Name, port))];
+    [
+        .. from service in file.Services
+           from port in service.Ports
+           select new DroppedPort(service.Name, port, HasRoute: PreviewRoutePlan.ListHosts(service).Any()),
+    ];
 
     private readonly HashSet<string> hosts = [.. file.Services.SelectMany(PreviewRoutePlan.ListHosts).Where(HostNames.AllowsTls)];
 

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Previews;
@@ -23,11 +24,14 @@ internal static class PreviewPorts
         let key = service.Spec.Name[prefix.Length..]
         where state.ServiceIndex.Named($"{stack}_{key}") is not null
         from port in ServiceEndpoints.HeldPorts(service)
-        select new DroppedPort(key, port);
+        select new DroppedPort(key, port, HasRoute: PreviewRules.ListHosts(service.Spec).Any());
 
     private static bool IsNode(ClusterState state, string host) => state.RouteIndex.ByHost.ContainsKey(host)
-        || state.Nodes.Values.SelectMany(node => new[] { node.Status.Addr, node.DataPathAddr, node.Description?.Hostname })
-            .Concat(state.Swarm?.Spec.Floating?.Addresses ?? []).Contains(host, StringComparer.OrdinalIgnoreCase);
+        || state.Nodes.Values.SelectMany(ListAddresses).Concat(state.Swarm?.Spec.Floating?.Addresses ?? [])
+            .Contains(host, StringComparer.OrdinalIgnoreCase);
+
+    private static IEnumerable<string?> ListAddresses(Node node) =>
+        [node.Status.Addr, node.BoundAddr, node.DataPathAddr, node.Description?.Hostname, .. PublicAddresses.List(node)];
 
     private static bool IsAlias(ClusterState state, string stack, string host) => state.ServiceIndex.InStack(stack)
         .SelectMany(service => service.Spec.TaskTemplate.Networks).SelectMany(network => network.Aliases)

@@ -4,7 +4,8 @@ namespace Orchestrator.Shared.Model.Previews;
 
 /// <summary>A port that production publishes, and a preview does not.</summary>
 /// <param name="Service">The key of the service in the file.</param>
-public sealed record DroppedPort(string Service, PortConfig Port);
+/// <param name="HasRoute">The service is a web server, whose public address applications have in their settings.</param>
+public sealed record DroppedPort(string Service, PortConfig Port, bool HasRoute);
 
 /// <summary>
 /// Finds the addresses that lead to a stack's own service in production, and to production's service in a preview: a node's address with
@@ -15,9 +16,8 @@ public sealed class PreviewPortRules(IEnumerable<DroppedPort> dropped, Func<stri
 {
     private static readonly IPNetwork Bridges = IPNetwork.Parse("172.16.0.0/12");
 
-    /// <summary>The ports that a container can reach, by their numbers. They are listed only if an address names a node.</summary>
-    private ILookup<int, DroppedPort> Ports =>
-        field ??= dropped.Where(one => IsReachable(one.Port)).ToLookup(one => one.Port.PublishedPort);
+    /// <summary>The ports that a container can reach. They are listed only if an address names a node.</summary>
+    private List<DroppedPort> Ports => field ??= [.. dropped.Where(one => IsReachable(one.Port))];
 
     /// <summary>Whether a container can connect to the port through its node's address.</summary>
     public static bool IsReachable(PortConfig port) => port.HostIp?.StartsWith("127.", StringComparison.Ordinal) != true;
@@ -38,10 +38,20 @@ public sealed class PreviewPortRules(IEnumerable<DroppedPort> dropped, Func<stri
         var extraHosts = ListExtraHosts(container);
         return (
             from address in StatedAddress.List(container)
-            where extraHosts[address.Host].DefaultIfEmpty(address.Host).Any(IsOfNode)
-            from taken in address.ListPorts().SelectMany(port => Ports[port]).Take(1)
+            let targets = extraHosts[address.Host].DefaultIfEmpty(address.Host).ToList()
+            where targets.Exists(IsOfNode)
+            let isCalled = targets.Exists(IsGateway) // only a container can use that address
+            from taken in Ports.Where(one => MayMean(address, one.Port) && (isCalled || !MayBeOwnUrl(address, one))).Take(1)
             select new Problem(address.Where, Describe(address, taken)) { Item = address.Variable }).Distinct();
     }
+
+    /// <summary>A client without a stated port may have it from a file, so the server's own port shows which one is meant.</summary>
+    private static bool MayMean(StatedAddress address, PortConfig port) =>
+        address.ListPorts().Any(number => number == port.PublishedPort || (!address.StatesPort && number == port.TargetPort));
+
+    /// <summary>Such as <c>APP_URL</c>, or <c>VIRTUAL_HOST</c> with <c>VIRTUAL_PORT</c>. The deploy only lists it.</summary>
+    private static bool MayBeOwnUrl(StatedAddress address, DroppedPort port) =>
+        address.Variable is not null && (address.IsHttp || port.HasRoute);
 
     /// <summary>Files that are written for Docker name their host by the gateway of a bridge, such as 172.17.0.1.</summary>
     private static bool IsGateway(string host) => host == ContainerSpec.HostGateway

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
 namespace Orchestrator.Shared.Model.Previews;
@@ -33,6 +34,9 @@ public sealed partial record StatedAddress(string Host, int? Port)
     public bool IsCertain { get; init; }
 
     public bool IsHttp => Scheme is "http" or "https" or "ws" or "wss";
+
+    /// <summary>By a number, or as the default of a URL's scheme.</summary>
+    internal bool StatesPort => (Port ?? NextNumber) is not null || Scheme is not null;
 
     /// <summary>The number in <c>HOST 5432</c> or <c>HOST -p 5432</c>. No text shows it, because it may be a password.</summary>
     private int? NextNumber { get; init; }
@@ -85,9 +89,18 @@ public sealed partial record StatedAddress(string Host, int? Port)
             from variable in values
             let suffix = HostSuffix().Match(variable.Key)
             let port = suffix.Success ? ParsePort(values[$"{variable.Key[..suffix.Index]}PORT"].LastOrDefault()) : null
-            from address in Parse(variable.Last(), member, suffix.Success)
+            let isHostVariable = suffix.Success || IsHostWithPort(variable.Key, variable.Last())
+            from address in Parse(WithBrackets(variable.Last()), member, isHostVariable)
             select address with { Variable = variable.Key, Port = address.Port ?? port };
     }
+
+    /// <summary>A login can have that form too.</summary>
+    private static bool IsHostWithPort(string name, string value) => HostWithPort().IsMatch(value) && !LoginWord().IsMatch(name);
+
+    private static string WithBrackets(string value) =>
+        value is not ['[', ..] && IPAddress.TryParse(value, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6
+            ? $"[{ip}]"
+            : value;
 
     private static IEnumerable<StatedAddress> Parse(string text, string member, bool isHostVariable) =>
         from match in Address().Matches(text)
@@ -112,6 +125,12 @@ public sealed partial record StatedAddress(string Host, int? Port)
 
     [GeneratedRegex("(host|hostname|hosts|server|servers|addr|address|endpoint|brokers)$", Options)]
     private static partial Regex HostSuffix();
+
+    [GeneratedRegex(@"^[a-z0-9.-]+:[0-9]{1,5}(,|$)", Options)]
+    private static partial Regex HostWithPort();
+
+    [GeneratedRegex("auth|cred|key|login|pass|pw|secret|token|user", Options)]
+    private static partial Regex LoginWord();
 
     [GeneratedRegex("db|database|dsn|connection|pg|sql", Options)]
     private static partial Regex DatabaseWord();

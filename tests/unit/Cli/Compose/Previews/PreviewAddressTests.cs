@@ -3,7 +3,7 @@ using static Orchestrator.Tests.Unit.Cli.Compose.Previews.PreviewPlanTests;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose.Previews;
 
-/// <summary>Production publishes <c>db</c> as 5432 and 6000, and has the route <c>shop.example</c>.</summary>
+/// <summary>Production publishes <c>db</c> as 5432 and 6000, and <c>web</c> as 8000 and at <c>shop.example</c>.</summary>
 public sealed class PreviewAddressTests
 {
     private const string Gateway = "extra_hosts: ['host.docker.internal:host-gateway']";
@@ -16,6 +16,10 @@ public sealed class PreviewAddressTests
     [InlineData($"{Gateway}, environment: {{A: 'u:hunter2@tcp(host.docker.internal:6000)/shop'}}", "port 6000")]
     [InlineData($"{Gateway}, environment: {{X_HOST: Host.Docker.Internal, X_PORT: 6000}}", "port 6000")]
     [InlineData($"{Gateway}, environment: {{DB_HOST: host.docker.internal}}", "port 5432")]
+    [InlineData($"{Gateway}, environment: {{MYSQL_HOST: host.docker.internal}}", "port 23306, because a preview publishes no port: use db:3306")]
+    [InlineData($"{Gateway}, environment: {{API: 'http://host.docker.internal:8000'}}", "use web:8000")]
+    [InlineData("environment: {X_HOST: '2001:db8::7', X_PORT: 6003}", "[2001:db8::7]:6003 in X_HOST leads")]
+    [InlineData("environment: {DB_HOST: shop.example, DB_PORT: 6000}", "port 6000")]
     [InlineData($"{Gateway}, command: [psql, -h, host.docker.internal, -p, '6000']", "web.command: host.docker.internal leads")]
     [InlineData($"{Gateway}, entrypoint: [nc, host.docker.internal, '6000']", "web.entrypoint: ")]
     [InlineData("post_start: [{command: 'migrate 172.17.0.1:6000'}]", "172.17.0.1:6000 leads")]
@@ -35,10 +39,14 @@ public sealed class PreviewAddressTests
     [InlineData("environment: {A: 'db:5432', B: 'http://localhost:6000', C: 'http://0.0.0.0:6000', D: 'https://pr-17.shop.example'}", "")]
     [InlineData("environment: {A: 'postgres://u:hunter2@db.example.com:5432/shop?password=hunter2'}", "db.example.com:5432 (A)")]
     [InlineData("environment: {A: 'postgres://u:hun@ter.two@[2001:db8::1]/shop'}", "[2001:db8::1] (A)")]
-    [InlineData("environment: {A: 'postgres://hun.ter:22/x@db', B: 'hun.ter:22', C: 'slack://hunter2/x', TO_ADDRESS: a.b@c.de}", "")]
+    [InlineData("environment: {A: 'postgres://hun.ter:22/x@db', B_AUTH: 'hun.ter:22', C: 'slack://hunter2/x', TO_ADDRESS: a.b@c.de}", "")]
     [InlineData("environment: {SMTP_HOST: mail.example.com, SMTP_PORT: 587}", "mail.example.com:587 (SMTP_HOST)")]
     [InlineData("environment: {A: 'postgres://pr-17-db.example.com:5432'}", "")]
     [InlineData("environment: {VIRTUAL_HOST: shop.example}", "shop.example (VIRTUAL_HOST)")]
+    [InlineData("environment: {VIRTUAL_HOST: shop.example, VIRTUAL_PORT: 8000}", "shop.example:8000 (VIRTUAL_HOST)")]
+    [InlineData("environment: {APP_URL: 'http://192.0.2.7:6001'}", "192.0.2.7:6001 (APP_URL)")]
+    [InlineData("environment: {SMTP: 'mail.example.com:587'}", "mail.example.com:587 (SMTP)")]
+    [InlineData($"{Gateway}, environment: {{A: 'mysql://host.docker.internal/shop'}}", "host.docker.internal (A)")]
     [InlineData("command: [mongo, -h, db.example.com, -p, '1234']", "db.example.com (a command of web)")]
     [InlineData("extra_hosts: ['shop.example:127.0.0.1'], command: [curl, 'http://shop.example']", "")]
     [InlineData($"{Gateway}, environment: {{A: 'http://host.docker.internal:11434'}}", "host.docker.internal:11434 (A)")]
@@ -70,7 +78,9 @@ public sealed class PreviewAddressTests
 
     private static string FileWith(string keys) => $$"""
         services:
-          db: {image: db, ports: ["5432:5432", "6000:7000", "192.0.2.7:6001:7000", "127.0.0.1:6002:7000"]}
-          web: {image: web, x-orch: {routes: [shop.example]}, {{keys}} }
+          db:
+            image: db
+            ports: ["5432:5432", "23306:3306", "6000:7000", "192.0.2.7:6001:7000", "127.0.0.1:6002:7000", "[2001:db8::7]:6003:7000"]
+          web: {image: web, ports: ["8000:8000"], x-orch: {routes: [shop.example]}, {{keys}} }
         """;
 }
