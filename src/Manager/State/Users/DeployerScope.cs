@@ -70,8 +70,10 @@ internal sealed class DeployerScope(ClusterState state, UserSpec deployer)
         if (stack is null || !user.HasStack(stack))
         {
             var wanted = named is not null && user.HasStack(named) ? named : user.ChooseExampleStack();
-            yield return new("Labels", $"{noun} {name} must be part of a stack of user {user.Name}: "
-                + $"deploy it with the stack, or give it the label {StackSpec.NamespaceLabel}={wanted}");
+            var advice = stack is not null && user.MatchesPattern(stack)
+                ? $"{stack} is not one of its previews, so deploy that with --expire first"
+                : $"deploy it with the stack, or give it the label {StackSpec.NamespaceLabel}={wanted}";
+            yield return new("Labels", $"{noun} {name} must be part of a stack of user {user.Name}: {advice}");
         }
         else if (former?.GetValueOrDefault(StackSpec.NamespaceLabel) != stack && named != stack)
         {

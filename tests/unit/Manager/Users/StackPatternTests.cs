@@ -89,7 +89,7 @@ public sealed class StackPatternTests
         var scene = await CreateAsync();
         await scene.RefusedAsync("PUT", "/orch/stacks/pr-17", UserScene.Stack(Web("pr-17")), "add --expire 7d");
         await scene.RefusedAsync("PUT", "/orch/stacks/pr-17", Preview(Web("pr-18")), "must be part of a stack of user ci");
-        await scene.RefusedAsync("POST", "/services/create", Web("pr-17"), "must be part of a stack of user ci");
+        await scene.RefusedAsync("POST", "/services/create", Web("pr-17"), "user ci: pr-17 is not one of its previews");
         await scene.RefusedAsync(
             "POST", "/networks/create", $"{{'Name':'pr-17_net','Driver':'overlay','Labels':{{{Label("pr-17")}}}}}", "must be part of");
         Assert.Throws<ApiException>(() => UserAccess.DemandVolume(scene.State, Caller(scene).Spec, "pr-17_data"));
