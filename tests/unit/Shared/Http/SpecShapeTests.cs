@@ -11,7 +11,7 @@ public sealed class SpecShapeTests
     [Theory]
     [InlineData("Service", typeof(Service),
         "PreviousSpec AutoscaleStatus SpecVersion ScheduleStatus PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses SharesVolumes "
-        + "Migration TemplateVersion InheritedHostnames ScaledFrom FormerWriters IsStopped IsPruned FailingRequests")]
+        + "Migration TemplateVersion InheritedHostnames ScaledFrom FormerWriters IsStopped IsPruned FailingRequests ContainerNameRank")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),

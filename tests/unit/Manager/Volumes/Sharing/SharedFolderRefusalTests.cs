@@ -15,7 +15,7 @@ public sealed class SharedFolderRefusalTests : SharedFolderScene
     {
         var request = new SessionRequest { NodeId = Id(2), Description = Cluster.State.Nodes[Id(2)].Description! };
 
-        Cluster.Do(new RegisterNode(Id(2), request.Description, "") { At = Now, Rules = 11 });
+        Cluster.Scene.Do(new RegisterNode(Id(2), request.Description, "") { At = Now, Rules = 11 });
         Assert.Null(Cluster.State.Nodes[Id(2)].Description!.HasGlusterFs);
         Assert.True(NodeRegistrar.LacksGlusterFs(Cluster.State, request));
 
