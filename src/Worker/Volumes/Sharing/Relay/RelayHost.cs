@@ -16,14 +16,9 @@ public sealed class RelayHost
     private (string Certificate, string Roots, CredentialHolder Holder)? credentials;
     private ServerPort? port;
 
-    /// <summary>
-    /// One thread polls all sockets and copies their bytes, which saves wakeups in each call. Without the count, each core would get one.
-    /// </summary>
+    /// <summary>The thread that polls a socket also copies its bytes, which saves a wakeup in each direction of each call.</summary>
     internal static IReadOnlyList<string> Variables { get; } =
-    [
-        "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1", "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT=1", "DOTNET_GCgen0size=100000",
-        "DOTNET_GCConserveMemory=5",
-    ];
+        ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1", "DOTNET_GCgen0size=100000", "DOTNET_GCConserveMemory=5"];
 
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
