@@ -182,9 +182,8 @@ public sealed class StackDeployTests
         Assert.Equal((0, "A dry run builds nothing: a deploy may also change the image of web\n"), (ran.Code, ran.Error));
         Assert.Equal(
             [
-                "GET /orch/stacks/hello", "GET /orch/stacks/hello/env", "GET /orch/whoami",
-                "GET /images/hello_web:latest/json", "GET /orch/stacks/hello/mounts",
-                "POST /orch/stacks/hello/preview?unresolved=hello_web&plan=1", "GET /networks",
+                "GET /orch/stacks/hello", "GET /orch/whoami", "GET /orch/stacks/hello/env", "GET /images/hello_web:latest/json",
+                "GET /orch/stacks/hello/mounts", "POST /orch/stacks/hello/preview?unresolved=hello_web&plan=1", "GET /networks",
             ],
             engine.Calls.Select(c => c.Call).Where(call => !call.StartsWith("GET /services", StringComparison.Ordinal)));
     }
