@@ -13,7 +13,7 @@ internal sealed class RefusalRecorder : IProtocolLogger
 
     public IAuthenticationSecretDetector? AuthenticationSecretDetector { get; set; }
 
-    /// <summary>The lines with a code of 400 or more; empty if there are none.</summary>
+    /// <summary>The server's 4xx and 5xx replies, joined by spaces. The text is empty if the server has refused nothing.</summary>
     internal string Refusals => string.Join(
         ' ', received.ToString().Split('\n', StringSplitOptions.TrimEntries).Where(line => line is ['4' or '5', >= '0' and <= '5', ..]));
 

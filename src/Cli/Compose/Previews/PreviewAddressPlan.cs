@@ -77,14 +77,15 @@ internal sealed class PreviewAddressPlan(PreviewNames names, ComposeFile file)
 
     private string DescribeVariable(string host) => $"${{DOMAIN:-{host}}} with DOMAIN={names.RenameHost(host)} for the preview";
 
-    private bool IsOfProduction(string host) =>
-        hosts.Contains(host) && !names.OwnsHost(host) && !ownNames.Contains(host) && !PreviewPortRules.IsLocal(host);
+    private bool IsOfPreview(string host) => PreviewPortRules.IsLocal(host) || ownNames.Contains(host) || names.OwnsHost(host);
+
+    private bool IsOfProduction(string host) => hosts.Contains(host) && !IsOfPreview(host);
 
     /// <summary>A name without a domain is that of a service, or a token that some URLs have in the place of the host.</summary>
     private bool IsOutside(string host)
     {
         var hasDomain = host.Split('.') is [not "tasks", .., var last] && last.All(char.IsAsciiLetter);
-        var isOwn = PreviewPortRules.IsLocal(host) || ownNames.Contains(host) || names.OwnsHost(host);
-        return !isOwn && (hasDomain || host == ContainerSpec.HostGateway || AddressText.TryRead(host, out _));
+        var isAddress = host == ContainerSpec.HostGateway || AddressText.TryRead(host, out _);
+        return (hasDomain || isAddress) && !IsOfPreview(host);
     }
 }

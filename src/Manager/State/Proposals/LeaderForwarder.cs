@@ -29,7 +29,7 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
     /// <summary>Readers get an error after this time if the leader does not answer this manager, even if it answers others.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>An election on busy hosts can take this long, and gossip may miss the other managers meanwhile.</summary>
+    /// <summary>An election on busy hosts can take this long. During it, gossip may report running managers as unreachable.</summary>
     private static readonly TimeSpan SlowElection = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);

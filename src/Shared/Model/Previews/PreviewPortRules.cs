@@ -54,13 +54,17 @@ public sealed class PreviewPortRules(IEnumerable<DroppedPort> dropped, Func<stri
         address.Variable is not null && (address.IsHttp || port.HasRoute);
 
     /// <summary>Files that are written for Docker name their host by the gateway of a bridge, such as 172.17.0.1.</summary>
-    private static bool IsGateway(string host) => host == ContainerSpec.HostGateway
-        || (host.EndsWith(".0.1", StringComparison.Ordinal) && IPAddress.TryParse(host, out var ip) && Bridges.Contains(ip));
+    private static bool IsGateway(string host) => host == ContainerSpec.HostGateway || IsBridgeGateway(host);
+
+    private static bool IsBridgeGateway(string host) =>
+        host.EndsWith(".0.1", StringComparison.Ordinal) && IPAddress.TryParse(host, out var ip) && Bridges.Contains(ip);
 
     private static string Describe(StatedAddress address, DroppedPort taken) => FormattableString.Invariant(
         $"{address}{(address.Variable is null ? "" : $" in {address.Variable}")} leads to production's port {taken.Port.PublishedPort}, ")
         + FormattableString.Invariant($"because a preview publishes no port: use {taken.Service}:{taken.Port.TargetPort}");
 
     /// <summary>A container finds a service before a node or a route of the same name, so a name needs a domain.</summary>
-    private bool IsOfNode(string host) => IsGateway(host) || (host.AsSpan().ContainsAny('.', ':') && !IsLocal(host) && isNode(host));
+    private static bool MayLeaveNetwork(string host) => host.AsSpan().ContainsAny('.', ':') && !IsLocal(host);
+
+    private bool IsOfNode(string host) => IsGateway(host) || (MayLeaveNetwork(host) && isNode(host));
 }

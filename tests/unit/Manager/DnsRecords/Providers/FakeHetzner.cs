@@ -3,7 +3,7 @@ namespace Orchestrator.Tests.Unit.Manager.DnsRecords.Providers;
 /// <summary>
 /// After https://docs.hetzner.cloud/reference/cloud: the bare domain is <c>@</c>, an addition needs its set's TTL, only an addition creates
 /// a set, and TXT values are quoted. As in the responses that https://github.com/dns-lexicon/dns-lexicon has recorded, an action's id is
-/// above 32 bits, the action still runs when its request ends, and a zone takes further changes meanwhile.
+/// above 32 bits, the action still runs when its request ends, and a zone accepts changes while an action runs.
 /// </summary>
 internal sealed class FakeHetzner(FakeZone zone) : FakeApi(zone)
 {
