@@ -39,6 +39,7 @@ return args switch
     ["scale", "writer", var socket] => await WriteProbe.RunAsync(socket),
     ["scale", .. var rest] => await ScaleBench.RunAsync(rest),
     ["small", var former, .. var rest] => await SmallClusterBench.RunAsync(former, rest),
+    ["node", var former] => await NodeCostBench.RunAsync(former),
     ["portable", var program, .. var rest] => await PortableBench.RunAsync(program, rest),
     ["hosts", var former, .. var rest] => await LeaderCostBench.RunAsync(former, rest),
     ["laptop", "peers", .. var rest] => await PeerDeployBench.RunAsync(rest),
@@ -94,6 +95,7 @@ static int Usage()
           scale AGENTS TASKS [OPTIONS]  three managers and simulated agents: rate, latency, memory, a change of leader; --day SECONDS: random operations with invariants (packages: iproute2 util-linux)
           scale chart SVG RESULTS…  time and memory against size, from the files of scale --save
           small FORMER-BINARY [ROUNDS]  1 and 30 replicas, memory, leader cut off; beside another release (package: iproute2)
+          node FORMER-BINARY  idle memory and CPU time with 1 and 200 containers, and short commands; beside another release (package: iproute2)
           portable PORTABLE-BINARY [ROUNDS]  five new hosts and the proxy, beside the native program (packages: wrk nginx iproute2)
           hosts FORMER-BINARY|alone [HOSTS [TASKS]]  the leader's CPU time in a lab of 50 hosts with 500 tasks, idle and for one more replica; beside another release
           laptop peers [ROUNDS]  the same deploys beside Docker Compose and Docker Swarm (packages: openssh-server docker.io curl)

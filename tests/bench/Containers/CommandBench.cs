@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Bench.Containers;
 /// <summary>Short commands from the start of the process to its end: each client with its own daemon, in turn, in one run.</summary>
 internal static class CommandBench
 {
-    private static readonly string[] Commands =
+    internal static readonly string[] Commands =
         ["--version", "service ls", "ps", "exec idle /bin/busybox true", "run --rm busybox:latest /bin/busybox true"];
 
     internal static async Task<int> RunAsync(string[] arguments)
@@ -25,17 +25,7 @@ internal static class CommandBench
         }
 
         foreach (var command in Commands)
-        {
-            List<double> orch = [], docker = [];
-            for (var round = 0; round <= rounds; round++)
-            {
-                orch.Add(await ExecBench.TimeAsync(() => RunClientAsync(OrchBinary.Client, ours.Socket, command)));
-                docker.Add(await ExecBench.TimeAsync(() => RunClientAsync("docker", theirs.Socket, command)));
-            }
-
-            BenchReport.Print(command, "orch", orch[1..], "docker", docker[1..], "ms"); // the first round is a warm-up
-        }
-
+            await CompareAsync(command, rounds, ("orch", OrchBinary.Client, ours), ("docker", "docker", theirs));
         foreach (var api in new[] { orchApi, dockerApi })
         {
             await api.RemoveContainerAsync("idle");
@@ -43,6 +33,20 @@ internal static class CommandBench
         }
 
         return 0;
+    }
+
+    internal static async Task CompareAsync(
+        string command, int rounds, (string Name, string Client, PeerDaemon Daemon) ours,
+        (string Name, string Client, PeerDaemon Daemon) theirs)
+    {
+        List<double> a = [], b = [];
+        for (var round = 0; round <= rounds; round++)
+        {
+            a.Add(await ExecBench.TimeAsync(() => RunClientAsync(ours.Client, ours.Daemon.Socket, command)));
+            b.Add(await ExecBench.TimeAsync(() => RunClientAsync(theirs.Client, theirs.Daemon.Socket, command)));
+        }
+
+        BenchReport.Print(command, ours.Name, a[1..], theirs.Name, b[1..], "ms"); // the first round is a warm-up
     }
 
     internal static async Task RunClientAsync(string program, string socket, string command)
