@@ -37,16 +37,14 @@ internal sealed record RaftNodeOptions
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
     }
 
-    /// <summary>…or after this many bytes of entries, whichever comes first.</summary>
+    /// <summary>…or after this many bytes of entries, whichever comes first. Entries stay in memory until then.</summary>
     internal long SnapshotBytes
     {
         get;
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
-    } = 64 << 20;
+    } = 2 << 20;
 
-    /// <summary>
-    /// A snapshot is taken after this many bytes of entries, however large the last one was. Entries stay in memory until then.
-    /// </summary>
+    /// <summary>A snapshot is taken after this many bytes of entries, however large the last one was.</summary>
     internal long MaxLogBytes { get; init; } = 512 << 20;
 
     /// <summary>Entries that one turn of the loop applies, unless its time is up before.</summary>
@@ -61,7 +59,7 @@ internal sealed record RaftNodeOptions
     /// </summary>
     internal ulong KeepEntries { get; init; } = 5000;
 
-    /// <summary>The bytes that those entries may have.</summary>
+    /// <summary>The bytes that those entries may have, however large the snapshot is.</summary>
     internal long KeepBytes { get; init; } = 32 << 20;
 
     /// <summary>

@@ -18,6 +18,11 @@ internal sealed class SnapshotSchedule(RaftNodeOptions options, ulong last, long
     private long bytesSince;
     private bool underWay;
 
+    /// <summary>
+    /// The bytes of entries that are kept before a snapshot. A follower that lacks more than a snapshot's size gets the snapshot sooner.
+    /// </summary>
+    internal long KeepBytes => Math.Min(Math.Max(bytes, options.SnapshotBytes), options.KeepBytes);
+
     /// <summary>An entry was applied.</summary>
     /// <remarks>An entry that fits no message counts as a full log: a follower can get it only as part of a snapshot.</remarks>
     internal void Grew(int entryBytes) => bytesSince += entryBytes > RaftMethods.MaxMessageBytes ? options.MaxLogBytes : entryBytes;

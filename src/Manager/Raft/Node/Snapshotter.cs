@@ -23,7 +23,7 @@ internal sealed class Snapshotter(
     private ulong LastUnneeded(ulong applied)
     {
         var keep = core.Membership.IsAlone(core.Self) ? 0 : options.KeepEntries;
-        var through = core.Log.StartOfTail(applied, keep, options.KeepBytes);
+        var through = core.Log.StartOfTail(applied, keep, schedule.KeepBytes);
         foreach (var (peer, follower) in core.Followers)
         {
             if (follower.Sending is { } sending && !core.Silent.Contains(peer)

@@ -28,6 +28,21 @@ public sealed class SnapshotScheduleTests
         Assert.True(schedule.TryBegin(100));
     }
 
+    [Theory]
+    [InlineData(0, 1000)]
+    [InlineData(5000, 5000)]
+    [InlineData(1 << 30, 32 << 20)]
+    public void The_entries_that_are_kept_for_followers_are_about_as_large_as_the_snapshot(long snapshot, long kept) =>
+        Assert.Equal(kept, new SnapshotSchedule(Options, last: 0, snapshot).KeepBytes);
+
+    [Fact]
+    public void A_small_cluster_takes_a_snapshot_before_its_log_has_three_megabytes()
+    {
+        var schedule = new SnapshotSchedule(new() { Self = new(1), Voters = [] }, last: 0, bytes: 100_000);
+        schedule.Grew(3_000_000);
+        Assert.True(schedule.TryBegin(applied: 5000, interval: 10_000));
+    }
+
     [Fact]
     public void A_leaders_snapshot_counts_as_the_last_one()
     {
