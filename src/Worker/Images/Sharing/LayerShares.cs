@@ -20,7 +20,7 @@ internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
         {
             if (!blobs.Has(digest) || (layer is null && !any))
                 return null;
-            layer ??= all.GetOrAdd(digest, new SharedLayer(new(blobs.SizeOf(digest)), blobs, digest, partialPath: null));
+            layer ??= all.GetOrAdd(digest, Create(digest, new(blobs.SizeOf(digest)), partialPath: null));
         }
 
         layer.LastUsed = time.GetTimestamp();
@@ -28,12 +28,7 @@ internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
     }
 
     /// <summary>Begins to share a layer that this node is getting.</summary>
-    internal SharedLayer Begin(string digest, ChunkGrid grid, string filePath)
-    {
-        foreach (var (key, old) in all.Where(l => l.Value.IsComplete && time.GetElapsedTime(l.Value.LastUsed) > Retention))
-            all.TryRemove(KeyValuePair.Create(key, old));
-        return all[digest] = new(grid, blobs, digest, filePath) { LastUsed = time.GetTimestamp() };
-    }
+    internal SharedLayer Begin(string digest, ChunkGrid grid, string filePath) => all[digest] = Create(digest, grid, filePath);
 
     /// <summary>Ends the sharing of a layer that this node could not get.</summary>
     internal void GiveUp(string digest, SharedLayer layer) => all.TryRemove(KeyValuePair.Create(digest, layer));
@@ -43,5 +38,13 @@ internal sealed class LayerShares(BlobStore blobs, TimeProvider time)
     {
         var now = time.GetTimestamp();
         return layer.RegisterPeer(node, now, now - (long)(Retention.TotalSeconds * time.TimestampFrequency));
+    }
+
+    /// <summary>Each new layer removes the expired ones, so the table does not grow with a node's age.</summary>
+    private SharedLayer Create(string digest, ChunkGrid grid, string? partialPath)
+    {
+        foreach (var (key, old) in all.Where(l => l.Value.IsComplete && time.GetElapsedTime(l.Value.LastUsed) > Retention))
+            all.TryRemove(KeyValuePair.Create(key, old));
+        return new(grid, blobs, digest, partialPath) { LastUsed = time.GetTimestamp() };
     }
 }

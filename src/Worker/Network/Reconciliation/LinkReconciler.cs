@@ -28,6 +28,7 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
         var links = RestoreNames(report).ToDictionary(link => link.Name, StringComparer.Ordinal);
         names = links.Values.Where(link => kernel.Names.IsOwn(link.Name, link.Alias)).ToDictionary(link => link.Index, link => link.Name);
         state.LacksIpv4 = kernel.Bridges.LacksIpv4([.. links.Values]);
+        state.PruneFormerOwners(kernel.Names, links.ContainsKey);
         var withIpv6 = state.Bridged.Any(network => network.Network.Has(AddressFamily.InterNetworkV6));
         var addresses = kernel.Bridges.Addresses(withIpv6).ToHashSet();
         var routes = kernel.Bridges.Routes(withIpv6).Where(route => route.Gateway is null)

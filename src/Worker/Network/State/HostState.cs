@@ -22,8 +22,8 @@ internal sealed class HostState
 
     /// <summary>
     /// The last sandbox of each released address, with the number of its interface. The kernel keeps a namespace, with its link, until
-    /// the last connection is closed,
-    /// which takes minutes if the other end does not answer. Until then the old link would answer for the next owner of the address.
+    /// the last connection is closed, which takes minutes if the other end does not answer. Until then the old link would answer for the
+    /// next owner of the address.
     /// </summary>
     internal Dictionary<(string Network, IPAddress Address), (string Sandbox, int Interface)> FormerOwners { get; } = [];
 
@@ -165,6 +165,13 @@ internal sealed class HostState
         Networks.Remove(id);
         foreach (var left in FormerOwners.Keys.Where(left => left.Network == id).ToList())
             FormerOwners.Remove(left);
+    }
+
+    /// <summary>Forgets the <see cref="FormerOwners"/> whose links the kernel has deleted.</summary>
+    internal void PruneFormerOwners(LinkNames names, Func<string, bool> hasLink)
+    {
+        foreach (var (address, _) in FormerOwners.Where(left => !hasLink(names.Veth(left.Value.Sandbox, left.Value.Interface))).ToList())
+            FormerOwners.Remove(address);
     }
 
     /// <summary>Forgets all networks, containers and services.</summary>

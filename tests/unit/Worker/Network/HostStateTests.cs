@@ -54,6 +54,16 @@ public sealed class HostStateTests
         Assert.Equal(["b"], state.FormerOwners.Keys.Select(left => left.Network));
     }
 
+    [Fact]
+    public void A_released_address_is_remembered_only_while_its_former_link_exists()
+    {
+        var names = new LinkNames("abc123");
+        state.FormerOwners[("a", IPAddress.Loopback)] = ("c1", 0);
+        state.FormerOwners[("b", IPAddress.Loopback)] = ("c1", 1);
+        state.PruneFormerOwners(names, link => link == names.Veth("c1", 1));
+        Assert.Equal(["b"], state.FormerOwners.Keys.Select(left => left.Network));
+    }
+
     private string? WayOut(params (string Network, int Priority)[] endpoints)
     {
         var file = Container(endpoints);
