@@ -42,6 +42,8 @@ public sealed class AgeingTests(ITestOutputHelper output)
             await memory.MeasureAsync();
         }
 
+        PrintGrowth(samples, "memory", usage => usage.Memory);
+        PrintGrowth(samples, "inodes", usage => usage.Inodes);
         Assert.Equal(database, await orch.RunAsync("service ps --quiet shop_db"));
         await orch.EventuallyAsync("problems", "No problems");
         AssertLevel(samples, "MiB of disk", usage => usage.Disk, maxGrowth: 40);
@@ -61,6 +63,16 @@ public sealed class AgeingTests(ITestOutputHelper output)
         await lab.Orch(host).RunAsync("run --rm busybox sleep 2");
         await lab.Inside(host).EventuallyAsync("ip -6 route show table all", "multicast .* linkdown");
         await lab.Inside(host).EventuallyAsync("ip -br link show type bridge", "NO-CARRIER");
+    }
+
+    /// <summary>Single rounds differ by a fifth, so each figure is the mean of a tenth of the rounds.</summary>
+    private void PrintGrowth(List<HostUsage[]> samples, string resource, Func<HostUsage, long> read)
+    {
+        var tenth = Math.Max(1, samples.Count / 10);
+        var growths = samples[0].Select((_, host) => (Mean(samples[^tenth..], host) / Mean(samples[tenth..(2 * tenth)], host)) - 1);
+        output.WriteLine($"{resource}, from round {2 * tenth} to {samples.Count}: {string.Join(", ", growths.Select(g => $"{g:+0%;-0%}"))}");
+
+        double Mean(List<HostUsage[]> rounds, int host) => rounds.Average(hosts => read(hosts[host]));
     }
 
     /// <summary>Compares the peak of the last third with that of the rounds before, because a clean-up makes a sawtooth.</summary>
@@ -87,7 +99,7 @@ public sealed class AgeingTests(ITestOutputHelper output)
               job1: *job
             volumes:
               data:
-                x-orch: {copies: 1, backup: {to: {{folder.At("backups")}}, password: password, keep: {last: 3} } }
+                x-orch: {copies: 1, backup: {to: {{folder.At("backups")}}, password: password, keep: {requested: 3} } }
             secrets:
               password: {external: true}
             """).RunAsync("stack deploy --quiet -c - shop");

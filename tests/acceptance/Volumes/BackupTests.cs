@@ -80,7 +80,7 @@ public sealed class BackupTests
         var (data, stop) = (Directory.CreateDirectory(scratch.At("data")).FullName, TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync($"{data}/row", "precious", stop);
         var access = new BackupAccess { Repository = scratch.At("repository"), Password = Encoding.UTF8.GetBytes(Password) };
-        using var restic = new ResticClient(new(scratch.Path, TimeProvider.System), access);
+        using var restic = new ResticClient(new(scratch.Path, TimeProvider.System), access, scratch.At("cache"));
         restic.Check(await restic.RunAsync(new(["init"]), stop));
         (int Day, int Hour, string History, bool IsRequested)[] made =
             [(1, 3, "earlier", false), (2, 3, "present", false), (3, 3, "present", false), (3, 9, "present", true),
@@ -97,6 +97,9 @@ public sealed class BackupTests
         foreach (var plan in RetentionPlan.Make((await reader.ListAsync(stop))!, "present", keep, DateTimeOffset.MaxValue))
             await Retention.ForgetAsync(restic, Volume, plan, stop);
 
+        var cached = Directory.GetDirectories(scratch.At("cache"), "*", SearchOption.AllDirectories);
+        Assert.NotEmpty(cached);
+        Assert.All(cached, folder => Assert.NotEmpty(Directory.GetFileSystemEntries(folder)));
         Assert.Equal([(1, 3), (3, 3), (3, 9), (3, 10)], (await reader.ListAsync(stop))!.Select(one => (one.Time.Day, one.Time.Hour)));
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -47,6 +48,18 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
     {
         login.Dispose();
         host.DeleteFolder(temporaryCache);
+    }
+
+    /// <summary>
+    /// Removes the empty folders that a prune leaves in the cache, such as <c>REPOSITORY/index/4c</c>. restic creates them on demand, and
+    /// goes on without the cache if it cannot write there.
+    /// </summary>
+    internal void TrimCache()
+    {
+        if (!Directory.Exists(cache))
+            return;
+        foreach (var folder in Directory.GetDirectories(cache, "??", SearchOption.AllDirectories))
+            KernelFile.TryRemoveDirectory(folder, out _); // a folder with files stays
     }
 
     internal async Task<ChildExit> RunAsync(ResticCall call, CancellationToken stop)

@@ -19,5 +19,6 @@ public static class Retention
         string[] forget =
             ["forget", "--prune", "--group-by=host", $"--host={name}", $"--tag={ResticOutput.OwnTag},{plan.Tags}", .. plan.Keep];
         restic.Check(await restic.RunLockedAsync(new(forget, "/"), stop));
+        restic.TrimCache();
     }
 }
