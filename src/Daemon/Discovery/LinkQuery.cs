@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Daemon.Identity;
+using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Daemon.Discovery;
@@ -60,7 +61,7 @@ internal sealed class LinkQuery(Func<NodeIdentity> identity, LoopServices servic
 
     /// <summary>The address of all hosts on the link of the node's address; null if it has no link, or one of point to point.</summary>
     private static IPAddress? FindBroadcast(NodeIdentity own) =>
-        (from link in NetworkInterface.GetAllNetworkInterfaces()
+        (from link in HostInterfaces.List()
          from unicast in link.GetIPProperties().UnicastAddresses
          where unicast.Address.ToString() == own.Address && !IPAddress.IsLoopback(unicast.Address)
          select Broadcast(link, unicast)).FirstOrDefault();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Daemon.Identity;
@@ -20,7 +21,7 @@ internal static class NodeAddresses
         var stable = ListStable();
         return
         [
-            .. from link in NetworkInterface.GetAllNetworkInterfaces()
+            .. from link in HostInterfaces.List()
                where link.OperationalStatus == OperationalStatus.Up && link.NetworkInterfaceType != NetworkInterfaceType.Loopback
                let properties = link.GetIPProperties()
                let gateways = properties.GatewayAddresses.Count
@@ -48,7 +49,7 @@ internal static class NodeAddresses
             return false;
         }
 
-        return NetworkInterface.GetAllNetworkInterfaces()
+        return HostInterfaces.List()
             .Any(link => link.GetIPProperties().UnicastAddresses.Any(a => a.Address.Equals(address)));
     }
 

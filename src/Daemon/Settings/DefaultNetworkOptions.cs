@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
-using System.Net.NetworkInformation;
+using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
@@ -150,7 +150,7 @@ public sealed record DefaultNetworkOptions
         ? this
         : WithBridgeAddresses(
         [
-            .. NetworkInterface.GetAllNetworkInterfaces().Where(link => link.Name == bridgeName)
+            .. HostInterfaces.List().Where(link => link.Name == bridgeName)
                 .SelectMany(link => link.GetIPProperties().UnicastAddresses)
                 .Select(own => $"{new IPAddress(own.Address.GetAddressBytes())}/{own.PrefixLength}"), // without a link-local one's zone
         ]);
