@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Win32.SafeHandles;
 
 namespace Orchestrator.Linux;
@@ -15,8 +14,12 @@ public sealed class NamespaceThread : IDisposable
 {
     private const int StackBytes = 512 * 1024;
 
-    private readonly BlockingCollection<Action> work = [];
+    /// <summary>
+    /// Guarded by its own monitor, whose wait sleeps at once. A blocking collection spins first, which costs more than a short poll.
+    /// </summary>
+    private readonly Queue<Action> work = [];
     private readonly Thread thread;
+    private bool isEnding;
 
     public NamespaceThread(string name)
     {
@@ -68,11 +71,15 @@ public sealed class NamespaceThread : IDisposable
     /// <summary>Finishes the queued work and ends the thread.</summary>
     public void Dispose()
     {
-        if (work.IsAddingCompleted)
-            return;
-        work.CompleteAdding();
+        lock (work)
+        {
+            if (isEnding)
+                return;
+            isEnding = true;
+            Monitor.Pulse(work);
+        }
+
         thread.Join();
-        work.Dispose();
     }
 
     /// <summary>Returns the namespace that the thread was in; null if that was the process's own.</summary>
@@ -96,19 +103,29 @@ public sealed class NamespaceThread : IDisposable
 
     private void Enqueue(Action item)
     {
-        try
+        lock (work)
         {
-            work.Add(item);
-        }
-        catch (InvalidOperationException error)
-        {
-            throw new ObjectDisposedException($"thread '{thread.Name}' has ended", error);
+            if (isEnding)
+                throw new ObjectDisposedException($"thread '{thread.Name}' has ended");
+            work.Enqueue(item);
+            Monitor.Pulse(work);
         }
     }
 
     private void RunQueue()
     {
-        foreach (var item in work.GetConsumingEnumerable())
+        while (Dequeue() is { } item)
             item();
+    }
+
+    /// <summary>Waits for the next item. Null: the thread has to end.</summary>
+    private Action? Dequeue()
+    {
+        lock (work)
+        {
+            while (work.Count == 0 && !isEnding)
+                Monitor.Wait(work);
+            return work.TryDequeue(out var item) ? item : null;
+        }
     }
 }

@@ -304,6 +304,13 @@ public static class LinkMessages
         batch.End();
     }
 
+    public static void FindLink(this NetlinkBatch batch, int index)
+    {
+        batch.Begin($"find link {index}", GetLink, NetlinkFlags.Request);
+        Header(batch, index, 0, 0);
+        batch.End();
+    }
+
     private static void VxlanSource(NetlinkBatch batch, IPAddress source) =>
         batch.Attribute(source.AddressFamily == AddressFamily.InterNetwork ? VxlanLocal : VxlanLocal6, source);
 

@@ -24,17 +24,10 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
     internal IReadOnlyList<LinkInfo> Links() => route.List(LinkMessages.DumpLinks, RouteParsers.Link);
 
     /// <summary>Null if no link has the name.</summary>
-    internal LinkInfo? FindLink(string name)
-    {
-        try
-        {
-            return route.List(batch => batch.FindLink(name), RouteParsers.Link).FirstOrDefault();
-        }
-        catch (LinuxException missing) when (missing.Errno == Errno.ENODEV)
-        {
-            return null;
-        }
-    }
+    internal LinkInfo? FindLink(string name) => FindLink(batch => batch.FindLink(name));
+
+    /// <summary>Null if no link has the interface index.</summary>
+    internal LinkInfo? FindLink(int index) => index == 0 ? null : FindLink(batch => batch.FindLink(index));
 
     internal IReadOnlyList<RouteInfo> Routes() => route.List(AddressMessages.DumpRoutes, RouteParsers.Route);
 
@@ -244,6 +237,18 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
             && ports.TryGetValue(flow.OriginalPort, out var gone) && gone.Contains(flow.ReplySource), family);
 
     internal void Apply(NetlinkBatch rules) => netfilter.Execute(rules);
+
+    private LinkInfo? FindLink(Action<NetlinkBatch> request)
+    {
+        try
+        {
+            return route.List(request, RouteParsers.Link).FirstOrDefault();
+        }
+        catch (LinuxException missing) when (missing.Errno == Errno.ENODEV)
+        {
+            return null;
+        }
+    }
 
     private void MakeVeth(VethPair pair, BridgePortOptions options, SafeFileHandle peerNamespace)
     {

@@ -17,11 +17,14 @@ internal sealed class OutlierLoop(
     /// <summary>While no service has a second backend.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
 
+    private bool hasChoice = true;
+
     internal Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop) =>
         new LoopWork("network", time, log).ForeverAsync("following who answers", async () =>
         {
-            await Task.Delay(await kernel.Thread.RunAsync(() => ejected.HasChoice) ? PollInterval : IdleInterval, time, stop);
-            if (!await kernel.Thread.RunAsync(Refresh))
+            await Task.Delay(hasChoice ? PollInterval : IdleInterval, time, stop);
+            (var hasChanged, hasChoice) = await kernel.Thread.RunAsync(() => (Refresh(), ejected.HasChoice));
+            if (!hasChanged)
                 return;
             await publish(stop);
             await addresses.FlushUnrepliedAsync(await kernel.Thread.RunAsync(addresses.TakeUnreplied));

@@ -29,9 +29,11 @@ internal sealed class RangesInUse(HostState state, HostKernel kernel)
 
     private IEnumerable<TakenRange> OfRoutes(Func<string, bool> isOwn, bool withIpv6 = false)
     {
-        var links = kernel.Bridges.Links().ToDictionary(link => link.Index, link => link.Name);
-        return from route in kernel.Bridges.Routes(withIpv6)
-               let link = links.GetValueOrDefault(route.Link, "")
+        // Few links have routes, and a list of all links would have one for each container.
+        var routes = kernel.Bridges.Routes(withIpv6);
+        var links = routes.Select(route => route.Link).Distinct().ToDictionary(index => index, kernel.Bridges.FindLink);
+        return from route in routes
+               let link = links[route.Link]?.Name ?? ""
                where SubnetPlan.IsTaken(route.Destination) && kernel.Names.VxlanOf(link) is null && !isOwn(link)
                select new TakenRange(route.Destination, $"the host's route {route.Destination}{(link.Length > 0 ? " on " + link : "")}")
                {
