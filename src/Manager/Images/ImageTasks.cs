@@ -14,15 +14,17 @@ internal sealed class ImageTasks(ClusterState state, string image, IEnumerable<S
 
     /// <summary>The tasks whose nodes have had the image.</summary>
     internal IEnumerable<ServiceTask> Prepared =>
-        List(task => task.RunningSince is not null || task.Status.State is >= TaskState.Ready and <= TaskState.Complete);
+        List(services, task => task.RunningSince is not null || task.Status.State is >= TaskState.Ready and <= TaskState.Complete);
 
     /// <summary>The tasks whose nodes are getting the image, or wait for their next attempt.</summary>
-    internal IEnumerable<ServiceTask> Pulling =>
-        List(task => task is { IsLive: true, Status.State: >= TaskState.Assigned and <= TaskState.Preparing });
+    internal IEnumerable<ServiceTask> Pulling => List(
+        services.Where(id => state.Tasks.IndexFor(id).Counts.Starting > 0),
+        task => task is { IsLive: true, Status.State: >= TaskState.Assigned and <= TaskState.Preparing });
 
-    internal IEnumerable<ServiceTask> Failed => List(task => task.Status.Cause == ProblemTypes.TaskImageMissing.Code);
+    internal IEnumerable<ServiceTask> Failed => List(services, task => task.Status.Cause == ProblemTypes.TaskImageMissing.Code);
 
-    private IEnumerable<ServiceTask> List(Func<ServiceTask, bool> isWanted) => services.SelectMany(state.Tasks.OfService)
+    private IEnumerable<ServiceTask> List(IEnumerable<ServiceId> some, Func<ServiceTask, bool> isWanted) => some
+        .SelectMany(state.Tasks.OfService)
         .Where(task => isWanted(task) && Uses(task.Spec) && ImageSourcePlan.CanServe(state.Nodes.GetValueOrDefault(task.NodeId)));
 
     private bool Uses(TaskSpec spec)

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Protocol;
@@ -22,6 +21,9 @@ internal sealed record PulledImagePlan(
 
     /// <summary>An image that no node can take is not offered to all of them.</summary>
     private const int MaxCandidates = 3;
+
+    /// <summary>The candidates are the best of a sample, so that a plan does not read all tasks of a large service.</summary>
+    private const int MaxCompared = 64;
 
     /// <param name="isDelayed">Whether the node has failed to get the image a short time ago.</param>
     internal static PulledImagePlan Plan(
@@ -51,28 +53,35 @@ internal sealed record PulledImagePlan(
             some.Any(task => PulledImages.ArchitectureOf(state.Nodes[task.NodeId]) == shortage.Architecture);
     }
 
-    /// <summary>It passes over the nodes, and only if a copy is missing over the services' tasks.</summary>
+    /// <summary>It passes over the nodes once, to find their architectures.</summary>
     /// <param name="specs">The specs that name the image. They need not be stored yet.</param>
     internal static List<ImageShortage> ListShortages(ClusterState state, ReplicatedImage image, IReadOnlyList<ServiceSpec> specs)
     {
         var holders = ImageHolders.Ready(state, image).ToLookup(PulledImages.ArchitectureOf, StringComparer.Ordinal);
         var tests = specs.Select(spec => Prepare(spec.TaskTemplate.Placement)).ToList();
-        var groups = ImageReplicaPlan.Rotated(state, image.Name)
-            .Where(node => node.Status.State == NodeState.Ready && node.Spec.Availability != NodeAvailability.Drain)
-            .Where(node => holders[PulledImages.ArchitectureOf(node)].Count() < Copies && tests.Exists(allows => allows(node)))
-            .GroupBy(PulledImages.ArchitectureOf, StringComparer.Ordinal).ToList();
+        var groups = ImageReplicaPlan.Rotated(state, image.Name).Where(IsAvailable)
+            .GroupBy(PulledImages.ArchitectureOf, StringComparer.Ordinal)
+            .Where(nodes => holders[nodes.Key].Count() < Copies && nodes.Any(IsAllowed)).ToList();
         if (groups.Count == 0)
             return [];
-        var services = specs.Select(spec => state.ServiceIndex.Named(spec.Name)).OfType<Service>().Select(service => service.Id).ToList();
-        var prepared = new ImageTasks(state, image.Name, services).Prepared.Select(task => task.NodeId).ToHashSet();
-        var running = services.SelectMany(state.Tasks.OfService).Where(task => task.IsLive).Select(task => task.NodeId).ToHashSet();
+        var services = specs.Select(spec => state.ServiceIndex.Named(spec.Name)?.Id).OfType<ServiceId>().Order().ToList();
+        var prepared = TakeSome(new ImageTasks(state, image.Name, services).Prepared.Select(task => task.NodeId));
+        var running = TakeSome(services.SelectMany(id => state.Tasks.IndexFor(id).LiveByNode.Keys));
+        var users = prepared.Union(running).Select(state.Nodes.GetValueOrDefault).OfType<Node>().Where(IsAvailable)
+            .ToLookup(PulledImages.ArchitectureOf, StringComparer.Ordinal);
         return groups.ConvertAll(nodes => new ImageShortage(nodes.Key, holders[nodes.Key].Count(), [.. Choose(nodes)]));
 
         // A node that has the image, or will need it, spends no space on the copy.
-        IEnumerable<NodeId> Choose(IEnumerable<Node> nodes) => nodes
-            .Where(node => ImageSourcePlan.CanServe(node) && !image.Holders.Contains(node.Id))
+        IEnumerable<NodeId> Choose(IGrouping<string, Node> nodes) => nodes.Where(MayTakeCopy).Take(MaxCompared)
+            .UnionBy(users[nodes.Key].Where(MayTakeCopy), node => node.Id)
             .OrderBy(node => !prepared.Contains(node.Id)).ThenBy(node => !running.Contains(node.Id))
             .ThenBy(IsShortOfSpace).ThenBy(node => !node.TakesTasks).Take(MaxCandidates).Select(node => node.Id);
+
+        bool IsAllowed(Node node) => tests.Exists(allows => allows(node));
+
+        bool MayTakeCopy(Node node) => IsAllowed(node) && ImageSourcePlan.CanServe(node) && !image.Holders.Contains(node.Id);
+
+        static HashSet<NodeId> TakeSome(IEnumerable<NodeId> nodes) => [.. nodes.Distinct().Take(MaxCompared)];
     }
 
     /// <summary>The services for which the node may take a copy of the image. It passes over all services.</summary>
@@ -82,6 +91,8 @@ internal sealed record PulledImagePlan(
         var shortages = ListShortages(state, image, services.ConvertAll(service => service.Spec));
         return shortages.Exists(shortage => shortage.Candidates.Contains(node)) ? services.ConvertAll(service => service.Id) : [];
     }
+
+    private static bool IsAvailable(Node node) => node is { Status.State: NodeState.Ready, Spec.Availability: not NodeAvailability.Drain };
 
     private static bool IsShortOfSpace(Node node) =>
         node.Status.Conditions.Any(condition => condition.Type is ConditionTypes.DiskPressure or ConditionTypes.DiskFull);

@@ -31,5 +31,14 @@ public static class HostPlatform
     }
 
     /// <summary>An architecture's name in images, given any of its names.</summary>
-    public static string ImageArchitecture(string name) => Names.FirstOrDefault(n => n.Machine == name).Image ?? name;
+    public static string ImageArchitecture(string name)
+    {
+        foreach (var known in Names)
+        {
+            if (known.Machine == name)
+                return known.Image;
+        }
+
+        return name;
+    }
 }

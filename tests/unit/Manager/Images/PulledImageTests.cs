@@ -31,6 +31,32 @@ public sealed class PulledImageTests : ImageScene
     }
 
     [Fact]
+    public void In_a_large_cluster_the_node_of_the_task_is_still_the_first_candidate()
+    {
+        Cluster = new(200);
+        foreach (var node in (int[])[1, 50, 100, 150, 200])
+            Cluster.SetZone(node, "a");
+        var spec = Scene.WithImage(Placed(Scene.Spec("app", 5), new() { Constraints = ["node.labels.zone == a"] }), One);
+        Cluster.Run(spec);
+
+        var unplaced = spec with { TaskTemplate = spec.TaskTemplate with { Placement = null } };
+        var candidates = Assert.Single(PulledImagePlan.ListShortages(State, new(One), [unplaced])).Candidates;
+        Assert.Equal(3, candidates.Intersect(State.Tasks.Scan().Select(task => task.NodeId)).Count());
+    }
+
+    [Fact]
+    public void The_candidates_for_a_copy_are_chosen_without_reading_all_tasks_of_a_large_service()
+    {
+        Cluster = new(100);
+        var spec = Scene.WithImage(Scene.Spec("app", 1000), One);
+        Cluster.Run(spec);
+
+        var counted = State with { Tasks = State.Tasks with { Reads = new() } };
+        Assert.Equal(3, Assert.Single(PulledImagePlan.ListShortages(counted, new(One), [spec])).Candidates.Count);
+        Assert.InRange(counted.Tasks.Reads!.Value, 1, 200);
+    }
+
+    [Fact]
     public void The_copy_waits_for_a_task_that_is_pulling_the_image()
     {
         Cluster.Fault = _ => TaskState.Preparing;
