@@ -11,6 +11,9 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// <param name="Hosts">The nodes of those tasks.</param>
 internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyList<RemoteEndpoint> Routes, IReadOnlyList<NodeEntry> Hosts)
 {
+    /// <summary>The last comparison. Nearly all nodes have the same version before this one, so they share it.</summary>
+    private (IReadOnlyList<string> Before, IReadOnlyList<string> Removed, IReadOnlyList<string> Added)? compared;
+
     /// <summary>The data addresses of <see cref="Hosts"/>, in ordinal order.</summary>
     internal IReadOnlyList<string> Peers { get; } = PeerList.From(Hosts).Addresses;
 
@@ -22,7 +25,19 @@ internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyLi
 
     /// <summary>The backends that have this target of a published port.</summary>
     internal BackendSubset For(PublishedEndpoint port) =>
-        this with { Backends = [.. Backends.Where(address => Versions![address].Any(port.AppliesTo))] };
+        this with { Backends = [.. Backends.Where(address => Versions![address].Any(port.AppliesTo))], compared = null };
+
+    internal (IReadOnlyList<string> Removed, IReadOnlyList<string> Added) CompareBackends(IReadOnlyList<string> before)
+    {
+        if (compared is not { } known || !ReferenceEquals(known.Before, before))
+        {
+            compared = known = (
+                before, SortedLists.Except(before, Backends, StringComparer.Ordinal),
+                SortedLists.Except(Backends, before, StringComparer.Ordinal));
+        }
+
+        return (known.Removed, known.Added);
+    }
 }
 
 /// <summary>

@@ -84,8 +84,7 @@ internal sealed class TableEdits(bool withIpv6)
     /// <param name="now">Null if the node loses the pool.</param>
     internal void CompareBackends(IEnumerable<PublishedEndpoint> ports, VirtualEndpoint? address, BackendSubset? before, BackendSubset? now)
     {
-        var less = before is null || now is null ? [] : SortedLists.Except(before.Backends, now.Backends, StringComparer.Ordinal);
-        var more = now is null ? [] : SortedLists.Except(now.Backends, before?.Backends ?? [], StringComparer.Ordinal);
+        var (less, more) = now is null ? ([], []) : now.CompareBackends(before?.Backends ?? []);
         if (!withIpv6)
             (less, more) = (WithoutIpv6(less), WithoutIpv6(more));
         if (now is null || less.Count > 0)
