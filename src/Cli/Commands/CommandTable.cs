@@ -62,7 +62,7 @@ internal static class CommandTable
                 Description = "Show help and usage information", Arity = ArgumentArity.Zero, Recursive = true, Action = new HelpAction(),
             });
         var first = ArgumentNormalizer.First(root, args);
-        if (first < args.Count && Make(args[first], shell) is { } named)
+        if (first < args.Count && Make(args[first], shell, args.ElementAtOrDefault(first + 1)) is { } named)
         {
             root.Subcommands.Add(named);
             return root;
@@ -78,10 +78,10 @@ internal static class CommandTable
     /// <summary>
     /// Null if there is no such command. This is a switch, because a table of functions would load the types of every command.
     /// </summary>
-    private static Command? Make(string name, Shell shell) => name switch
+    private static Command? Make(string name, Shell shell, string? next = null) => name switch
     {
         "stack" => StackCommands.Create(shell),
-        "service" => ServiceCommands.Create(shell),
+        "service" => ServiceCommands.Create(shell, next),
         "node" => NodeCommands.Create(shell),
         "swarm" => SwarmCommands.Create(shell),
         "problems" => ProblemCommands.Create(shell),

@@ -15,13 +15,24 @@ namespace Orchestrator.Cli.Commands.Services;
 /// <summary><c>orch service …</c></summary>
 internal static class ServiceCommands
 {
-    internal static Command Create(Shell shell) => Flags.Group(
-        "service", "Scale, restart, run and inspect individual services",
-        ServiceCreateCommand.Create(shell), List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
-        HistoryCommand.Create(shell, "service"), ServiceRunCommand.Create(shell), ServiceRunsCommand.Create(shell),
-        ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell),
-        ServiceRestartCommand.Create(shell),
-        UpdateControlCommands.Pause(shell), UpdateControlCommands.Resume(shell), UpdateControlCommands.Promote(shell));
+    /// <param name="next">
+    /// The word after <c>service</c>. If it names another command, <c>create</c> and <c>update</c> are left out: building their flags
+    /// would take a tenth of its time.
+    /// </param>
+    internal static Command Create(Shell shell, string? next)
+    {
+        Command[] others =
+        [
+            List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
+            HistoryCommand.Create(shell, "service"), ServiceRunCommand.Create(shell), ServiceRunsCommand.Create(shell),
+            ServiceLogs.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell), ServiceRestartCommand.Create(shell),
+            UpdateControlCommands.Pause(shell), UpdateControlCommands.Resume(shell), UpdateControlCommands.Promote(shell),
+        ];
+        var isOther = Array.Exists(others, command => command.Name == next);
+        return Flags.Group(
+            "service", "Scale, restart, run and inspect individual services",
+            isOther ? others : [ServiceCreateCommand.Create(shell), ServiceUpdateCommand.Create(shell), .. others]);
+    }
 
     private static Command List(Shell shell)
     {
