@@ -38,6 +38,9 @@ public sealed class ShimConnection : IShimCaller, IAsyncDisposable
     /// <exception cref="ShimException">No shim answers at the path.</exception>
     public static async Task<ShimConnection> ConnectAsync(string path, CancellationToken stop)
     {
+        // The first failure of a socket's asynchronous call makes .NET load the names of all methods, which keeps 4 MB for good.
+        if (!File.Exists(path))
+            throw new ShimException($"cannot connect to the shim at {path}: the socket does not exist");
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
