@@ -1,11 +1,17 @@
 using System.Diagnostics;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Tests.Bench.Network;
 
 /// <summary>A program that runs in the network namespace of another process. Disposing ends it.</summary>
 internal sealed class BenchProgram(Process process) : IDisposable
 {
+    private const int Interrupt = 2;
+
     internal int Pid => process.Id;
+
+    internal bool HasExited => process.HasExited;
 
     /// <summary>A process that only holds a new network namespace.</summary>
     internal static async Task<BenchProgram> HoldNamespaceAsync()
@@ -32,6 +38,18 @@ internal sealed class BenchProgram(Process process) : IDisposable
         await RunAsync(first, $"ip link add eth0 type veth peer name eth0 netns {second}");
         foreach (var (pid, address) in ((int[])[first, second]).Zip(HostPair.Addresses))
             await RunAsync(pid, $"ip address add {address}/24 dev eth0; ip link set eth0 up");
+    }
+
+    /// <summary>Ends the program as Ctrl-C does, also if it is suspended. Returns its output.</summary>
+    internal Task<string> InterruptAsync()
+    {
+        if (!HasExited)
+        {
+            PidFd.Kill(Pid, Interrupt);
+            PidFd.Kill(Pid, Signals.Continue);
+        }
+
+        return process.StandardOutput.ReadToEndAsync();
     }
 
     public void Dispose()

@@ -13,7 +13,7 @@ internal static class NetworkBench
     {
         if (arguments is ["services", .. var sizes])
             return await ServiceCountBench.RunAsync(sizes);
-        var (rounds, seconds) = (Number(arguments, 0) ?? 9, Number(arguments, 1) ?? 2);
+        var (rounds, turn) = ((int)(Number(arguments, 0) ?? 100), TimeSpan.FromSeconds(Number(arguments, 1) ?? 0.1));
         await using var orch = await HostPair.StartAsync("orch", ServiceStart.OrchDaemon);
         await using var docker = await HostPair.StartAsync("docker", ServiceStart.DockerDaemon);
         var (overlay, virtualAddress) = await orch.CreatePathAsync("tunnelled", "overlay");
@@ -23,14 +23,12 @@ internal static class NetworkBench
         try
         {
             var plain = await CreatePlainPathAsync(programs);
-            programs.AddRange(((NetworkPath[])[overlay, routed, swarm, plain]).SelectMany(path => path.Serve(orch.First.Root)));
-            var balanced = overlay with { Title = "virtual address", Address = virtualAddress };
-            await CompareAsync([(overlay, swarm), (routed, swarm), (routed, plain), (balanced, overlay)], rounds, seconds);
+            var balanced = overlay with { Title = "virtual address", Address = virtualAddress, Port = 81 };
+            await CompareAsync([(overlay, swarm), (routed, swarm), (routed, plain), (balanced, overlay)], rounds, turn, orch.First.Root);
 
             await HostPair.RunAsync(orch.First, "swarm update --encrypt");
             var wireGuard = await CreateWireGuardPathAsync(orch, programs);
-            programs.AddRange(wireGuard.Serve(orch.First.Root));
-            await CompareAsync([(overlay with { Title = "encrypted overlay" }, wireGuard)], rounds, seconds);
+            await CompareAsync([(overlay with { Title = "encrypted overlay" }, wireGuard)], rounds, turn, orch.First.Root);
         }
         finally
         {
@@ -40,31 +38,48 @@ internal static class NetworkBench
         return 0;
     }
 
-    private static int? Number(string[] arguments, int at) =>
-        at < arguments.Length ? int.Parse(arguments[at], CultureInfo.InvariantCulture) : null;
+    private static double? Number(string[] arguments, int at) =>
+        at < arguments.Length ? double.Parse(arguments[at], CultureInfo.InvariantCulture) : null;
 
-    private static async Task CompareAsync((NetworkPath Ours, NetworkPath Peer)[] pairs, int rounds, int seconds)
+    private static async Task CompareAsync((NetworkPath Ours, NetworkPath Peer)[] pairs, int rounds, TimeSpan turn, string folder)
     {
         var paths = pairs.SelectMany(pair => (NetworkPath[])[pair.Peer, pair.Ours]).Distinct().ToList();
-        foreach (var path in paths)
-            await path.WaitAsync();
-        (string Name, string Unit, Func<NetworkPath, Task<double>> Measure)[] loads =
+        (string Name, string Unit, Func<NetworkPath, Task<PathLoad>> Start)[] loads =
         [
-            ("one stream", "Gbit/s", path => path.StreamAsync(1, seconds)),
-            ("eight streams", "Gbit/s", path => path.StreamAsync(8, seconds)),
-            ("small requests", "thousand/s", path => path.RequestAsync(seconds)),
+            ("one stream", "Gbit/s", path => PathLoad.StreamAsync(path, 1)),
+            ("eight streams", "Gbit/s", path => PathLoad.StreamAsync(path, 8)),
+            ("small requests", "thousand/s", path => PathLoad.RequestAsync(path, folder)),
         ];
-        foreach (var (name, unit, measure) in loads)
+        foreach (var (name, unit, start) in loads)
         {
-            var rates = paths.ToDictionary(path => path, _ => new List<double>());
-            for (var round = 0; round < rounds; round++, paths.Reverse())
-            {
-                foreach (var path in paths)
-                    rates[path].Add(await measure(path));
-            }
-
+            var rates = await MeasureAsync(paths, start, rounds, turn);
             foreach (var (ours, peer) in pairs)
                 BenchReport.Print(name, ours.Title, rates[ours], peer.Title, rates[peer], unit);
+        }
+    }
+
+    private static async Task<Dictionary<NetworkPath, List<double>>> MeasureAsync(
+        List<NetworkPath> paths, Func<NetworkPath, Task<PathLoad>> start, int rounds, TimeSpan turn)
+    {
+        var rates = paths.ToDictionary(path => path, _ => new List<double>());
+        List<(NetworkPath Path, PathLoad Load)> running = [];
+        try
+        {
+            foreach (var path in paths)
+                running.Add((path, await start(path)));
+            for (var round = 0; round < rounds; round++, running.Reverse())
+            {
+                foreach (var (path, load) in running)
+                    rates[path].Add(await load.MeasureAsync(turn));
+            }
+
+            foreach (var (_, load) in running)
+                await load.FinishAsync();
+            return rates;
+        }
+        finally
+        {
+            running.ForEach(one => one.Load.Dispose());
         }
     }
 
