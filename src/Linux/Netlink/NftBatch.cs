@@ -98,6 +98,12 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
         batch.End();
     }
 
+    /// <summary>
+    /// A chain for the first packet of each connection that leaves, after its destination was rewritten. Later packets skip chains of the
+    /// type "nat", so it costs them nothing. It runs early, because a chain that rewrites the source is the last one of that type to run.
+    /// </summary>
+    public void AddFirstPacketChain(string name) => AddBaseChain(name, "nat", NftHook.PostRouting, -190);
+
     public void AddChain(string name)
     {
         Begin($"add nft chain {table} {name}", 3, Create);
@@ -155,6 +161,9 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
     /// <summary>A set of address, protocol and port.</summary>
     public void AddAddressPortSet(string name) =>
         AddSet(name, 0, (TypeOf(Addresses) << 12) | (TypeProtocol << 6) | TypePort, LengthOf(Addresses) + 8);
+
+    /// <summary>A set of addresses that rules fill. Its elements stay until they are deleted.</summary>
+    public void AddDynamicAddressSet(string name) => AddSet(name, SetDynamic, TypeOf(Addresses), LengthOf(Addresses));
 
     /// <summary>A set of addresses that rules fill. Each element expires after the timeout.</summary>
     public void AddDynamicAddressSet(string name, TimeSpan time, AddressFamily? of = null) =>
@@ -220,6 +229,14 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
 
     public void DeleteAddressElement(string set, IPAddress address) =>
         Element(14, NetlinkFlags.Request, set, address.GetAddressBytes(), goTo: null);
+
+    /// <summary>Removes every element of the set.</summary>
+    public void FlushSet(string name)
+    {
+        Begin($"flush nft set {table} {name}", 14, NetlinkFlags.Request);
+        batch.Attribute(2, name);
+        batch.End();
+    }
 
     private static uint TypeOf(AddressFamily addresses) => addresses == AddressFamily.InterNetworkV6 ? TypeIpv6 : TypeIpv4;
 

@@ -22,6 +22,19 @@ public readonly partial struct NftExpressions
     /// <summary>The same rule for packets of one family, in a table that sees both. It does not check the packet's family.</summary>
     public NftExpressions WithFamily(AddressFamily addresses) => new(batch, addresses);
 
+    /// <summary>
+    /// As <see cref="Protocol"/>, for chains that every packet passes, in a table of one family. The kernel compares a field of the IPv4
+    /// header without calling a function. In IPv6, other headers may come first.
+    /// </summary>
+    public void HeaderProtocol(byte protocol)
+    {
+        if (IsIpv6)
+            Meta(16, Register);
+        else
+            Payload(NetworkHeader, 9, 1, Register);
+        Compare(Equal, [protocol]);
+    }
+
     public void SourceIn(IPNetwork network) => AddressIn(Equal, network, isSource: true);
 
     public void SourceNotIn(IPNetwork network) => AddressIn(NotEqual, network, isSource: true);

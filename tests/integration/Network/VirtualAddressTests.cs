@@ -124,6 +124,11 @@ public sealed class VirtualAddressTests
         Assert.DoesNotContain($"{a.Endpoints[0].Address}", Noted(), StringComparison.Ordinal);
         await NamespaceClient.AskAsync(client.NetnsPath, $"{Service}", 53, "hello"u8.ToArray());
         Assert.Contains($"{a.Endpoints[0].Address}", Noted(), StringComparison.Ordinal);
+
+        // Only a flow's first packet is noted, so a note lasts as long as its backend.
+        Assert.DoesNotContain("timeout", Noted(), StringComparison.Ordinal);
+        await LeadAsync(world);
+        Assert.DoesNotContain($"{a.Endpoints[0].Address}", Noted(), StringComparison.Ordinal);
     }
 
     [Fact]

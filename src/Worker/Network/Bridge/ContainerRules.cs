@@ -66,7 +66,7 @@ internal sealed class ContainerRules : IDisposable
         if (netfilter.TryExecute(VirtualRules.Change(family, container.Actual, container.Desired)) is not null)
             netfilter.Execute(VirtualRules.Change(family, actual: null, container.Desired));
         else if (!container.Desired.IsEmpty)
-            gone = VirtualRules.WithDatagrams(netfilter, gone);
+            gone = VirtualRules.TakeWithDatagrams(netfilter, gone);
         foreach (var lost in Conntrack.Known(netfilter, gone))
         {
             Conntrack.FlushTo(netfilter, NftExpressions.Udp, lost);

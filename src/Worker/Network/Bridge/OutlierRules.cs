@@ -12,11 +12,13 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// Passive health check: nf_tables rules, in tables beside the instance's own, by which the kernel records which backends do not respond to
 /// the connections that this host sends them.
 /// <code>
-/// asks        records the backend of each new connection to a published port, and keeps a half-closed connection for an hour
+/// timeouts    keeps a half-closed connection to a published port for an hour
+/// asks        records the backend of each new connection to a published port
 /// replies     removes a backend that responds. Drops the first refusal of a backend, if the port has others: a second later the client
 ///             retries, and the port's rules choose another one
 /// between     the same records for connections between containers, which only a bridge sees
 /// </code>
+/// Every packet of the tunnels passes "asks" and "replies", so they exist only while the host forwards a port.
 /// </summary>
 internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, AddressFamily addresses, ILogger log)
 {
@@ -34,26 +36,35 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
     private static readonly TimeSpan EntryTimeout = TimeSpan.FromSeconds(30);
 
     private ImmutableHashSet<HostPort> shared = [];
+    private bool hasPorts;
     private ImmutableArray<NftFamily> present = [];
 
     /// <summary>The tables of the bridge family need a name for each family of addresses.</summary>
     private string Table => names.Table + (addresses == AddressFamily.InterNetworkV6 ? "-answers6" : "-answers");
 
     /// <summary>Creates the rules, or creates them again. A host without a part of them goes on without that part.</summary>
-    /// <param name="ports">The published ports that have several backends.</param>
-    internal void Create(ImmutableHashSet<HostPort> ports)
+    internal void Create(PortTable ports)
     {
-        shared = ports;
-        present = [];
-        if (netfilter.TryExecute(Routed(withTimeouts: true)) is null || netfilter.TryExecute(Routed(withTimeouts: false)) is null)
-            present = [addresses.ToNft()];
-        if (netfilter.TryExecute(Bridged()) is { } error)
-            log.OutlierDetectionFailed(error.Message);
-        else
-            present = present.Add(NftFamily.Bridge);
+        (shared, hasPorts) = (ports.Balanced, !ports.Ports.IsEmpty);
+        Create();
     }
 
-    /// <summary>Follows the published ports.</summary>
+    /// <summary>Adds the chains for the host's first port, and deletes them with the last one.</summary>
+    internal void FollowPorts(ForwardedPorts ports)
+    {
+        if (hasPorts == !ports.IsEmpty)
+            return;
+        hasPorts = !ports.IsEmpty;
+        var batch = new NftBatch(Table, addresses);
+        if (hasPorts)
+            WriteRecords(batch);
+        else
+            DeleteRecords(batch);
+        if (netfilter.TryExecute(batch.Finish()) is not null)
+            Create(); // another program has removed the rules, or the kernel lacks a part of them
+    }
+
+    /// <summary>Follows the published ports that have several backends.</summary>
     internal void SetBalancedPorts(ImmutableHashSet<HostPort> ports)
     {
         if (!present.Contains(addresses.ToNft()) || shared == ports || shared.SetEquals(ports))
@@ -65,7 +76,7 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
             batch.AddPortElement(Shared, (byte)port.Protocol, port.Port, goTo: null);
         shared = ports;
         if (netfilter.TryExecute(batch.Finish()) is not null)
-            Create(ports); // another program has removed the rules
+            Create(); // another program has removed the rules
     }
 
     /// <summary>The addresses that have not responded for this time since a connection was sent to them.</summary>
@@ -78,7 +89,7 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
         }
         catch (LinuxException gone) when (gone.Errno == Errno.ENOENT)
         {
-            Create(shared);
+            Create();
             return [];
         }
     }
@@ -128,11 +139,22 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
 
         void Refusal(NftExpressions rule)
         {
-            rule.Protocol(NftExpressions.Tcp);
+            rule.HeaderProtocol(NftExpressions.Tcp);
             rule.RefusesConnection();
             rule.DestinationWasRewritten();
             match(rule);
         }
+    }
+
+    private void Create()
+    {
+        present = [];
+        if (netfilter.TryExecute(Routed(withTimeouts: true)) is null || netfilter.TryExecute(Routed(withTimeouts: false)) is null)
+            present = [addresses.ToNft()];
+        if (netfilter.TryExecute(Bridged()) is { } error)
+            log.OutlierDetectionFailed(error.Message);
+        else
+            present = present.Add(NftFamily.Bridge);
     }
 
     private NetlinkBatch Routed(bool withTimeouts)
@@ -142,15 +164,11 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
         batch.AddPortSet(Shared);
         foreach (var port in shared)
             batch.AddPortElement(Shared, (byte)port.Protocol, port.Port, goTo: null);
-        batch.AddBaseChain("asks", "filter", NftHook.PostRouting, 0);
-        batch.AddBaseChain("replies", "filter", NftHook.PreRouting, -150);
-        // Every packet of the tunnels passes both chains.
-        batch.AddRule("asks", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Udp));
-        batch.AddRule("replies", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Udp));
         if (withTimeouts)
         {
             batch.AddTimeouts(HalfClosed, HalfClosedTimeout);
-            batch.AddRule("asks", rule =>
+            batch.AddFirstPacketChain("timeouts");
+            batch.AddRule("timeouts", rule =>
             {
                 rule.Protocol(NftExpressions.Tcp);
                 rule.IsNew();
@@ -159,21 +177,40 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
             });
         }
 
+        if (hasPorts)
+            WriteRecords(batch);
+        return batch.Finish();
+    }
+
+    private static void WriteRecords(NftBatch batch)
+    {
+        batch.AddBaseChain("asks", "filter", NftHook.PostRouting, 0);
+        batch.AddBaseChain("replies", "filter", NftHook.PreRouting, -150);
         batch.AddRule("asks", rule =>
         {
-            rule.Protocol(NftExpressions.Tcp);
+            rule.HeaderProtocol(NftExpressions.Tcp);
             rule.TcpFlags(NftExpressions.Syn);
             rule.DestinationWasRewritten();
             rule.RememberDestinationAddress(Asked);
         });
         batch.AddRule("replies", rule =>
         {
-            rule.Protocol(NftExpressions.Tcp);
+            rule.HeaderProtocol(NftExpressions.Tcp);
             rule.TcpFlags(NftExpressions.Syn | NftExpressions.Ack);
             rule.ForgetSourceAddress(Asked);
         });
         WriteRefusals(batch, "replies", rule => rule.OriginalPortIn(Shared));
-        return batch.Finish();
+    }
+
+    private static void DeleteRecords(NftBatch batch)
+    {
+        foreach (var chain in (ReadOnlySpan<string>)["asks", "replies"])
+        {
+            batch.FlushChain(chain);
+            batch.DeleteChain(chain);
+        }
+
+        batch.FlushSet(Asked); // no rule would see the responses that are on their way
     }
 
     private NetlinkBatch Bridged()

@@ -34,7 +34,8 @@ internal sealed record ForeignLinks(bool IsRouter, ImmutableArray<string> Routin
 ///             from the cluster's other hosts, which filter what they send, and drops all others that go to another host or into a bridge
 /// postrouting rewrites the source to the host's: out of the host; from 127.0.0.1 (the container could not reply to it); back into the
 ///             same bridge (another container there would reply directly, without the rewrite)
-/// input       refuses connections to a published port without a backend, which would otherwise time out
+/// input       refuses connections to a published port without a backend, which would otherwise time out. It exists only beside
+///             such a port, because every packet of the tunnels would pass it
 /// </code>
 /// </summary>
 internal static class RuleSet
@@ -52,7 +53,7 @@ internal static class RuleSet
 
     /// <summary>Replaces the whole table in one transaction, whether or not it exists.</summary>
     internal static NetlinkBatch Rebuild(
-        LinkNames names, AddressFamily family, IReadOnlyList<RuledNetwork> networks, ForeignLinks foreign, ForwardedPorts ports)
+        LinkNames names, AddressFamily family, IReadOnlyList<RuledNetwork> networks, ForeignLinks foreign, PortTable ports)
     {
         var batch = new NftBatch(names.Table, family);
         batch.AddTable();
@@ -67,7 +68,6 @@ internal static class RuleSet
         batch.AddBaseChain(Others, "filter", NftHook.Forward, -1);
         batch.AddBaseChain("forward", "filter", NftHook.Forward, 0);
         batch.AddBaseChain("postrouting", "nat", NftHook.PostRouting, 100);
-        batch.AddBaseChain("input", "filter", NftHook.Input, 0);
         batch.AddChain(DirectAccessRules.Chain);
         batch.AddChain(LinkedPortRules.Chain);
         batch.AddChain(PublicAddress.Chain);
@@ -82,25 +82,11 @@ internal static class RuleSet
             batch.AddRule(chain, rule => rule.Jump(PublicAddress.Chain));
         }
 
-        foreach (var protocol in (ReadOnlySpan<byte>)[NftExpressions.Tcp, NftExpressions.Udp])
-        {
-            batch.AddRule("input", rule =>
-            {
-                rule.Protocol(protocol);
-                rule.ProtocolAndPortIn(Refused);
-                rule.Reject(protocol);
-            });
-            batch.AddRule("input", rule =>
-            {
-                rule.Protocol(protocol);
-                rule.DestinationProtocolAndPortIn(RefusedOnAddress);
-                rule.Reject(protocol);
-            });
-        }
-
+        if (ports.RefusedCount > 0)
+            WriteInput(batch);
         WriteForeign(batch, foreign);
         WriteNetworks(batch, names, networks);
-        foreach (var (port, targets) in ports)
+        foreach (var (port, targets) in ports.Ports)
             AddPort(batch, port, targets);
         return batch.Finish();
     }
@@ -123,9 +109,17 @@ internal static class RuleSet
         return batch.Finish();
     }
 
-    internal static NetlinkBatch Change(LinkNames names, AddressFamily family, PortForwardingPlan plan, ForwardedPorts have)
+    internal static NetlinkBatch Change(LinkNames names, AddressFamily family, PortForwardingPlan plan, PortTable before, PortTable after)
     {
-        var batch = new NftBatch(names.Table, family);
+        var (batch, have) = (new NftBatch(names.Table, family), before.Ports);
+        if (before.RefusedCount == 0 && after.RefusedCount > 0)
+            WriteInput(batch);
+        if (before.RefusedCount > 0 && after.RefusedCount == 0)
+        {
+            batch.FlushChain("input");
+            batch.DeleteChain("input");
+        }
+
         foreach (var port in plan.Remove)
         {
             batch.DeletePortElement(Ports, (byte)port.Protocol, port.Port);
@@ -155,6 +149,26 @@ internal static class RuleSet
         return batch.Finish();
     }
 
+    private static void WriteInput(NftBatch batch)
+    {
+        batch.AddBaseChain("input", "filter", NftHook.Input, 0);
+        foreach (var protocol in (ReadOnlySpan<byte>)[NftExpressions.Tcp, NftExpressions.Udp])
+        {
+            batch.AddRule("input", rule =>
+            {
+                rule.Protocol(protocol);
+                rule.ProtocolAndPortIn(Refused);
+                rule.Reject(protocol);
+            });
+            batch.AddRule("input", rule =>
+            {
+                rule.Protocol(protocol);
+                rule.DestinationProtocolAndPortIn(RefusedOnAddress);
+                rule.Reject(protocol);
+            });
+        }
+    }
+
     private static void WriteLoopback(NftBatch batch)
     {
         if (batch.Addresses == AddressFamily.InterNetworkV6)
@@ -168,8 +182,8 @@ internal static class RuleSet
         batch.AddBaseChain("raw", "filter", NftHook.PreRouting, -300);
         batch.AddRule("raw", NftVerdict.Drop, rule =>
         {
-            rule.InputName(NftExpressions.NotEqual, "lo");
             rule.DestinationIn(Loopback);
+            rule.InputName(NftExpressions.NotEqual, "lo");
         });
     }
 

@@ -12,8 +12,9 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// rules change.
 /// <code>
 /// output      destination -> chain of the address, which picks a backend from its map and rewrites the destination, or refuses
-/// replies     drops the first refusal of a backend, if the address has others. See <see cref="OutlierRules.WriteRefusals"/>
-/// datagrams   records the backends that get UDP or ICMP. See <see cref="WithDatagrams"/>
+/// replies     drops the first refusal of a backend, if the address has others. See <see cref="OutlierRules.WriteRefusals"/>.
+///             Every packet passes it, so it exists only beside such an address
+/// datagrams   records the backends that get UDP or ICMP. See <see cref="TakeWithDatagrams"/>
 /// </code>
 /// </summary>
 internal static class VirtualRules
@@ -22,9 +23,7 @@ internal static class VirtualRules
     private const string Addresses = "addresses";
     private const string Shared = "shared";
     private const string Datagrams = "datagrams";
-
-    /// <summary>Packets do not prolong an entry; the first one after it has expired makes a new one. So it has to expire seldom.</summary>
-    private static readonly TimeSpan DatagramEntryTimeout = TimeSpan.FromDays(7);
+    private const string Replies = "replies";
 
     /// <summary>Changes the rules of a family in one transaction. A namespace without virtual addresses of it has no table.</summary>
     /// <param name="actual">The addresses in the rules now; null: unknown.</param>
@@ -35,6 +34,7 @@ internal static class VirtualRules
         var batch = new NftBatch(Table, family);
         if (actual is { IsEmpty: false } existing && !desired.IsEmpty)
         {
+            ChangeReplies(batch, existing, desired);
             (existing, desired) = VirtualRulesPlan.WithoutCommon(existing, desired);
             Write(batch, VirtualRulesPlan.Diff(existing, desired));
             foreach (var address in Several(existing).Except(Several(desired)))
@@ -62,8 +62,7 @@ internal static class VirtualRules
             batch.AddDynamicAddressPortSet(OutlierRules.Refused, TimeSpan.FromSeconds(30));
             foreach (var address in Several(desired))
                 batch.AddAddressElement(Shared, address, goTo: null);
-            batch.AddBaseChain("replies", "filter", NftHook.PreRouting, -150);
-            OutlierRules.WriteRefusals(batch, "replies", rule => rule.OriginalAddressIn(Shared));
+            ChangeReplies(batch, [], desired);
             WriteDatagrams(batch, actual is null ? desired.SelectMany(address => address.Backends) : []);
         }
 
@@ -72,20 +71,46 @@ internal static class VirtualRules
 
     /// <summary>
     /// Those of the backends, which have one family, to which the container may have sent datagrams. Only their flows have to be searched
-    /// for, and each search goes through the tracked connections of the whole machine.
+    /// for, and each search goes through the tracked connections of the whole machine. The caller must delete those flows: their
+    /// backends leave the set, and only a flow's first packet adds one.
     /// </summary>
-    internal static ImmutableArray<IPAddress> WithDatagrams(NetlinkSocket netfilter, ImmutableArray<IPAddress> backends) => backends.IsEmpty
-        ? []
-        : [.. backends.Intersect(NftDump.DynamicElements(netfilter, backends[0].AddressFamily.ToNft(), Table, Datagrams)
-            .Select(noted => noted.Address))];
+    internal static ImmutableArray<IPAddress> TakeWithDatagrams(NetlinkSocket netfilter, ImmutableArray<IPAddress> backends)
+    {
+        if (backends is not [{ AddressFamily: var family }, ..])
+            return [];
+        ImmutableArray<IPAddress> found =
+            [.. backends.Intersect(NftDump.DynamicElements(netfilter, family.ToNft(), Table, Datagrams).Select(noted => noted.Address))];
+        if (found.IsEmpty)
+            return [];
+        var batch = new NftBatch(Table, family);
+        foreach (var backend in found)
+            batch.DeleteAddressElement(Datagrams, backend);
+        netfilter.Execute(batch.Finish());
+        return found;
+    }
+
+    private static void ChangeReplies(NftBatch batch, ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired)
+    {
+        var (exists, isNeeded) = (Several(actual).Any(), Several(desired).Any());
+        if (isNeeded && !exists)
+        {
+            batch.AddBaseChain(Replies, "filter", NftHook.PreRouting, -150);
+            OutlierRules.WriteRefusals(batch, Replies, rule => rule.OriginalAddressIn(Shared));
+        }
+        else if (exists && !isNeeded)
+        {
+            batch.FlushChain(Replies);
+            batch.DeleteChain(Replies);
+        }
+    }
 
     /// <param name="unknown">Backends that may have got datagrams under former rules.</param>
     private static void WriteDatagrams(NftBatch batch, IEnumerable<IPAddress> unknown)
     {
-        batch.AddDynamicAddressSet(Datagrams, DatagramEntryTimeout);
+        batch.AddDynamicAddressSet(Datagrams);
         foreach (var backend in unknown.Distinct())
             batch.AddAddressElement(Datagrams, backend, goTo: null);
-        batch.AddBaseChain(Datagrams, "filter", NftHook.Output, 0);
+        batch.AddFirstPacketChain(Datagrams);
         foreach (var protocol in (byte[])[NftExpressions.Udp, batch.Addresses.Icmp()])
         {
             batch.AddRule(Datagrams, rule =>

@@ -149,8 +149,8 @@ internal static class FastPathRules
         {
             batch.AddRule(Chain(link), rule =>
             {
+                rule.IsUnfragmentableAbove(NetworkMtu.MinOfPath); // first: the tunnels' own packets do not have that flag
                 rule.Protocol(NftExpressions.Udp);
-                rule.IsUnfragmentableAbove(NetworkMtu.MinOfPath);
                 rule.DestinationIn(new IPNetwork(address, 32));
                 rule.AllowFragmentation();
             });

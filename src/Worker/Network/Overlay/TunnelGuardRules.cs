@@ -130,7 +130,7 @@ internal static class TunnelGuardRules
 
     private static void ToPort(NftExpressions rule, int port)
     {
-        rule.Protocol(NftExpressions.Udp);
+        rule.HeaderProtocol(NftExpressions.Udp);
         rule.DestinationPort(port);
     }
 

@@ -13,6 +13,9 @@ internal sealed record PortTable(
 {
     internal static PortTable Empty { get; } = new(ForwardedPorts.Empty, [], [], []);
 
+    /// <summary>The number of targets without a backend, whose connections the host refuses.</summary>
+    internal int RefusedCount { get; private init; }
+
     /// <summary>Plans the ports of containers again, and of the services' ports only those that have changed.</summary>
     internal (PortTable Table, PortForwardingPlan Plan) After(
         IReadOnlyList<(IPAddress Container, BoundPort Port)> containers, ImmutableArray<PublishedPort> services, AddressFamily family)
@@ -26,7 +29,12 @@ internal sealed record PortTable(
         var (wasBalanced, balanced) = (PortForwardingPlan.Shared(actual), PortForwardingPlan.Shared(desired));
         return (
             new(Ports.RemoveRange(plan.Remove).SetItems(desired), Balanced.Except(wasBalanced.Except(balanced)).Union(balanced), services,
-                ofContainers),
+                ofContainers)
+            {
+                RefusedCount = RefusedCount - CountRefused(actual) + CountRefused(desired),
+            },
             plan);
     }
+
+    private static int CountRefused(ForwardedPorts ports) => ports.Values.Sum(targets => targets.Count(target => target.Backends.IsEmpty));
 }

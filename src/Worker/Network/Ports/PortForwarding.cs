@@ -189,13 +189,13 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     {
         var (desired, direct) = (state.WantedPorts(PortTable.Empty, family).Table, state.WantedDirectPorts(family));
         var foreign = EnableForwarding(family);
-        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, family, state.RuledNetworks, foreign, desired.Ports));
+        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, family, state.RuledNetworks, foreign, desired));
         if (!direct.IsEmpty)
             kernel.Bridges.Apply(DirectAccessRules.Replace(kernel.Names, family, direct));
         var linked = family == AddressFamily.InterNetwork ? state.WantedLinkedPorts() : [];
         if (!linked.IsEmpty)
             kernel.Bridges.Apply(LinkedPortRules.Replace(kernel.Names, linked));
-        kernel.Outliers[family].Create(desired.Balanced);
+        kernel.Outliers[family].Create(desired);
         if (tables.TryAdd(family, new()))
         {
             kernel.Monitor.FollowIpv6();
@@ -225,7 +225,8 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         }
 
         var gone = plan.Lost(table.Ports, desired.Ports);
-        Change(RuleSet.Change(kernel.Names, family, plan, table.Ports));
+        kernel.Outliers[family].FollowPorts(desired.Ports); // first, so that it sees a new port's first connection
+        Change(RuleSet.Change(kernel.Names, family, plan, table.Forwarded, desired));
         kernel.Outliers[family].SetBalancedPorts(desired.Balanced);
         kernel.Bridges.FlushUdpFlows(gone, family);
         table.Forwarded = desired;

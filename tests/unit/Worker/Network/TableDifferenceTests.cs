@@ -57,6 +57,7 @@ public sealed class TableDifferenceTests
             (table, var plan) = table.After(containers, services, AddressFamily.InterNetwork);
             Assert.True(PortForwardingPlan.Diff(table.Ports, complete).IsEmpty);
             Assert.Equal(PortForwardingPlan.Shared(complete).Order(), table.Balanced.Order());
+            Assert.Equal(complete.Values.SelectMany(targets => targets).Count(target => target.Backends.IsEmpty), table.RefusedCount);
             Assert.Equal(expected.Add.Concat(expected.Replace).Select(one => one.Port), plan.Add.Concat(plan.Replace).Select(one => one.Port));
             Assert.Equal<HostPort>(expected.Remove, plan.Remove);
         }
