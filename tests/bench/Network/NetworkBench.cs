@@ -28,7 +28,9 @@ internal static class NetworkBench
 
             await HostPair.RunAsync(orch.First, "swarm update --encrypt");
             var wireGuard = await CreateWireGuardPathAsync(orch, programs);
-            await CompareAsync([(overlay with { Title = "encrypted overlay" }, wireGuard)], rounds, turn, orch.First.Root);
+            // These paths need seconds to empty a client's buffers after each turn, so their turns are fewer and longer.
+            await CompareAsync(
+                [(overlay with { Title = "encrypted overlay" }, wireGuard)], Math.Max(rounds / 10, 1), turn * 10, orch.First.Root);
         }
         finally
         {
