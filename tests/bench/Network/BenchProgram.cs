@@ -41,15 +41,17 @@ internal sealed class BenchProgram(Process process) : IDisposable
     }
 
     /// <summary>Ends the program as Ctrl-C does, also if it is suspended. Returns its output.</summary>
-    internal Task<string> InterruptAsync()
+    internal async Task<string> InterruptAsync()
     {
-        if (!HasExited)
+        // Any thread may get the signal, but wrk ends only when its main thread does.
+        while (!HasExited)
         {
-            PidFd.Kill(Pid, Interrupt);
             PidFd.Kill(Pid, Signals.Continue);
+            PidFd.Kill(Pid, Interrupt);
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
         }
 
-        return process.StandardOutput.ReadToEndAsync();
+        return await process.StandardOutput.ReadToEndAsync();
     }
 
     public void Dispose()
