@@ -5,12 +5,14 @@ using Orchestrator.Tests.Bench.Cluster;
 namespace Orchestrator.Tests.Bench.Volumes;
 
 /// <summary>
-/// The deploy of a mounted folder beside rsync, over the same ssh to one host, and the disk space that a folder takes in a cluster. Files
-/// count as sent when they are durable and the stack is accepted.
+/// The deploy of a mounted folder by the laptop's client beside rsync, over the same ssh to one host, and the disk space that a folder
+/// takes in a cluster. Files count as sent when they are durable and the stack is accepted.
 /// </summary>
 internal static class FolderBench
 {
     private const string Host = "host1", Laptop = "switch";
+
+    private const int Edits = 9;
 
     private const string ReadOnly = """services: {web: {image: busybox, init: true, command: [sleep, 1d], volumes: ["./site:/site:ro"]}}""";
 
@@ -33,13 +35,18 @@ internal static class FolderBench
         var project = await CreateAsync(lab, files, ReadOnly);
         var rsync = await RsyncPeer.StartAsync(lab, Laptop, Host);
         await CompareAsync($"first deploy of {files.Title}", "test -e /site/0/0");
-        foreach (var edit in (string[])["first", "second", "third"])
+        List<(double Sent, double Copied)> edits = [];
+        foreach (var edit in Enumerable.Range(1, Edits))
         {
-            await File.AppendAllTextAsync($"{project}/site/0/0", $"{edit}-edit");
-            await CompareAsync($"{edit} edit of one file", $"grep -q {edit}-edit /site/0/0");
+            await File.AppendAllTextAsync($"{project}/site/0/0", $"edit-{edit}");
+            edits.Add(await CompareAsync($"edit {edit} of one file", $"grep -q edit-{edit} /site/0/0"));
         }
 
-        async Task CompareAsync(string what, string test)
+        var ours = BenchReport.Median(edits.ConvertAll(one => one.Sent));
+        var theirs = BenchReport.Median(edits.ConvertAll(one => one.Copied));
+        Console.WriteLine($"median of {Edits} edits: orch {ours:F2} s, rsync {theirs:F2} s (ratio {ours / theirs:F2})");
+
+        async Task<(double Sent, double Copied)> CompareAsync(string what, string test)
         {
             var (copied, synced) = await rsync.CopyAsync($"{project}/site");
             var began = Stopwatch.GetTimestamp();
@@ -51,6 +58,7 @@ internal static class FolderBench
                 + $"rsync {copied:F2} s (ratio {sent / copied:F2}), with a sync {synced:F2} s (ratio {sent / synced:F2})\n{printed}");
             await Task.Delay(SettleTime / 2, TimeProvider.System);
             await lab.RunAsync("exec", Host, "--", "sync", "-f", project);
+            return (sent, copied);
         }
     }
 
@@ -90,6 +98,6 @@ internal static class FolderBench
             mkdir -p /run/laptop/bin /run/laptop/project; mount --bind {project} /run/laptop/project; cd /run/laptop/project
             printf '#!/bin/sh\nexec /usr/bin/%s "$@"\n' "{rsync.Ssh}" >../bin/ssh; chmod +x ../bin/ssh
             PATH=/run/laptop/bin:$PATH XDG_CACHE_HOME={project}/cache /usr/bin/time -f 'the client: %U s user, %S s system, %M KiB' \
-                orch -H ssh://{rsync.Login} stack deploy --detach --resolve-image never -c compose.yml app 2>&1
+                {OrchBinary.Client} -H ssh://{rsync.Login} stack deploy --detach --resolve-image never -c compose.yml app 2>&1
             """);
 }
