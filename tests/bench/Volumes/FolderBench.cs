@@ -39,6 +39,10 @@ internal static class FolderBench
         foreach (var edit in Enumerable.Range(1, Edits))
         {
             await File.AppendAllTextAsync($"{project}/site/0/0", $"edit-{edit}");
+
+            // The pause follows the edit, because the client does not store the hash of a file that has only just changed.
+            await Task.Delay(SettleTime / 2, TimeProvider.System);
+            await lab.RunAsync("exec", Host, "--", "sync", "-f", project);
             edits.Add(await CompareAsync($"edit {edit} of one file", $"grep -q edit-{edit} /site/0/0"));
         }
 
@@ -56,8 +60,6 @@ internal static class FolderBench
             Console.WriteLine(
                 $"{what}: orch has sent it after {sent:F2} s, and a task has it after {Stopwatch.GetElapsedTime(began).TotalSeconds:F1} s; "
                 + $"rsync {copied:F2} s (ratio {sent / copied:F2}), with a sync {synced:F2} s (ratio {sent / synced:F2})\n{printed}");
-            await Task.Delay(SettleTime / 2, TimeProvider.System);
-            await lab.RunAsync("exec", Host, "--", "sync", "-f", project);
             return (sent, copied);
         }
     }
