@@ -14,6 +14,8 @@ public static class EntryPath
     {
         if (name.Contains('\0'))
             throw ImageException.Bad("the archive has a file name with a zero byte");
+        if (name.Length <= MaxLevels && HasOnlyPlainParts(name))
+            return name;
         var parts = name.Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (parts.Contains(".."))
             throw ImageException.Bad($"the archive has an entry that leaves its root: {name}");
@@ -31,6 +33,17 @@ public static class EntryPath
     {
         var slash = clean.LastIndexOf('/');
         return slash < 0 ? ("", clean) : (clean[..slash], clean[(slash + 1)..]);
+    }
+
+    private static bool HasOnlyPlainParts(ReadOnlySpan<char> name)
+    {
+        foreach (var part in name.Split('/'))
+        {
+            if (name[part] is "" or "." or "..")
+                return false;
+        }
+
+        return true;
     }
 }
 

@@ -60,6 +60,8 @@ public sealed class PatternTests
     [InlineData("./a//b/", "a/b")]
     [InlineData("/a/./b", "a/b")]
     [InlineData("./", "")]
+    [InlineData("a/b/.", "a/b")]
+    [InlineData("a//b", "a/b")]
     [InlineData("..a/b..", "..a/b..")]
     public void Entry_names_are_cleaned(string name, string clean) => Assert.Equal(clean, EntryPath.Clean(name));
 

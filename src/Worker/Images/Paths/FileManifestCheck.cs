@@ -15,7 +15,10 @@ internal static class FileManifestCheck
     {
         if (manifest.Entries is not [{ Name: "", Kind: FileEntryKind.Directory }, ..])
             throw ImageException.Bad("the list of files does not begin with the top folder");
-        var kinds = new Dictionary<string, FileEntryKind>(StringComparer.Ordinal) { [""] = FileEntryKind.Directory };
+        var kinds = new Dictionary<string, FileEntryKind>(manifest.Entries.Count, StringComparer.Ordinal)
+        {
+            [""] = FileEntryKind.Directory,
+        };
         foreach (var entry in manifest.Entries.Skip(1))
         {
             if (EntryPath.Clean(entry.Name) != entry.Name || !kinds.TryAdd(entry.Name, entry.Kind))

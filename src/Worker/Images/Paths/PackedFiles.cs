@@ -20,7 +20,7 @@ internal sealed record PackedFile(TarEntry Header, int Layer, long Offset);
 /// </summary>
 public sealed class PackedFiles : IDisposable
 {
-    private const int BlockBytes = 512, ScanBufferBytes = 4 * BlockBytes;
+    private const int BlockBytes = 512, ScanBufferBytes = 4 * BlockBytes, SearchBytes = 64 * BlockBytes;
 
     private readonly List<SafeFileHandle> blobs = [];
     private readonly List<FileStream> scanned = [];
@@ -52,23 +52,14 @@ public sealed class PackedFiles : IDisposable
 
     internal StoredImage Image { get; }
 
-    /// <summary>The list is the last entry of the top layer. JSON has no zero byte, so no block of it passes for its header.</summary>
     public byte[] ReadManifestJson()
     {
-        var expected = FileNames.Bytes($"{FileImages.ManifestName}\0");
-        var start = new byte[expected.Length];
         var end = blobs.Count == 0 ? 0 : RandomAccess.GetLength(blobs[^1]);
-        for (var at = end - BlockBytes; at >= Math.Max(0, end - FileManifest.MaxJsonBytes); at -= BlockBytes)
-        {
-            if (RandomAccess.Read(blobs[^1], start, at) < start.Length || !start.AsSpan().SequenceEqual(expected))
-                continue;
-            var tar = new TarScanner(new RangeStream(blobs[^1], at, end));
-            var json = new byte[Math.Min(tar.Next()!.Size, end - at)];
-            tar.Content.ReadExactly(json);
-            return json;
-        }
-
-        throw ImageException.Bad($"the image {ImageIds.Short(Image.Id)} has no list of files");
+        var at = FindManifestHeader(end) ?? throw ImageException.Bad($"the image {ImageIds.Short(Image.Id)} has no list of files");
+        var tar = new TarScanner(new RangeStream(blobs[^1], at, end));
+        var json = new byte[Math.Min(tar.Next()!.Size, end - at)];
+        tar.Content.ReadExactly(json);
+        return json;
     }
 
     /// <summary>The header has the file's name below the top folder.</summary>
@@ -113,6 +104,25 @@ public sealed class PackedFiles : IDisposable
         TarKind.Symlink => FileEntryKind.Link,
         _ => null,
     };
+
+    /// <summary>The list is the last entry of the top layer. JSON has no zero byte, so no block of it passes for its header.</summary>
+    private long? FindManifestHeader(long end)
+    {
+        var (expected, buffer) = (FileNames.Bytes($"{FileImages.ManifestName}\0"), new byte[SearchBytes]);
+        for (var searched = end; searched > Math.Max(0, end - FileManifest.MaxJsonBytes); searched -= SearchBytes)
+        {
+            var start = Math.Max(0, searched - SearchBytes);
+            var part = buffer.AsSpan(0, (int)(searched - start));
+            new RangeStream(blobs[^1], start, searched).ReadExactly(part);
+            for (var at = part.Length - BlockBytes; at >= 0; at -= BlockBytes)
+            {
+                if (part[at..].StartsWith(expected))
+                    return start + at;
+            }
+        }
+
+        return null;
+    }
 
     private IEnumerable<PackedFile> Scan()
     {

@@ -38,6 +38,15 @@ public sealed class FileImageTests
     }
 
     [Fact]
+    public async Task A_long_list_of_files_is_found_behind_a_file_that_looks_like_its_header()
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var names = Enumerable.Range(1000, 1000).Select(number => $"{number}").ToList();
+        var image = await UploadAsync(scene, new(), [.. names.Select(name => TextFile($"files/{name}", "manifest.json\0"))]);
+        Assert.Equal(["", .. names], (await scene.Files.ReadManifestAsync(image, "app", Stop)).Entries.Select(entry => entry.Name));
+    }
+
+    [Fact]
     public async Task A_restore_brings_the_files_back_without_unpacking_them()
     {
         using var scene = await FileImageScene.OpenAsync();
