@@ -17,7 +17,7 @@ internal enum LocalFileKind
 /// <summary>The status of a file on the client's machine.</summary>
 internal sealed record LocalFile(LocalFileKind Kind, long Size)
 {
-    /// <summary>Null if the system does not tell it.</summary>
+    /// <summary>Null if the system does not tell it, or only through <see cref="ILocalFiles.ListVersions"/>.</summary>
     internal FileVersion? Version { get; init; }
 
     /// <summary>Stands in for a missing <see cref="Version"/> of a regular file. Its time is the mtime, which a program can set.</summary>
@@ -39,6 +39,12 @@ internal interface ILocalFiles
 {
     /// <summary>Null if nothing is at the path.</summary>
     LocalFile? Find(string path);
+
+    /// <summary>
+    /// The status of regular files, each with the <see cref="LocalFile.Version"/> that <see cref="Find"/> lacks. It may leave out any of
+    /// them. Null: the system has no better version than that of <see cref="Find"/>.
+    /// </summary>
+    IEnumerable<(string Path, LocalFile Status)>? ListVersions(IReadOnlyList<string> paths);
 
     IEnumerable<string> ListNames(string directory);
 

@@ -33,6 +33,9 @@ internal sealed class PortableFiles : ILocalFiles
         };
     }
 
+    public IEnumerable<(string Path, LocalFile Status)>? ListVersions(IReadOnlyList<string> paths) =>
+        OperatingSystem.IsWindows() ? null : StatProgram.List(paths);
+
     public IEnumerable<string> ListNames(string directory) =>
         Directory.EnumerateFileSystemEntries(directory, "*", Everything).Select(path => Path.GetFileName(path));
 

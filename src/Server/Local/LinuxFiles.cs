@@ -19,6 +19,8 @@ internal sealed class LinuxFiles : ILocalFiles
         Uid = status.Uid,
     };
 
+    public IEnumerable<(string Path, LocalFile Status)>? ListVersions(IReadOnlyList<string> paths) => null;
+
     public IEnumerable<string> ListNames(string directory) => FileTree.Names(directory);
 
     public TarEntry Describe(string path, string name) =>

@@ -13,14 +13,16 @@ namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 internal sealed class FolderArchive : HttpContent
 {
     private readonly ILocalFiles files;
-    private readonly HashCache hashes;
     private readonly FileUpload upload;
     private readonly List<ScannedFile> sent;
+
+    /// <summary>Null if the scan has hashed the files.</summary>
+    private readonly HashCache? hashes;
 
     /// <param name="baseImage">The image that has the unchanged files.</param>
     internal FolderArchive(ILocalFiles files, FolderScanner scan, IReadOnlyList<FileChange> changes, string? baseImage)
     {
-        (this.files, hashes) = (files, scan.Hashes);
+        (this.files, hashes) = (files, scan.IsFirst ? scan.Hashes : null);
         var names = changes.Where(change => change.After is not null).Select(change => change.Name).Append("")
             .SelectMany(name => FileManifest.Ancestors(name).Append(name)).Distinct(StringComparer.Ordinal);
         sent = [.. names.Order(StringComparer.Ordinal).Select(name => scan.Found[name])];
@@ -76,10 +78,11 @@ internal sealed class FolderArchive : HttpContent
             var owned = file.File ?? sent.Select(other => other.File).FirstOrDefault(other => other is not null);
             var (uid, gid) = owned is null ? default : files.FindOwner(owned.Path);
             var mode = entry.Kind == TarKind.Directory ? file.Entry.Mode : entry.Mode;
-            using var hashing = file.Entry.Content is null && content is not null ? new HashingStream(content) : null;
+            using var hashing =
+                hashes is not null && file.Entry.Content is null && content is not null ? new HashingStream(content) : null;
             tar.Write(entry with { Uid = uid, Gid = gid, Mode = mode, Xattrs = TarEntry.NoXattrs }, hashing ?? content);
             if (hashing is not null)
-                hashes.Add(file.File!, file.Entry with { Content = hashing.Hash.Finish() });
+                hashes!.Add(file.File!, file.Entry with { Content = hashing.Hash.Finish() });
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed record ScannedFile(FileEntry Entry, ContextFile? File);
 internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder, FileManifest? deployed, IReadOnlyList<string>? sync)
 {
     private readonly Dictionary<string, FileEntry> before = (deployed ?? new()).ByName();
-    private readonly Dictionary<string, ScannedFile> found = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ScannedFile> found = new(deployed?.Entries.Count ?? 0, StringComparer.Ordinal);
     private readonly HashSet<string> ignored = new(StringComparer.Ordinal);
     private readonly string top = project.Locate(folder.Place);
     private GitIndex index = GitIndex.Empty;
@@ -28,7 +28,10 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     /// <summary>The directories that no container sees. See <see cref="HiddenPaths"/>.</summary>
     internal IReadOnlyList<string> Hidden { get; init; } = [];
 
-    internal HashCache Hashes => field ??= project.ReadHashes(top);
+    internal required HashCache Hashes { get; init; }
+
+    /// <summary>The scan reads no file, so only the upload learns the hashes.</summary>
+    internal bool IsFirst => deployed is null;
 
     internal IReadOnlyDictionary<string, ScannedFile> Found => found;
 
@@ -183,7 +186,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     }
 
     private ContextFile? Find(string path, string name) =>
-        project.Files.Find(path) is { Kind: LocalFileKind.Regular or LocalFileKind.Directory or LocalFileKind.Symlink } status
+        Hashes.FindStatus(path) is { Kind: LocalFileKind.Regular or LocalFileKind.Directory or LocalFileKind.Symlink } status
             ? new(path, name, status, index.Find(name))
             : null;
 
@@ -297,7 +300,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     private FileEntry WithContent(ScannedFile file, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        if (deployed is null || file is not { Entry: { Kind: FileEntryKind.File, Content: null }, File: { } local })
+        if (IsFirst || file is not { Entry: { Kind: FileEntryKind.File, Content: null }, File: { } local })
             return file.Entry;
         using var content = local.Open(project.Files, "").Content;
         var hashed = file.Entry with { Content = ContentHash.Compute(content!) };

@@ -63,15 +63,12 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     /// <returns>Null if the path has no files in the cluster, and gets none.</returns>
     internal async Task<SentFolder?> SendAsync(PreparedFolder prepared, bool isDryRun, CancellationToken stop)
     {
-        var record = prepared.Folder.Record;
-        var image = record.Files;
-        if (prepared.Changes.Count > 0)
-        {
-            using var archive = new FolderArchive(project.Files, prepared.Scan, prepared.Changes, image);
-            image = isDryRun ? PathMounts.ImageName(stack, "sha256:" + new string('0', 64)) : await cluster.UploadAsync(archive, stop);
-        }
-
-        prepared.Scan.Hashes.Save();
+        var (record, scan) = (prepared.Folder.Record, prepared.Scan);
+        var upload = UploadAsync(prepared, isDryRun, stop);
+        if (scan.IsFirst)
+            await upload;
+        await Task.WhenAll(upload, Task.Run(scan.Hashes.Save, stop));
+        var image = await upload;
         return image is null ? null : new(record.Source, record.Volume, image) { Unaffected = await ListUnaffectedAsync(prepared, stop) };
     }
 
@@ -95,6 +92,14 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         };
     }
 
+    private async Task<string?> UploadAsync(PreparedFolder prepared, bool isDryRun, CancellationToken stop)
+    {
+        if (prepared.Changes.Count == 0)
+            return prepared.Folder.Record.Files;
+        using var archive = new FolderArchive(project.Files, prepared.Scan, prepared.Changes, prepared.Folder.Record.Files);
+        return isDryRun ? PathMounts.ImageName(stack, "sha256:" + new string('0', 64)) : await cluster.UploadAsync(archive, stop);
+    }
+
     /// <summary>A volume that no node has counts as an empty one, if every node that was asked has responded.</summary>
     private async Task<ILookup<string?, FolderVolumeStatus>> AskAsync(IEnumerable<VolumeQuery> queries, CancellationToken stop)
     {
@@ -106,14 +111,18 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
 
     private async Task<PreparedFolder> ScanAsync(PlannedFolder folder, CancellationToken stop)
     {
-        var deployed = await cluster.GetManifestAsync(folder.Record.Files, stop);
+        // For a large path, the status of its files and the cluster's list of them each take a while.
+        var hashes = Task.Run(() => project.ReadHashes(project.Locate(folder.Place)), stop);
+        var manifest = cluster.GetManifestAsync(folder.Record.Files, stop);
+        await Task.WhenAll(manifest, hashes);
+        var deployed = await manifest;
         var isHere = project.KindOf(folder.Place) is not null;
         if (folder.Record is { Volume: null, Files: null } && !isHere)
             ReportMissing(folder);
         var mayHaveData = folder is { IsNew: false, Record.Volume: not null };
         var scan = new FolderScanner(project, folder, mayHaveData ? deployed ?? new() : deployed, ListSynced(folder))
         {
-            Hidden = hidden.List(folder.Place),
+            Hidden = hidden.List(folder.Place), Hashes = await hashes,
         };
         var hasFiles = mayHaveData || folder.Record.Files is not null;
         var hasNothingToCompare = hasFiles && deployed is null;

@@ -1,7 +1,6 @@
 using System.Text;
 using Orchestrator.Files;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
@@ -9,15 +8,15 @@ namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 /// Stores the <see cref="HashCache"/> of one path in the user's cache directory. A file that is damaged, foreign or cannot be written only
 /// costs time, so no failure is reported.
 /// </summary>
-/// <param name="subject">Says whose hashes these are. The checksum at the file's end includes it.</param>
-internal sealed class HashCacheFile(string folder, string subject)
+/// <param name="top">The path. The paths of its files begin with it.</param>
+internal sealed class HashCacheFile(string folder, string top)
 {
     /// <summary>For all files in the folder. Those that were written first go first.</summary>
     private const long MaxBytes = 64 << 20, BlockBytes = 4 << 10;
 
-    private const int Format = 1, ChecksumLength = 32;
+    private const int Format = 2, ChecksumLength = 32;
 
-    private readonly string path = Path.Join(folder, Encoding.ASCII.GetString(Checksum(subject, [])));
+    private readonly string path = Path.Join(folder, Encoding.ASCII.GetString(Checksum(top, [])));
 
     /// <summary>Another user could plant hashes in a folder that is open to others, and so hide an edit.</summary>
     private bool IsPrivate => OperatingSystem.IsWindows() || ((int)File.GetUnixFileMode(folder) & 0b000_111_111) == 0;
@@ -27,16 +26,14 @@ internal sealed class HashCacheFile(string folder, string subject)
     {
         var inHome = OperatingSystem.IsMacOS() ? "Library/Caches" : ".cache";
         var ofSystem = OperatingSystem.IsWindows() ? Below("LOCALAPPDATA", "") : Below("HOME", inHome);
-        return (Below("XDG_CACHE_HOME", "") ?? ofSystem) is { } caches
-            ? new(Path.Join(caches, "orch", "hashes"), $"{Format}\n{Environment.MachineName}\n{top}")
-            : null;
+        return (Below("XDG_CACHE_HOME", "") ?? ofSystem) is { } caches ? new(Path.Join(caches, "orch", "hashes"), top) : null;
 
         string? Below(string variable, string inside) =>
             environment.GetValueOrDefault(variable) is { } value && Path.IsPathFullyQualified(value) ? Path.Join(value, inside) : null;
     }
 
-    /// <summary>The entries have no names.</summary>
-    internal Dictionary<string, FileEntry> Read()
+    /// <summary>By the files' paths.</summary>
+    internal Dictionary<string, CachedFile> Read()
     {
         try
         {
@@ -49,19 +46,21 @@ internal sealed class HashCacheFile(string folder, string subject)
         }
     }
 
-    internal void Write(Dictionary<string, FileEntry> entries)
+    internal void Write(List<(string Path, CachedFile Cached)> entries)
     {
         using var bytes = new MemoryStream();
-        using var writer = new BinaryWriter(bytes);
-        foreach (var (key, entry) in entries)
+        using var writer = new BinaryWriter(bytes, Encoding.UTF8); // the default encoding refuses a name that is not Unicode
+        writer.Write(entries.Count);
+        foreach (var (file, entry) in entries)
         {
-            writer.Write(key);
-            writer.Write(entry.Content!);
+            writer.Write(file[top.Length..]);
+            writer.Write(entry.Key);
+            writer.Write(entry.Content);
             writer.Write(entry.Size);
             writer.Write(entry.Mode);
         }
 
-        writer.Write(Checksum(subject, bytes.GetBuffer().AsSpan(0, (int)bytes.Length)));
+        writer.Write(Checksum(top, bytes.GetBuffer().AsSpan(0, (int)bytes.Length)));
         try
         {
             PrivateFiles.CreateDirectory(folder);
@@ -76,26 +75,24 @@ internal sealed class HashCacheFile(string folder, string subject)
         }
     }
 
-    private static byte[] Checksum(string subject, ReadOnlySpan<byte> content)
+    /// <summary>It includes whose hashes these are.</summary>
+    private static byte[] Checksum(string top, ReadOnlySpan<byte> content)
     {
         var hash = new ContentHash();
-        hash.Append(Encoding.UTF8.GetBytes(subject));
+        hash.Append(Encoding.UTF8.GetBytes($"{Format}\n{Environment.MachineName}\n{top}"));
         hash.Append(content);
         return Encoding.ASCII.GetBytes(hash.Finish());
     }
 
-    private Dictionary<string, FileEntry> Parse(byte[] bytes)
+    private Dictionary<string, CachedFile> Parse(byte[] bytes)
     {
-        var (entries, end) = (new Dictionary<string, FileEntry>(StringComparer.Ordinal), bytes.Length - ChecksumLength);
-        if (end < 0 || !bytes.AsSpan(end).SequenceEqual(Checksum(subject, bytes.AsSpan(0, end))))
-            return entries;
+        var end = bytes.Length - ChecksumLength;
+        if (end < 0 || !bytes.AsSpan(end).SequenceEqual(Checksum(top, bytes.AsSpan(0, end))))
+            return [];
         using var reader = new BinaryReader(new MemoryStream(bytes));
+        var entries = new Dictionary<string, CachedFile>(reader.ReadInt32(), StringComparer.Ordinal);
         while (reader.BaseStream.Position < end)
-        {
-            entries[reader.ReadString()] =
-                new("", FileEntryKind.File) { Content = reader.ReadString(), Size = reader.ReadInt64(), Mode = reader.ReadUInt32() };
-        }
-
+            entries[top + reader.ReadString()] = new(reader.ReadString(), reader.ReadString(), reader.ReadInt64(), reader.ReadUInt32());
         return entries;
     }
 

@@ -66,7 +66,7 @@ internal sealed class ProjectFolder(Shell shell, string top)
 
     /// <summary>Each build of a watched branch has a new checkout, so it keeps no hashes.</summary>
     internal HashCache ReadHashes(string path) =>
-        new(IsConfined || IsEmpty ? null : HashCacheFile.For(shell.Environment, path), shell.Time.GetUtcNow());
+        new(IsConfined || IsEmpty ? null : HashCacheFile.For(shell.Environment, path), Files, shell.Time.GetUtcNow());
 
     /// <param name="fileName">Null for a folder.</param>
     internal GitStatus ReadGit(string path, string? fileName) =>

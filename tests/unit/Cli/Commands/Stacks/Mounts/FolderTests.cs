@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks.Mounts;
@@ -64,17 +65,22 @@ public sealed class FolderTests : MountScene
     }
 
     [Fact]
-    public async Task The_first_deploy_keeps_the_hashes_so_the_next_one_reads_only_a_file_with_another_time()
+    public async Task A_deploy_keeps_the_hashes_and_the_next_one_reads_only_a_file_that_was_written_even_with_its_old_size_and_time()
     {
-        var modified = new DateTime(2020, 1, 1, 0, 0, 0, 123, DateTimeKind.Utc);
+        var (modified, cache) = (new DateTime(2020, 1, 1, 0, 0, 0, 123, DateTimeKind.Utc), ("XDG_CACHE_HOME", At("cache")));
+        var stored = HashCacheFile.For(new Dictionary<string, string> { ["XDG_CACHE_HOME"] = At("cache") }, At("site"))!;
+        Time = new LaterClock();
         Edit('1', modified);
-        await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache")));
+        await DeployAsync(Site, cache);
+        var (path, first) = Assert.Single(stored.Read());
         Edit('2', modified);
-        Assert.Equal("", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))));
-        Edit('1', modified.AddDays(1));
-        Assert.Equal("", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))));
-        Edit('3', modified.AddDays(2));
-        Assert.Contains("uploaded: large", await DeployAsync(Site, ("XDG_CACHE_HOME", At("cache"))), StringComparison.Ordinal);
+        Assert.Contains("uploaded: large", await DeployAsync(Site, cache), StringComparison.Ordinal);
+        Edit('2', modified.AddDays(1));
+        Assert.Equal("", await DeployAsync(Site, cache));
+
+        // A file that is read has the cluster's hash, so only a deploy that believes the planted one uploads it.
+        stored.Write([(path, stored.Read()[path] with { Content = first.Content })]);
+        Assert.Contains("uploaded: large", await DeployAsync(Site, cache), StringComparison.Ordinal);
 
         void Edit(char content, DateTime time)
         {
@@ -368,5 +374,11 @@ public sealed class FolderTests : MountScene
         using var git = Process.Start("env", ["-C", At(""), "GIT_CONFIG_GLOBAL=/dev/null", "sh", "-ec", script]);
         await git.WaitForExitAsync(TestContext.Current.CancellationToken);
         Assert.Equal(0, git.ExitCode);
+    }
+
+    /// <summary>For this clock, no file has changed just before the scan.</summary>
+    private sealed class LaterClock : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddMinutes(1);
     }
 }

@@ -30,6 +30,8 @@ public abstract class MountScene : IAsyncLifetime
 
     private protected string DaemonVersion { get; set; } = "";
 
+    private protected TimeProvider Time { get; set; } = TimeProvider.System;
+
     private protected int Uploads => engine.Calls.Count(call => call.Call == "POST /orch/stacks/app/files");
 
     public async ValueTask InitializeAsync()
@@ -75,6 +77,7 @@ public abstract class MountScene : IAsyncLifetime
     {
         Write("compose.yml", compose);
         return Run.OrchAsync(
+            Time,
             ["-H", $"unix://{engine.Socket}", "stack", "deploy", "--detach", "--resolve-image", "never", "-c", "compose.yml", "app"],
             folder.Path, "", [("PATH", Environment.GetEnvironmentVariable("PATH")!), .. environment]);
     }

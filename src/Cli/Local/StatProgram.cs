@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text;
+
+namespace Orchestrator.Cli.Local;
+
+/// <summary>Reads the ctime and the inode of files on macOS and Linux with stat(1), because .NET shows neither.</summary>
+internal static class StatProgram
+{
+    /// <summary>Half of the smallest limit of a system for a command line, which is that of older macOS.</summary>
+    private const int MaxArgumentBytes = 128 << 10;
+
+    private const int TypeBits = 0xf000, RegularType = 0x8000;
+
+    /// <summary>
+    /// A line has the mode in hexadecimal, owner, device, inode, size, mtime, ctime and path. The script succeeds although stat fails for a
+    /// deleted file. In other locales a time has a comma.
+    /// </summary>
+    private static readonly string Script = "PATH=/bin:/usr/bin:$PATH LC_ALL=C stat "
+        + (OperatingSystem.IsLinux() ? "-c '%f %u %d %i %s %.9Y %.9Z %n'" : "-f '%Xp %u %d %i %z %Fm %Fc %N'")
+        + " \"$@\" 2>/dev/null; exit 0";
+
+    /// <summary>Leaves out each file for which stat gives no version, and all of them on a system without stat.</summary>
+    /// <param name="paths">They are absolute.</param>
+    internal static IEnumerable<(string Path, LocalFile Status)> List(IEnumerable<string> paths) =>
+        Chunk(paths.Where(path => !path.Contains('\n', StringComparison.Ordinal)))
+            .SelectMany(some => Parse(LocalProgram.Ask("/bin/sh", ["-c", Script, "stat", .. some]) ?? ""));
+
+    /// <summary>A last line without its end may have lost a part of its path, so it does not count.</summary>
+    internal static List<(string Path, LocalFile Status)> Parse(string output)
+    {
+        List<(string, LocalFile)> files = [];
+        var rest = output.AsSpan();
+        for (int end; (end = rest.IndexOf('\n')) >= 0; rest = rest[(end + 1)..])
+        {
+            var start = rest[..end].IndexOf(" /", StringComparison.Ordinal);
+            if (start >= 0 && ParseStatus(rest[..start]) is { } status)
+                files.Add((rest[(start + 1)..end].ToString(), status));
+        }
+
+        return files;
+    }
+
+    /// <summary>
+    /// Some file systems have no ctime of their own, and report the mtime or the time of creation. So the mtime counts too, and one without
+    /// a fraction of a second gives no version, as in <see cref="PortableFiles"/>.
+    /// </summary>
+    private static LocalFile? ParseStatus(ReadOnlySpan<char> text)
+    {
+        var (values, count) = (new long[9], 0);
+        foreach (var field in text.SplitAny(' ', '.'))
+        {
+            var style = count == 0 ? NumberStyles.AllowHexSpecifier : NumberStyles.None;
+            if (count == values.Length || !ulong.TryParse(text[field], style, CultureInfo.InvariantCulture, out var value))
+                return null;
+            values[count++] = (long)value;
+        }
+
+        if (count < values.Length || values is not [var mode, var uid, _, _, var size, var modified, > 0, var changed, _])
+            return null;
+        return (mode & TypeBits) != RegularType ? null : new(LocalFileKind.Regular, size)
+        {
+            Version = new(Math.Max(modified, changed), values), Uid = OperatingSystem.IsLinux() ? (uint)uid : null,
+        };
+    }
+
+    private static IEnumerable<List<string>> Chunk(IEnumerable<string> paths)
+    {
+        var (chunk, bytes) = (new List<string>(), 0);
+        foreach (var path in paths)
+        {
+            chunk.Add(path);
+            bytes += Encoding.UTF8.GetByteCount(path) + 1 + IntPtr.Size;
+            if (bytes < MaxArgumentBytes)
+                continue;
+            yield return chunk;
+            (chunk, bytes) = ([], 0);
+        }
+
+        if (chunk.Count > 0)
+            yield return chunk;
+    }
+}
