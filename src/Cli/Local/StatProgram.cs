@@ -57,7 +57,9 @@ internal static class StatProgram
 
         if (count < values.Length || values is not [var mode, var uid, _, _, var size, var modified, > 0, var changed, _])
             return null;
-        return (mode & TypeBits) != RegularType ? null : new(LocalFileKind.Regular, size)
+        if ((mode & TypeBits) != RegularType)
+            return null;
+        return new(LocalFileKind.Regular, size)
         {
             Version = new(Math.Max(modified, changed), values), Uid = OperatingSystem.IsLinux() ? (uint)uid : null,
         };
