@@ -62,7 +62,7 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
         var kept = (below?.Manifest.Entries ?? []).Where(old => !sent.ContainsKey(old.Name) && !deleted.Contains(old.Name)).ToList();
         if (upload.Tracking is null)
             KeepTracked(below?.Manifest ?? new());
-        var manifest = FileManifest.From(kept.Concat(sent.Values).Select(entry => WithTracking(entry, upload)));
+        var manifest = new FileManifest { Entries = WithSent(kept).ConvertAll(entry => WithTracking(entry, upload)) };
         DemandLimits(manifest.Entries.Count, manifest.Entries.Sum(entry => entry.Size));
         FileManifestCheck.Demand(manifest);
         var lower = below?.Image.Layers ?? [];
@@ -75,6 +75,21 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
         layer.Write(header, new MemoryStream(list));
         var written = layer.Commit();
         return lower.Add(new() { MediaType = MediaTypes.Layer, Digest = written.Digest, Size = written.Size });
+    }
+
+    /// <summary>In ordinal order. The kept entries have that order already, so only the sent ones are sorted.</summary>
+    private List<FileEntry> WithSent(List<FileEntry> kept)
+    {
+        var (all, next) = (new List<FileEntry>(kept.Count + sent.Count), 0);
+        foreach (var entry in sent.Values.OrderBy(entry => entry.Name, StringComparer.Ordinal))
+        {
+            while (next < kept.Count && string.CompareOrdinal(kept[next].Name, entry.Name) < 0)
+                all.Add(kept[next++]);
+            all.Add(entry);
+        }
+
+        all.AddRange(kept.Skip(next));
+        return all;
     }
 
     /// <summary>A client of release 0.13.0 does not say what Git tracks, so the word of the last client that did stays.</summary>

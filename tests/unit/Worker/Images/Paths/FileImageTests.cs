@@ -47,6 +47,15 @@ public sealed class FileImageTests
     }
 
     [Fact]
+    public async Task New_files_are_listed_in_order_among_those_of_the_base()
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var first = await UploadAsync(scene, new(), TextFile("files/d", "1"), TextFile("files/b", "1"), TextFile("files/f", "1"));
+        var second = await UploadAsync(scene, new() { Base = first }, TextFile("files/e", "2"), TextFile("files/a", "2"));
+        Assert.Equal(["a=2", "b=1", "d=1", "e=2", "f=1"], await scene.ListAsync(second));
+    }
+
+    [Fact]
     public async Task A_restore_brings_the_files_back_without_unpacking_them()
     {
         using var scene = await FileImageScene.OpenAsync();
