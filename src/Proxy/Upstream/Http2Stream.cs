@@ -104,6 +104,7 @@ internal sealed class Http2Stream(HttpMessageInvoker client, string origin, Mono
         base.Dispose();
         if (received is null || (upload is not null && !upload.Ended.Task.IsCompleted))
             aborting.Cancel();
+        upload?.Ended.TrySetCanceled(CancellationToken.None);
         received?.Dispose();
         body?.Dispose();
         upload?.Dispose();
@@ -130,21 +131,23 @@ internal sealed class Http2Stream(HttpMessageInvoker client, string origin, Mono
     /// <summary>Lends the handler's stream to the channel until the request has ended.</summary>
     private sealed class UploadContent : HttpContent
     {
+        private bool hasBegun;
+
         internal TaskCompletionSource<Stream> Opened { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         internal TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-            SerializeToStreamAsync(stream, context, CancellationToken.None);
-
-        /// <summary>The handler asks a second time after the task has declared the request unprocessed (RFC 9113, section 8.7).</summary>
-        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+        /// <summary>
+        /// The handler asks a second time after the task has declared the request unprocessed (RFC 9113, section 8.7). So this does not
+        /// take the handler's token: a refusal cancels that, and the handler would report the cancellation in place of the refusal.
+        /// </summary>
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
         {
-            if (Opened.Task.IsCompleted)
+            if (Interlocked.Exchange(ref hasBegun, true))
                 throw new RefusedStreamException();
-            await stream.FlushAsync(cancellationToken); // the task may respond to the head alone
+            await stream.FlushAsync(CancellationToken.None); // the task may respond to the head alone
             Opened.SetResult(stream);
-            await Ended.Task.WaitAsync(cancellationToken);
+            await Ended.Task;
         }
 
         protected override bool TryComputeLength(out long length)

@@ -150,35 +150,29 @@ public sealed class RetryTests
         Assert.Equal(0, UserTimeout(socket));
     }
 
-    [Fact]
-    public async Task A_POST_whose_HTTP2_stream_the_task_refuses_is_sent_again()
+    [Theory]
+    [InlineData("body", "", Http2Refusal.ResetStream)]
+    [InlineData("body", "", Http2Refusal.GoAway)]
+    [InlineData("bo", "dy", Http2Refusal.ResetStream)]
+    [InlineData("bo", "dy", Http2Refusal.GoAway)]
+    public async Task A_POST_whose_HTTP2_stream_the_task_refuses_is_sent_again(string start, string rest, Http2Refusal refusal)
     {
-        using var task = new RawTask().Listen();
+        await using var task = new RawHttp2Task();
         await using var proxy = await StartAsync();
         await proxy.ServeAsync(Plain with { Protocol = BackendProtocol.H2c }, task.Backend);
-        var response = proxy.SendAsync("POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\nContent-Length: 4\r\n\r\nbody");
-        await using var stream = new NetworkStream(await task.AcceptAsync("", proxy.Deadline), ownsSocket: true);
-        await stream.ReadExactlyAsync(new byte[24], proxy.Deadline);
-        await stream.WriteAsync(new byte[] { 0, 0, 0, 4, 0, 0, 0, 0, 0 }); // SETTINGS
+        var client = await proxy.ConnectAsync();
+        var response = proxy.SendAsync(
+            $"POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\nContent-Length: 4{HeadEnd}{start}", client);
 
-        await stream.WriteAsync((byte[])[0, 0, 4, 3, 0, .. await ReadBodyAsync(), 0, 0, 0, 7]); // RST_STREAM, REFUSED_STREAM
-        await stream.WriteAsync((byte[])[0, 0, 1, 1, 5, .. await ReadBodyAsync(), 0x88]); // HEADERS, status 200
-
-        Assert.StartsWith("HTTP/1.1 200", await response);
-
-        // Returns the id of the stream that has ended with the body.
-        async Task<byte[]> ReadBodyAsync()
+        await (await task.ReadStreamAsync(start, hasEnded: rest == "", proxy.Deadline)).RefuseAsync(refusal);
+        if (rest != "")
         {
-            for (var (head, body) = (new byte[9], ""); ;)
-            {
-                await stream.ReadExactlyAsync(head, proxy.Deadline);
-                var payload = new byte[(head[1] << 8) | head[2]];
-                await stream.ReadExactlyAsync(payload, proxy.Deadline);
-                body += head[3] == 0 ? Encoding.ASCII.GetString(payload) : "";
-                if (head[3] == 0 && head[4] == 1 && body == "body")
-                    return head[5..];
-            }
+            await task.ReadStreamAsync(start, hasEnded: false, proxy.Deadline);
+            await client.WriteAsync(Encoding.ASCII.GetBytes(rest), proxy.Deadline);
         }
+
+        await (await task.ReadStreamAsync("body", hasEnded: true, proxy.Deadline)).RespondAsync();
+        Assert.StartsWith("HTTP/1.1 200", await response);
     }
 
     [Theory]
