@@ -17,10 +17,16 @@ internal sealed class Exchange
 {
     private readonly DefaultHttpContext http;
 
+    // HttpContext looks its features up again for each request, and checks them at each use. Those that every request needs are kept here.
+    private readonly IHttpRequestFeature request;
+    private readonly IHttpRequestBodyDetectionFeature bodyDetection;
+
     internal Exchange(IFeatureCollection features, MonotonicClock clock, CompressionBudget compressors)
     {
         (http, Clock) = (new(features), clock);
-        Connection = features.GetRequiredFeature<ClientConnection>();
+        request = features.GetRequiredFeature<IHttpRequestFeature>();
+        bodyDetection = features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>();
+        (Headers, Connection) = (request.Headers, features.GetRequiredFeature<ClientConnection>());
         Client = Connection.Peer;
         Writer = new(this, compressors);
     }
@@ -57,17 +63,29 @@ internal sealed class Exchange
     /// <summary>In the form of a route's host.</summary>
     internal string Host { get; set; } = "";
 
-    /// <summary>The method that a task gets.</summary>
-    internal string Method => RequestHeaders.IsWebSocketConnect(http) ? HttpMethods.Get : http.Request.Method;
+    /// <summary>The request's headers.</summary>
+    internal IHeaderDictionary Headers { get; private set; }
 
-    internal string RawTarget => http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+    internal string ClientMethod { get; private set; } = "";
+
+    /// <summary>The method that a task gets.</summary>
+    internal string Method => IsWebSocketConnect ? HttpMethods.Get : ClientMethod;
+
+    /// <summary>The request opens a WebSocket in a stream of HTTP/2 (RFC 8441).</summary>
+    internal bool IsWebSocketConnect { get; private set; }
+
+    internal string Protocol => request.Protocol;
+
+    internal string RawTarget => request.RawTarget;
+
+    internal bool CanHaveBody => bodyDetection.CanHaveBody;
 
     internal RequestTarget Target { get; set; }
 
-    internal string Url => $"{Scheme}://{http.Request.Headers.Host}{Target.Path}{Target.Query}";
+    internal string Url => $"{Scheme}://{Headers.Host}{Target.Path}{Target.Query}";
 
     /// <summary>The client asks for a page.</summary>
-    internal bool IsFromBrowser => HopByHop.Lists(http.Request.Headers.Accept.ToString(), "text/html");
+    internal bool IsFromBrowser => HopByHop.Lists(Headers.Accept.ToString(), "text/html");
 
     internal ServedRoute? Route { get; private set; }
 
@@ -105,7 +123,9 @@ internal sealed class Exchange
     internal void Begin(IFeatureCollection features)
     {
         http.Initialize(features);
-        (Began, Responded) = (Clock.Now, null);
+        (Began, Responded, Headers, ClientMethod) = (Clock.Now, null, request.Headers, request.Method);
+        IsWebSocketConnect = HttpMethods.IsConnect(ClientMethod)
+            && features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true, Protocol: "websocket" };
         (Client, ClientText, ForwardedFor, IsHttps) = (Connection.Peer, Connection.PeerText, Connection.PeerText, Connection.IsTls);
     }
 
@@ -121,12 +141,11 @@ internal sealed class Exchange
     /// <summary>Makes the route the request's, and removes the headers that only its forward authentication may set.</summary>
     internal void Accept(ServedRoute route)
     {
-        var headers = http.Request.Headers;
-        (Route, Origin, AcceptedCodings) = (route, headers.Origin.ToString(), headers.AcceptEncoding.ToString());
+        (Route, Origin, AcceptedCodings) = (route, Headers.Origin.ToString(), Headers.AcceptEncoding.ToString());
         if (route.IsGuarded)
             Guards.Add(route);
         if (route.Identity is not null)
-            RemoveIdentity(headers, route.Identity);
+            RemoveIdentity(Headers, route.Identity);
     }
 
     /// <summary>Adds the headers that every response of the route has, be it the task's or the proxy's own.</summary>
@@ -146,7 +165,7 @@ internal sealed class Exchange
 
     internal void CloseAfterResponse()
     {
-        if (!HttpProtocol.IsHttp2(http.Request.Protocol))
+        if (!HttpProtocol.IsHttp2(Protocol))
             http.Response.Headers.Connection = "close";
     }
 
@@ -184,7 +203,7 @@ internal sealed class Exchange
     internal Task RedirectAsync(string location, bool isPermanent)
     {
         http.Response.Headers.Location = location;
-        var (permanent, temporary) = http.Request.Method is "GET" or "HEAD" ? (301, 302) : (308, 307);
+        var (permanent, temporary) = ClientMethod is "GET" or "HEAD" ? (301, 302) : (308, 307);
         return RespondAsync(isPermanent ? permanent : temporary, "");
     }
 

@@ -25,24 +25,23 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
 
     public void DisposeContext(Exchange context, Exception? exception)
     {
-        var (now, request, status) = (clock.Now, context.Http.Request, context.Http.Response.StatusCode);
+        var (now, headers, status) = (clock.Now, context.Headers, context.Http.Response.StatusCode);
         var isBroken = exception is not null || context.Failure is { IsRouteError: true };
         context.Route?.Counters.Add(status, isBroken, (context.Responded ?? now) - context.Began);
         if (context.Failure is { HasWaitedInVain: true })
             context.Route?.Counters.AddClientTimeout();
         var path = context.Target.Path ?? context.RawTarget.Split('?')[0];
         log.Add(new(
-            clock.Time.GetUtcNow(), now - context.Began, status, context.ClientText, AccessLog.Shorten(request.Method), context.Scheme,
-            AccessLog.Shorten(context.Host), AccessLog.Shorten(path), request.Protocol, context.Route?.Balancer.ServiceName,
+            clock.Time.GetUtcNow(), now - context.Began, status, context.ClientText, AccessLog.Shorten(context.ClientMethod),
+            context.Scheme, AccessLog.Shorten(context.Host), AccessLog.Shorten(path), context.Protocol, context.Route?.Balancer.ServiceName,
             context.Backend?.Name, exception is null ? context.Error : "the proxy has failed: see its log")
         {
-            Bytes = context.SentBytes, User = context.User, Referer = request.Headers.Referer, UserAgent = request.Headers.UserAgent,
+            Bytes = context.SentBytes, User = context.User, Referer = headers.Referer, UserAgent = headers.UserAgent,
         });
 
         // Kestrel offers the trailers only after the end of the body, so their presence shows that the next byte begins a request.
         if (context.Connection.Http1 is { } transport
-            && (!context.Http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
-                || context.Http.Features.GetRequiredFeature<IHttpRequestTrailersFeature>().Available))
+            && (!context.CanHaveBody || context.Http.Features.GetRequiredFeature<IHttpRequestTrailersFeature>().Available))
             transport.ExpectRequest();
         var isCancelled = context.Failure is { HasWaitedInVain: false } && status == ForwardFailure.ClientLeft.Status;
         context.Connection.EndRequest(isCancelled);

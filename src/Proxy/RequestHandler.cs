@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Responses;
@@ -23,8 +22,8 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         exchange.IsTrusted = settings.Trusted.Contains(exchange.Connection.Peer);
         if (exchange.IsTrusted)
             ForwardedHeaders.Read(exchange, settings.Trusted);
-        exchange.Host = NormalizeHost(request.Headers.Host.ToString());
-        if (FindFramingError(request) is { } error)
+        exchange.Host = NormalizeHost(exchange.Headers.Host.ToString());
+        if (FindFramingError(exchange) is { } error)
         {
             exchange.CloseAfterResponse();
             return exchange.RefuseAsync(400, error);
@@ -74,11 +73,11 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
     /// A load balancer in front may find another end in such a request (RFC 9112, section 6.3). Kestrel has renamed a length that came with
     /// a transfer coding, and has refused lengths that differ.
     /// </summary>
-    private static string? FindFramingError(HttpRequest request) =>
-        request.Headers.TransferEncoding is not { Count: > 0 } coding ? null
-        : request.ContentLength is not null || request.Headers.ContainsKey("X-Content-Length")
+    private static string? FindFramingError(Exchange exchange) =>
+        exchange.Headers.TransferEncoding is not { Count: > 0 } coding ? null
+        : exchange.Headers.ContentLength is not null || exchange.Headers.ContainsKey("X-Content-Length")
             ? "the request has both Content-Length and Transfer-Encoding"
-        : !coding.ToString().Equals("chunked", StringComparison.OrdinalIgnoreCase) || HttpProtocol.IsHttp10(request.Protocol)
+        : !coding.ToString().Equals("chunked", StringComparison.OrdinalIgnoreCase) || HttpProtocol.IsHttp10(exchange.Protocol)
             ? "the only transfer coding is chunked, of HTTP/1.1"
         : null;
 
@@ -87,7 +86,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
     /// and status 421 says so. A load balancer may use one server name for all hosts, or none.
     /// </summary>
     private bool IsMisdirected(Exchange exchange) =>
-        exchange.Connection.Certificate is { IsDefault: false } presented && exchange.Host != exchange.Connection.ServerName
+        exchange.Host != exchange.Connection.ServerName && exchange.Connection.Certificate is { IsDefault: false } presented
         && !exchange.IsTrusted && table.Certificates.Find(exchange.Host)?.Pem.Chain != presented.Pem.Chain;
 
     private static bool NeedsHttps(Exchange exchange, ServedRoute route) => !exchange.IsHttps && route.Spec.Schemes == RouteSchemes.Https;
@@ -124,7 +123,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
 
     private Task ServeAsync(Exchange exchange, ServedRoute route, long maxBody)
     {
-        var (http, target) = (exchange.Http, exchange.Target);
+        var (http, headers, target) = (exchange.Http, exchange.Headers, exchange.Target);
         if (route.Spec.RedirectRules.Count > 0 && route.Rewriter!.FindRedirect(exchange.Url, out var isPermanent) is { } location)
             return exchange.RedirectAsync(location, isPermanent);
         if (route.Spec.Redirect is { } destination)
@@ -139,16 +138,14 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         var query = target.Query;
         if ((route.Spec.RawPath ? FindRawPath(exchange) : Rewrite(exchange, route, ref query)) is not { } path)
             return exchange.RefuseAsync(400, route.Spec.RawPath ? InvalidPath : "the path has a dot segment after its prefix");
-        RequestHeaders.Set(http.Request.Headers, route.Spec.RequestHeaders);
+        RequestHeaders.Set(headers, route.Spec.RequestHeaders);
         if (route.Spec.Compress)
-            ResponseCompression.PrepareRequest(http.Request.Headers, exchange.AcceptedCodings);
-        var hasBody = !HttpMethods.IsConnect(http.Request.Method) && http.Request.ContentLength != 0
-            && http.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
-            && (exchange.Connection.Http1 is null || http.Request.ContentLength is not null
-            || http.Request.Headers.TransferEncoding.Count > 0);
-        var request = new Upstream.TaskRequest(route.Spec, exchange.Method, path, query, http.Request.Headers)
+            ResponseCompression.PrepareRequest(headers, exchange.AcceptedCodings);
+        var hasBody = exchange.CanHaveBody && !exchange.IsWebSocketConnect && headers.ContentLength != 0
+            && (exchange.Connection.Http1 is null || headers.ContentLength is not null || headers.TransferEncoding.Count > 0);
+        var request = new Upstream.TaskRequest(route.Spec, exchange.Method, path, query, headers)
         {
-            HasBody = hasBody, Upgrade = RequestHeaders.FindUpgrade(http.Request),
+            HasBody = hasBody, Upgrade = RequestHeaders.FindUpgrade(exchange),
         };
         return ForwardAsync(exchange, new(route.Balancer, request)
         {
@@ -170,7 +167,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         if (route.Rewriter is null)
             return exchange.Target.Path;
         var path = route.Rewriter.Rewrite(exchange.Target.Path, route.Path, out var prefix, ref query);
-        var headers = exchange.Http.Request.Headers;
+        var headers = exchange.Headers;
         if (prefix is not null)
             headers["X-Forwarded-Prefix"] = prefix;
         if (route.Spec.Rewrites.Count > 0)

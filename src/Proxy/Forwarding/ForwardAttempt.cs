@@ -51,7 +51,7 @@ internal sealed partial class ForwardAttempt(
                 ReadInformational(status);
             if (status == 101 && !IsRequestedUpgrade())
                 return new(FailureKind.Broken, 502, "the task switched to a protocol that the client has not asked for");
-            if (status is >= 200 and < 300 && call.Request.Upgrade is not null && RequestHeaders.IsWebSocketConnect(http))
+            if (status is >= 200 and < 300 && call.Request.Upgrade is not null && exchange.IsWebSocketConnect)
                 return new(FailureKind.Broken, 502, "the task responded without opening the WebSocket") { IsExcused = true };
             (Status, hasHead) = (status, true);
             DecideUpload(isWanted: status < 300);
@@ -97,16 +97,16 @@ internal sealed partial class ForwardAttempt(
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask DownloadAsync()
     {
-        var response = exchange.Http.Response;
-        var type = response.Headers.ContentType.ToString();
-        if (type.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase) && silence < options.StreamTimeout)
+        var headers = exchange.Http.Response.Headers;
+        if (headers.ContentType.ToString().StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase)
+            && silence < options.StreamTimeout)
             silence = options.StreamTimeout;
         Touch();
         call.BeginResponse(exchange);
         using var writer = exchange.Writer.Begin(channel.HasBody);
 
         // The client of a stream waits for the head. But a gRPC response that has its status there must end with it.
-        var holdsHead = response.ContentLength is not null || response.Headers.GrpcStatus.Count > 0;
+        var holdsHead = headers.ContentLength is not null || headers.GrpcStatus.Count > 0;
         while (channel.HasBody)
         {
             var receiving = channel.ReceiveAsync();

@@ -16,7 +16,7 @@ internal static class RequestHeaders
     /// <summary>The proxy's own headers come last, so that a client cannot have them removed by naming them in <c>Connection</c>.</summary>
     internal static void Prepare(Exchange exchange)
     {
-        var headers = exchange.Http.Request.Headers;
+        var headers = exchange.Headers;
         foreach (var name in HopByHop.NamedBy(headers.Connection.ToString()))
             headers.Remove(name);
         if (exchange.IsTrusted)
@@ -26,23 +26,20 @@ internal static class RequestHeaders
         ForwardedHeaders.Write(exchange, headers);
 
         // A WebSocket of HTTP/2 reaches the task as one of HTTP/1.1.
-        if (IsWebSocketConnect(exchange.Http))
+        if (exchange.IsWebSocketConnect)
         {
             (headers.Connection, headers.Upgrade) = ("Upgrade", "websocket");
             headers.SecWebSocketKey = Convert.ToBase64String(RandomNumberGenerator.GetBytes(16));
         }
     }
 
-    internal static bool IsWebSocketConnect(HttpContext http) => HttpMethods.IsConnect(http.Request.Method)
-        && http.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true, Protocol: "websocket" };
-
     /// <summary>
     /// The protocols that the client asks for; null if none. Another version of HTTP is not passed on: its requests would reach all paths
     /// of the task, past the routes.
     /// </summary>
-    internal static string? FindUpgrade(HttpRequest request) =>
-        request.Headers.Upgrade.ToString() is [_, ..] protocols && HopByHop.Lists(request.Headers.Connection.ToString(), "upgrade")
-        && !HttpProtocol.IsHttp10(request.Protocol) && !Array.Exists(protocols.Split(',', StringSplitOptions.TrimEntries), IsHttp)
+    internal static string? FindUpgrade(Exchange exchange) =>
+        exchange.Headers.Upgrade.ToString() is [_, ..] protocols && HopByHop.Lists(exchange.Headers.Connection.ToString(), "upgrade")
+        && !HttpProtocol.IsHttp10(exchange.Protocol) && !Array.Exists(protocols.Split(',', StringSplitOptions.TrimEntries), IsHttp)
             ? protocols
             : null;
 
@@ -51,7 +48,7 @@ internal static class RequestHeaders
     {
         if (exchange.Http.Features.Get<IHttpRequestTrailersFeature>() is not { Available: true, Trailers: { Count: > 0 } sent })
             return null;
-        var (headers, route, kept) = (exchange.Http.Request.Headers, exchange.Route!, new HeaderDictionary());
+        var (headers, route, kept) = (exchange.Headers, exchange.Route!, new HeaderDictionary());
         foreach (var (name, values) in sent)
         {
             if (!IsInvalid(name, values) && !ForwardedHeaders.IsForged(name, isTrusted: false) && !headers.ContainsKey(name)

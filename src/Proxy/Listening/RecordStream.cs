@@ -11,6 +11,9 @@ namespace Orchestrator.Proxy.Listening;
 /// </summary>
 internal sealed class RecordStream(IDuplexPipe transport) : AsyncForwardStream
 {
+    private readonly PipeReader input = transport.Input;
+    private readonly PipeWriter output = transport.Output;
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
@@ -18,19 +21,19 @@ internal sealed class RecordStream(IDuplexPipe transport) : AsyncForwardStream
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var received = (await transport.Input.ReadAsync(cancellationToken)).Buffer;
+        var received = (await input.ReadAsync(cancellationToken)).Buffer;
         var taken = received.Slice(0, Math.Min(received.Length, buffer.Length));
         var count = (int)taken.Length;
         taken.CopyTo(buffer.Span);
-        transport.Input.AdvanceTo(taken.End);
+        input.AdvanceTo(taken.End);
         return count;
     }
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        transport.Output.Write(buffer.Span);
+        output.Write(buffer.Span);
         return ValueTask.CompletedTask;
     }
 
-    public override async Task FlushAsync(CancellationToken cancellationToken) => await transport.Output.FlushAsync(cancellationToken);
+    public override async Task FlushAsync(CancellationToken cancellationToken) => await output.FlushAsync(cancellationToken);
 }

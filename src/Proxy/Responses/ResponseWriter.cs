@@ -20,7 +20,7 @@ internal sealed class ResponseWriter(Exchange exchange, CompressionBudget budget
     /// <summary>The bytes of the task that were written since the last flush.</summary>
     internal int Unflushed { get; private set; }
 
-    private HttpResponse Response => exchange.Http.Response;
+    private HttpResponse Response { get; } = exchange.Http.Response;
 
     internal ResponseWriter Begin(bool hasBody)
     {
@@ -31,7 +31,7 @@ internal sealed class ResponseWriter(Exchange exchange, CompressionBudget budget
             return this;
         if (exchange.Route.Spec is { Compress: true, CompressTypes: var types })
             compressor = ResponseCompression.Begin(Response, exchange.AcceptedCodings, types, new CompressedOutput(this), budget);
-        isChunked = HttpProtocol.IsHttp11(exchange.Http.Request.Protocol)
+        isChunked = HttpProtocol.IsHttp11(exchange.Protocol)
             && (Response.ContentLength is null || Response.Headers.Trailer.Count > 0);
         if (isChunked)
             (Response.ContentLength, Response.Headers.TransferEncoding) = (null, "chunked");
@@ -85,7 +85,7 @@ internal sealed class ResponseWriter(Exchange exchange, CompressionBudget budget
             AddTrailers(trailers);
 
         // Kestrel sends the rest of an HTTP/2 response together with the end of its stream.
-        return HttpProtocol.IsHttp2(exchange.Http.Request.Protocol) || !Response.HasStarted || await FlushAsync(endsBlock: false);
+        return HttpProtocol.IsHttp2(exchange.Protocol) || !Response.HasStarted || await FlushAsync(endsBlock: false);
     }
 
     /// <summary>A response that was cut gets no end of its compressed data.</summary>

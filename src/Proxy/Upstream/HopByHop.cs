@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Orchestrator.Proxy.Upstream;
 
 /// <summary>The headers that belong to one connection, and are not passed on (RFC 9110, section 7.6.1).</summary>
@@ -27,6 +29,8 @@ internal static class HopByHop
     /// <summary>Whether a list with commas has the item, in any letter case. Parameters after a semicolon do not count.</summary>
     internal static bool Lists(ReadOnlySpan<char> list, ReadOnlySpan<char> item)
     {
+        if (list.Length <= item.Length)
+            return list.Equals(item, StringComparison.OrdinalIgnoreCase);
         foreach (var range in list.Split(','))
         {
             var found = list[range].IndexOf(';') is >= 0 and var end ? list[range][..end] : list[range];
@@ -37,5 +41,7 @@ internal static class HopByHop
         return false;
     }
 
+    /// <summary>Inlined, because the compiler turns a comparison with a constant into a few instructions.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static bool Is(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 }

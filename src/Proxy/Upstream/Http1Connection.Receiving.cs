@@ -58,7 +58,7 @@ internal sealed partial class Http1Connection
         int length;
         while ((length = FindHead()) == 0)
         {
-            if (!await FillAsync())
+            if (!Commit(await ReadAsync()))
                 throw hasResponseBytes ? new InvalidResponseException() : socket.DescribeClose();
         }
 
@@ -74,7 +74,7 @@ internal sealed partial class Http1Connection
         ReadOnlyMemory<byte> part;
         while ((part = TakePart()).IsEmpty && state != BodyState.Complete)
         {
-            if (!await FillAsync())
+            if (!Commit(await ReadAsync()))
                 return state == BodyState.UntilClose ? default : throw new EndOfStreamException();
         }
 
@@ -147,13 +147,16 @@ internal sealed partial class Http1Connection
         return Input.AsMemory(start - count, count);
     }
 
-    /// <summary>False: the task has closed the connection.</summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<bool> FillAsync()
+    private ValueTask<int> ReadAsync()
     {
         var reading = hasReadAhead ? readAhead : stream.ReadAsync(MakeSpace(), CancellationToken.None);
         (hasReadAhead, readAhead) = (false, default);
-        var count = await reading;
+        return reading;
+    }
+
+    /// <summary>Adds the bytes of a read to the buffer. False: the task has closed the connection.</summary>
+    private bool Commit(int count)
+    {
         end += count;
         hasResponseBytes |= count > 0;
         return count > 0;

@@ -141,8 +141,16 @@ internal sealed partial class Http1Connection(BackendStream socket, Stream strea
         foreach (var (name, values) in headers)
         {
             for (var i = HopByHop.Includes(name) ? values.Count : 0; i < values.Count; i++)
-                Append(name, ": ", values[i]!, "\r\n");
+                AppendField(name, values[i]!);
         }
+    }
+
+    private void AppendField(string name, string value)
+    {
+        var line = Reserve(name.Length + value.Length + 4);
+        Encoding.Latin1.GetBytes(name, line);
+        Encoding.Latin1.GetBytes(value, line[(name.Length + 2)..]);
+        (line[name.Length], line[name.Length + 1], line[^2], line[^1]) = ((byte)':', (byte)' ', (byte)'\r', (byte)'\n');
     }
 
     private void Append(params ReadOnlySpan<string> texts)

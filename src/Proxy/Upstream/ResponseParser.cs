@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Globalization;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -68,7 +69,8 @@ internal sealed class ResponseParser
             return status;
         (position, Length, IsChunked, Upgrade, Connection) = (0, null, false, null, "");
         response.StatusCode = status;
-        if (line[12..].Trim((byte)' ') is [_, ..] reason && !reason.ContainsAnyExceptInRange((byte)' ', (byte)'~'))
+        if (!line[9..].SequenceEqual("200 OK"u8) && line[12..].Trim((byte)' ') is [_, ..] reason
+            && !reason.ContainsAnyExceptInRange((byte)' ', (byte)'~'))
             response.HttpContext.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = Text(reason);
         ParseFields(head, response.Headers);
         foreach (var name in HopByHop.NamedBy(Connection))
@@ -119,7 +121,7 @@ internal sealed class ResponseParser
     {
         foreach (var range in values.Split(','))
         {
-            if (!long.TryParse(values[range].Trim(), System.Globalization.NumberStyles.None, null, out var length)
+            if (!long.TryParse(values[range].Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var length)
                 || (Length ?? length) != length)
                 throw new InvalidResponseException();
             Length = length;
