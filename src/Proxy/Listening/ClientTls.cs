@@ -28,7 +28,7 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
     internal ClientTls(ConnectionContext connection)
     {
         (this.connection, plain) = (connection, connection.Transport);
-        tls = new(new RecordStream(plain));
+        tls = new(new RecordStream(connection));
         (Input, Output) = (PipeReader.Create(tls, Reading), PipeWriter.Create(tls, Writing));
     }
 
@@ -82,7 +82,7 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
             await Output.CompleteAsync();
             if (tls.IsAuthenticated)
                 await tls.ShutdownAsync();
-            await plain.Output.FlushAsync();
+            await tls.FlushAsync();
         }
         catch (Exception gone)
             when (gone is IOException or InvalidOperationException or NotSupportedException or OperationCanceledException)

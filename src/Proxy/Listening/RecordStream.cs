@@ -1,18 +1,24 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Proxy.Listening;
 
 /// <summary>
-/// A client's connection below TLS. Unlike the framework's streams over pipes, it allocates nothing for a read that waits, and sends the
-/// records of a response together, at the flush.
+/// A client's connection below TLS. It reads from Kestrel's pipe, whose loop notices the client's close, and allocates nothing for a read
+/// that waits. It sends the records of a response together, at the flush, without a second pipe below the one above TLS.
 /// </summary>
-internal sealed class RecordStream(IDuplexPipe transport) : AsyncForwardStream
+internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardStream
 {
-    private readonly PipeReader input = transport.Input;
-    private readonly PipeWriter output = transport.Output;
+    private readonly PipeReader input = connection.Transport.Input;
+    private readonly Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+    private byte[] unsent = [];
+    private int written;
 
     public override bool CanRead => true;
 
@@ -31,9 +37,34 @@ internal sealed class RecordStream(IDuplexPipe transport) : AsyncForwardStream
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        output.Write(buffer.Span);
+        if (unsent.Length - written < buffer.Length)
+        {
+            var larger = ArrayPool<byte>.Shared.Rent(written + buffer.Length);
+            unsent.AsSpan(0, written).CopyTo(larger);
+            ArrayPool<byte>.Shared.Return(unsent);
+            unsent = larger;
+        }
+
+        buffer.Span.CopyTo(unsent.AsSpan(written));
+        written += buffer.Length;
         return ValueTask.CompletedTask;
     }
 
-    public override async Task FlushAsync(CancellationToken cancellationToken) => await output.FlushAsync(cancellationToken);
+    /// <summary>A failure closes the connection, as in Kestrel's transport. Kestrel would log an exception as its own error.</summary>
+    public override async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        var (records, rest) = (unsent, unsent.AsMemory(0, written));
+        (unsent, written) = ([], 0);
+        try
+        {
+            while (!rest.IsEmpty)
+                rest = rest[await socket.SendAsync(rest, SocketFlags.None, cancellationToken)..];
+        }
+        catch (Exception cut) when (cut is SocketException or ObjectDisposedException or OperationCanceledException)
+        {
+            connection.Abort(new ConnectionAbortedException("a write to the client has failed", cut));
+        }
+
+        ArrayPool<byte>.Shared.Return(records);
+    }
 }

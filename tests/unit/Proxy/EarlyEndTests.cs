@@ -32,6 +32,27 @@ public sealed class EarlyEndTests
     }
 
     [Fact]
+    public async Task A_client_that_leaves_a_download_by_TLS_ends_its_request_and_its_connection()
+    {
+        await using var task = await FakeTask.StartAsync(async http =>
+        {
+            while (!http.RequestAborted.IsCancellationRequested)
+                await http.Response.Body.WriteAsync(new byte[1 << 20]);
+        });
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Secure, task.Backend);
+
+        await using (var visitor = await proxy.HandshakeAsync(Host))
+        {
+            await visitor.WriteAsync("GET / HTTP/1.1\r\nHost: shop.test\r\n\r\n"u8.ToArray(), proxy.Deadline);
+            await visitor.ReadExactlyAsync(new byte[1 << 20], proxy.Deadline);
+        }
+
+        Assert.Equal("the client has closed the request", (await proxy.LogAsync(1))[0].Error);
+        await proxy.UntilAsync(async () => (await proxy.StatusAsync()).Connections == 0);
+    }
+
+    [Fact]
     public async Task A_task_that_responds_200_to_a_WebSocket_of_HTTP_2_is_named()
     {
         await using var task = await FakeTask.StartAsync(http => http.Response.WriteAsync("a page"));

@@ -58,8 +58,10 @@ public sealed class TimeoutTests
         await AssertTaskIsBlamelessAsync(proxy);
     }
 
-    [Fact]
-    public async Task A_download_that_its_client_does_not_read_ends_with_that_reason()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_download_that_its_client_does_not_read_ends_with_that_reason(bool isTls)
     {
         await using var task = await FakeTask.StartAsync(async http =>
         {
@@ -67,10 +69,10 @@ public sealed class TimeoutTests
                 await http.Response.Body.WriteAsync(new byte[1 << 20]);
         });
         await using var proxy = await StartAsync(options => options with { StreamTimeout = Short });
-        await proxy.ServeAsync(Plain, task.Backend with { IsCanary = true });
-        await using var client = await proxy.ConnectAsync();
+        await proxy.ServeAsync(isTls ? Secure : Plain, task.Backend with { IsCanary = true });
+        await using Stream client = isTls ? await proxy.HandshakeAsync(Host) : await proxy.ConnectAsync();
 
-        await SendAsync(client.Socket, "GET / HTTP/1.1\r\nHost: shop.test\r\n\r\n");
+        await client.WriteAsync("GET / HTTP/1.1\r\nHost: shop.test\r\n\r\n"u8.ToArray(), proxy.Deadline);
 
         Assert.Equal("the client has not read the response for too long", (await proxy.LogAsync(1))[0].Error);
         await AssertTaskIsBlamelessAsync(proxy);
