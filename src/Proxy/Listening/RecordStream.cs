@@ -15,6 +15,8 @@ namespace Orchestrator.Proxy.Listening;
 /// </summary>
 internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardStream
 {
+    private const int FullRecordBytes = 16 << 10;
+
     private readonly PipeReader input = connection.Transport.Input;
     private readonly Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
     private byte[] unsent = [];
@@ -37,6 +39,9 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        // A short record ends its response, so one that is also the first has nothing to wait for.
+        if (written == 0 && buffer.Length < FullRecordBytes)
+            return SendAsync(buffer, cancellationToken);
         if (unsent.Length - written < buffer.Length)
         {
             var larger = ArrayPool<byte>.Shared.Rent(written + buffer.Length);
@@ -50,21 +55,28 @@ internal sealed class RecordStream(ConnectionContext connection) : AsyncForwardS
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>A failure closes the connection, as in Kestrel's transport. Kestrel would log an exception as its own error.</summary>
-    public override async Task FlushAsync(CancellationToken cancellationToken)
+    public override Task FlushAsync(CancellationToken cancellationToken) =>
+        written == 0 ? Task.CompletedTask : SendUnsentAsync(cancellationToken);
+
+    private async Task SendUnsentAsync(CancellationToken stop)
     {
-        var (records, rest) = (unsent, unsent.AsMemory(0, written));
+        var (records, length) = (unsent, written);
         (unsent, written) = ([], 0);
+        await SendAsync(records.AsMemory(0, length), stop);
+        ArrayPool<byte>.Shared.Return(records);
+    }
+
+    /// <summary>A failure closes the connection, as in Kestrel's transport. Kestrel would log an exception as its own error.</summary>
+    private async ValueTask SendAsync(ReadOnlyMemory<byte> rest, CancellationToken stop)
+    {
         try
         {
             while (!rest.IsEmpty)
-                rest = rest[await socket.SendAsync(rest, SocketFlags.None, cancellationToken)..];
+                rest = rest[await socket.SendAsync(rest, SocketFlags.None, stop)..];
         }
         catch (Exception cut) when (cut is SocketException or ObjectDisposedException or OperationCanceledException)
         {
             connection.Abort(new ConnectionAbortedException("a write to the client has failed", cut));
         }
-
-        ArrayPool<byte>.Shared.Return(records);
     }
 }
