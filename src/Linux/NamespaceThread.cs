@@ -105,8 +105,7 @@ public sealed class NamespaceThread : IDisposable
     {
         lock (work)
         {
-            if (isEnding)
-                throw new ObjectDisposedException($"thread '{thread.Name}' has ended");
+            ObjectDisposedException.ThrowIf(isEnding, this);
             work.Enqueue(item);
             Monitor.Pulse(work);
         }
