@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Orchestrator.Shared.Model.Formats;
@@ -24,6 +25,13 @@ internal sealed class Http2Stream(HttpMessageInvoker client, string origin, Mono
     private Stream? body;
     private byte[]? buffer;
     private bool hasRequestEnd;
+
+    /// <summary>
+    /// The handler repeats a request that the task has declared unprocessed (RFC 9113, section 8.7), but the body cannot be given to it
+    /// again. This is its only call before it sends the head, on which a task may act, so the repetition is stopped here.
+    /// </summary>
+    internal static Encoding SelectHeaderEncoding(string name, HttpRequestMessage request) =>
+        request.Content is UploadContent { HasBegun: true } ? throw new RefusedStreamException() : Encoding.Latin1;
 
     internal override void Begin(TaskRequest request)
     {
@@ -131,20 +139,19 @@ internal sealed class Http2Stream(HttpMessageInvoker client, string origin, Mono
     /// <summary>Lends the handler's stream to the channel until the request has ended.</summary>
     private sealed class UploadContent : HttpContent
     {
-        private bool hasBegun;
+        internal bool HasBegun { get; private set; }
 
         internal TaskCompletionSource<Stream> Opened { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         internal TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         /// <summary>
-        /// The handler asks a second time after the task has declared the request unprocessed (RFC 9113, section 8.7). So this does not
-        /// take the handler's token: a refusal cancels that, and the handler would report the cancellation in place of the refusal.
+        /// It does not take the handler's token: a refusal cancels that, and the handler would report the cancellation in place of the
+        /// refusal.
         /// </summary>
         protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
         {
-            if (Interlocked.Exchange(ref hasBegun, true))
-                throw new RefusedStreamException();
+            HasBegun = true;
             await stream.FlushAsync(CancellationToken.None); // the task may respond to the head alone
             Opened.SetResult(stream);
             await Ended.Task;

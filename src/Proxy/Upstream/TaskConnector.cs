@@ -58,7 +58,8 @@ internal sealed class TaskConnector(IPEndPoint endPoint, bool isTls, ProxyOption
         var handler = HttpHandlers.Over(async (_, stop) => await OpenSocketAsync(isPlainHttp1: false, stop));
         (handler.ConnectTimeout, handler.PooledConnectionIdleTimeout) = (options.ConnectTimeout, IdleHttp2Timeout);
         (handler.EnableMultipleHttp2Connections, handler.MaxResponseDrainSize, handler.SslOptions) = (true, 0, AnyCertificate());
-        handler.RequestHeaderEncodingSelector = handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1;
+        handler.RequestHeaderEncodingSelector = Http2Stream.SelectHeaderEncoding;
+        handler.ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1;
         return handler;
     }
 

@@ -26,10 +26,14 @@ internal sealed class RawHttp2Task : IAsyncDisposable
     private readonly Channel<RequestStream> progress = Channel.CreateUnbounded<RequestStream>();
     private readonly CancellationTokenSource stopping = new();
     private readonly Task serving;
+    private int heads;
 
     internal RawHttp2Task() => serving = ServeNextAsync();
 
     internal RouteBackend Backend => port.Backend;
+
+    /// <summary>The number of requests that have begun. A task may act on the head alone.</summary>
+    internal int Heads => heads;
 
     /// <summary>Waits for the next frame with which a stream has exactly this body.</summary>
     internal async Task<RequestStream> ReadStreamAsync(string body, bool hasEnded, CancellationToken stop) =>
@@ -59,6 +63,8 @@ internal sealed class RawHttp2Task : IAsyncDisposable
             await connection.ReadExactlyAsync(head, stopping.Token);
             var (payload, id) = (new byte[(head[1] << 8) | head[2]], head[8]);
             await connection.ReadExactlyAsync(payload, stopping.Token);
+            if (head[3] == Headers)
+                Interlocked.Increment(ref heads);
             if (head[3] != Data)
                 continue;
             bodies[id] = bodies.GetValueOrDefault(id) + Encoding.ASCII.GetString(payload);

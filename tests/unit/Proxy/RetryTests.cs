@@ -155,7 +155,7 @@ public sealed class RetryTests
     [InlineData("body", "", Http2Refusal.GoAway)]
     [InlineData("bo", "dy", Http2Refusal.ResetStream)]
     [InlineData("bo", "dy", Http2Refusal.GoAway)]
-    public async Task A_POST_whose_HTTP2_stream_the_task_refuses_is_sent_again(string start, string rest, Http2Refusal refusal)
+    public async Task A_POST_whose_HTTP2_stream_the_task_refuses_is_sent_once_more(string start, string rest, Http2Refusal refusal)
     {
         await using var task = new RawHttp2Task();
         await using var proxy = await StartAsync();
@@ -173,6 +173,7 @@ public sealed class RetryTests
 
         await (await task.ReadStreamAsync("body", hasEnded: true, proxy.Deadline)).RespondAsync();
         Assert.StartsWith("HTTP/1.1 200", await response);
+        Assert.Equal(2, task.Heads);
     }
 
     [Theory]
