@@ -10,10 +10,17 @@ public sealed class IdleDetector(long burst)
     /// <summary>A burst is over after so many idle periods. Commands often follow each other, and need the same pages.</summary>
     public const int IdlePeriods = 3;
 
+    /// <summary>Work that has taken so many periods without a pause is steady, and may never end.</summary>
+    public const int SteadyPeriods = 30;
+
     private long before;
     private long collected;
     private bool wasBusy;
     private int idlePeriods;
+    private int busyPeriods;
+
+    /// <summary>True in every <see cref="SteadyPeriods"/>th period of a burst.</summary>
+    public bool IsSteady => busyPeriods > 0 && busyPeriods % SteadyPeriods == 0;
 
     /// <summary>True once after each burst.</summary>
     /// <param name="live">The heap after the last collection. A burst has to be a quarter of it to be worth another one.</param>
@@ -21,6 +28,7 @@ public sealed class IdleDetector(long burst)
     {
         var isIdle = allocated - before < IdleThreshold;
         (before, wasBusy, idlePeriods) = (allocated, wasBusy || !isIdle, isIdle ? Math.Min(idlePeriods + 1, IdlePeriods) : 0);
+        busyPeriods = idlePeriods < IdlePeriods ? busyPeriods + 1 : 0;
         if (idlePeriods < IdlePeriods || allocated - collected < Math.Max(wasBusy ? 0 : burst, live / 4))
             return false;
         (collected, wasBusy) = (allocated, false);

@@ -9,7 +9,7 @@ namespace Orchestrator.Linux;
 public static class IdleMemoryTrimmer
 {
     /// <summary>The small work that counts as a burst in the daemon. Heartbeats alone add up to this in minutes.</summary>
-    public const long DaemonBurst = 4 << 20;
+    private const long DaemonBurst = 4 << 20;
 
     /// <summary>
     /// The same for the shim, which allocates nothing while idle and little when busy. Starting containers costs it memory of the C heap,
@@ -26,7 +26,15 @@ public static class IdleMemoryTrimmer
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     /// <summary>Checks every two seconds until cancelled.</summary>
-    public static async Task RunAsync(long burst, TimeProvider time, CancellationToken stop)
+    public static Task RunAsync(long burst, TimeProvider time, CancellationToken stop) => RunAsync(burst, maxBusyHeap: 0, time, stop);
+
+    /// <summary>
+    /// Also compacts a small heap once a minute of steady work. The background collector never compacts, so a daemon without a pause would
+    /// grow for as long as it works. Proxy and shim have users' traffic waiting, and are not stopped for that.
+    /// </summary>
+    public static Task RunForDaemonAsync(TimeProvider time, CancellationToken stop) => RunAsync(DaemonBurst, MaxBlockingHeap, time, stop);
+
+    private static async Task RunAsync(long burst, long maxBusyHeap, TimeProvider time, CancellationToken stop)
     {
         // The collector then compacts the whole heap only when memory runs out, and not when it is fragmented.
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
@@ -35,7 +43,10 @@ public static class IdleMemoryTrimmer
         using var timer = new PeriodicTimer(Period, time);
         while (await timer.WaitForNextTickAsync(stop))
         {
-            if (!detector.HasBurstEnded(GC.GetTotalAllocatedBytes(), live))
+            var hasBurstEnded = detector.HasBurstEnded(GC.GetTotalAllocatedBytes(), live);
+            if (detector.IsSteady && GC.GetGCMemoryInfo() is var last && last.HeapSizeBytes - last.FragmentedBytes < maxBusyHeap)
+                Compact();
+            if (!hasBurstEnded)
                 continue;
             if (GC.GetTotalMemory(forceFullCollection: false) > MaxBlockingHeap)
             {
@@ -46,9 +57,14 @@ public static class IdleMemoryTrimmer
             live = GC.GetTotalMemory(forceFullCollection: false);
             if (live > MaxBlockingHeap)
                 continue;
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-            CurrentProcess.TrimHeap();
+            Compact();
             ProgramPages.Release();
         }
+    }
+
+    private static void Compact()
+    {
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        CurrentProcess.TrimHeap();
     }
 }

@@ -387,7 +387,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var cache = new BuildCacheCleanup(this, options.Time, logs.CreateLogger<WorkerHost>());
         loops.Start("build cache", cache.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("idle memory", token =>
-            IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.DaemonBurst, options.Time, token), LoopFailurePolicy.Restart);
+            IdleMemoryTrimmer.RunForDaemonAsync(options.Time, token), LoopFailurePolicy.Restart);
         await Containers.ResumeAsync();
         await EndOneOffsAsync(stop); // their clients were connected to the last daemon
     }

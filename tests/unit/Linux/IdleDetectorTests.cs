@@ -25,6 +25,17 @@ public sealed class IdleDetectorTests
     }
 
     [Fact]
+    public void Work_is_steady_once_in_thirty_periods_until_it_ends()
+    {
+        var steady = Enumerable.Range(1, 200).Where(period =>
+        {
+            detector.HasBurstEnded(Math.Min(period, 70) * IdleDetector.IdleThreshold);
+            return detector.IsSteady;
+        });
+        Assert.Equal([30, 60], steady.ToList());
+    }
+
+    [Fact]
     public void Small_work_adds_up_to_a_burst_in_the_end()
     {
         long allocated = 0;
