@@ -70,7 +70,8 @@ public sealed class AgeingTests(ITestOutputHelper output)
     {
         var tenth = Math.Max(1, samples.Count / 10);
         var growths = samples[0].Select((_, host) => (Mean(samples[^tenth..], host) / Mean(samples[tenth..(2 * tenth)], host)) - 1);
-        output.WriteLine($"{resource}, from round {2 * tenth} to {samples.Count}: {string.Join(", ", growths.Select(g => $"{g:+0%;-0%}"))}");
+        var listed = string.Join(", ", growths.Select(growth => $"{growth:+0%;-0%;0%}"));
+        output.WriteLine($"{resource}, from round {2 * tenth} to {samples.Count}: {listed}");
 
         double Mean(List<HostUsage[]> rounds, int host) => rounds.Average(hosts => read(hosts[host]));
     }
