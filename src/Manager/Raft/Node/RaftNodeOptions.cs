@@ -42,7 +42,7 @@ internal sealed record RaftNodeOptions
     {
         get;
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(value));
-    } = 2 << 20;
+    } = 64 << 20;
 
     /// <summary>A snapshot is taken after this many bytes of entries, however large the last one was.</summary>
     internal long MaxLogBytes { get; init; } = 512 << 20;

@@ -13,6 +13,12 @@ internal sealed class SnapshotSchedule(RaftNodeOptions options, ulong last, long
     /// <summary>Used while the state does not say. A restart applies so many entries in about a second.</summary>
     private const ulong UsualEntries = 30_000;
 
+    /// <summary>
+    /// A small state gets a short log, because the log would be most of its manager's memory. For a large one that is growing, the further
+    /// snapshots would cost a quarter more CPU time.
+    /// </summary>
+    private const long SmallSnapshotBytes = 4 << 20, SmallLogBytes = 2 << 20;
+
     private ulong last = last;
     private long bytes = bytes;
     private long bytesSince;
@@ -21,7 +27,9 @@ internal sealed class SnapshotSchedule(RaftNodeOptions options, ulong last, long
     /// <summary>
     /// The bytes of entries that are kept before a snapshot. A follower that lacks more than a snapshot's size gets the snapshot sooner.
     /// </summary>
-    internal long KeepBytes => Math.Min(Math.Max(bytes, options.SnapshotBytes), options.KeepBytes);
+    internal long KeepBytes => Math.Min(Math.Max(bytes, DueBytes), options.KeepBytes);
+
+    private long DueBytes => bytes < SmallSnapshotBytes ? Math.Min(SmallLogBytes, options.SnapshotBytes) : options.SnapshotBytes;
 
     /// <summary>An entry was applied.</summary>
     /// <remarks>An entry that fits no message counts as a full log: a follower can get it only as part of a snapshot.</remarks>
@@ -32,7 +40,7 @@ internal sealed class SnapshotSchedule(RaftNodeOptions options, ulong last, long
     internal bool TryBegin(ulong applied, ulong? interval = null)
     {
         if (underWay || bytesSince < Math.Min(bytes, options.MaxLogBytes)
-            || (applied - last < (options.SnapshotEntries ?? interval ?? UsualEntries) && bytesSince < options.SnapshotBytes))
+            || (applied - last < (options.SnapshotEntries ?? interval ?? UsualEntries) && bytesSince < DueBytes))
             return false;
         (underWay, last, bytesSince) = (true, applied, 0);
         return true;

@@ -35,12 +35,16 @@ public sealed class SnapshotScheduleTests
     public void The_entries_that_are_kept_for_followers_are_about_as_large_as_the_snapshot(long snapshot, long kept) =>
         Assert.Equal(kept, new SnapshotSchedule(Options, last: 0, snapshot).KeepBytes);
 
-    [Fact]
-    public void A_small_cluster_takes_a_snapshot_before_its_log_has_three_megabytes()
+    [Theory]
+    [InlineData(100_000, 3_000_000, true)]
+    [InlineData(5_000_000, 60_000_000, false)]
+    [InlineData(5_000_000, 70_000_000, true)]
+    public void Only_a_small_state_gets_a_snapshot_after_a_few_megabytes_of_entries(long snapshot, int entryBytes, bool isDue)
     {
-        var schedule = new SnapshotSchedule(new() { Self = new(1), Voters = [] }, last: 0, bytes: 100_000);
-        schedule.Grew(3_000_000);
-        Assert.True(schedule.TryBegin(applied: 5000, interval: 10_000));
+        var schedule = new SnapshotSchedule(new() { Self = new(1), Voters = [] }, last: 0, snapshot);
+        for (var entry = 0; entry < 100; entry++)
+            schedule.Grew(entryBytes / 100);
+        Assert.Equal(isDue, schedule.TryBegin(applied: 100, interval: 10_000));
     }
 
     [Fact]
