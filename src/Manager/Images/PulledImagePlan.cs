@@ -53,27 +53,30 @@ internal sealed record PulledImagePlan(
             some.Any(task => PulledImages.ArchitectureOf(state.Nodes[task.NodeId]) == shortage.Architecture);
     }
 
-    /// <summary>It passes over the nodes once, to find their architectures.</summary>
+    /// <summary>It reads the nodes only for an architecture that lacks a copy, and only until it has a sample of them.</summary>
     /// <param name="specs">The specs that name the image. They need not be stored yet.</param>
     internal static List<ImageShortage> ListShortages(ClusterState state, ReplicatedImage image, IReadOnlyList<ServiceSpec> specs)
     {
         var holders = ImageHolders.Ready(state, image).ToLookup(PulledImages.ArchitectureOf, StringComparer.Ordinal);
         var tests = specs.Select(spec => Prepare(spec.TaskTemplate.Placement)).ToList();
-        var groups = ImageReplicaPlan.Rotated(state, image.Name).Where(IsAvailable)
-            .GroupBy(PulledImages.ArchitectureOf, StringComparer.Ordinal)
-            .Where(nodes => holders[nodes.Key].Count() < Copies && nodes.Any(IsAllowed)).ToList();
-        if (groups.Count == 0)
+        var lacking = state.NodeIndex.Architectures.Keys
+            .Where(architecture => holders[architecture].Count() < Copies && ListNodes(architecture).Any(IsAllowed)).ToList();
+        if (lacking.Count == 0)
             return [];
         var services = specs.Select(spec => state.ServiceIndex.Named(spec.Name)?.Id).OfType<ServiceId>().Order().ToList();
         var prepared = TakeSome(new ImageTasks(state, image.Name, services).Prepared.Select(task => task.NodeId));
         var running = TakeSome(services.SelectMany(id => state.Tasks.IndexFor(id).LiveByNode.Keys));
         var users = prepared.Union(running).Select(state.Nodes.GetValueOrDefault).OfType<Node>().Where(IsAvailable)
             .ToLookup(PulledImages.ArchitectureOf, StringComparer.Ordinal);
-        return groups.ConvertAll(nodes => new ImageShortage(nodes.Key, holders[nodes.Key].Count(), [.. Choose(nodes)]));
+        return lacking.ConvertAll(
+            architecture => new ImageShortage(architecture, holders[architecture].Count(), [.. Choose(architecture)]));
+
+        IEnumerable<Node> ListNodes(string architecture) => ImageReplicaPlan.Rotated(state, image.Name)
+            .Where(node => IsAvailable(node) && PulledImages.ArchitectureOf(node) == architecture);
 
         // A node that has the image, or will need it, spends no space on the copy.
-        IEnumerable<NodeId> Choose(IGrouping<string, Node> nodes) => nodes.Where(MayTakeCopy).Take(MaxCompared)
-            .UnionBy(users[nodes.Key].Where(MayTakeCopy), node => node.Id)
+        IEnumerable<NodeId> Choose(string architecture) => ListNodes(architecture).Where(MayTakeCopy).Take(MaxCompared)
+            .UnionBy(users[architecture].Where(MayTakeCopy), node => node.Id)
             .OrderBy(node => !prepared.Contains(node.Id)).ThenBy(node => !running.Contains(node.Id))
             .ThenBy(IsShortOfSpace).ThenBy(node => !node.TakesTasks).Take(MaxCandidates).Select(node => node.Id);
 

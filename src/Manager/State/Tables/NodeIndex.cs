@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -32,6 +33,9 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     /// <summary>The number of nodes in each state, by the number of the <see cref="NodeState"/>.</summary>
     internal BTreeMap<int, int> ByState { get; private init; } = BTreeMap<int, int>.Empty;
 
+    /// <summary>The number of nodes of each <see cref="PulledImages.ArchitectureOf"/>.</summary>
+    internal BTreeMap<string, int> Architectures { get; private init; } = BTreeMap<string, int>.Empty;
+
     /// <summary>The number of nodes that have each node number.</summary>
     internal BTreeMap<InetAddress, int> Numbers { get; private init; } = BTreeMap<InetAddress, int>.Empty;
 
@@ -57,6 +61,7 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     {
         var (id, before, node) = change;
         var byState = before is null ? ByState : ByState.AddCount((int)before.Status.State, -1, null);
+        var architectures = before is null ? Architectures : Architectures.AddCount(PulledImages.ArchitectureOf(before), -1, null);
         var hasSameRanges = ReferenceEquals(before?.Description?.UsedRanges, node?.Description?.UsedRanges)
             && before?.Status.Addr == node?.Status.Addr && before?.DataPathAddr == node?.DataPathAddr
             && before?.BoundAddr == node?.BoundAddr;
@@ -70,6 +75,7 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
             WithPlainVolumes = WithPlainVolumes.SetOrRemove(id, node?.Description?.Volumes?.Plain.Count > 0 ? node : null),
             WithDeviceVolumes = WithDeviceVolumes.SetOrRemove(id, node?.Description?.Volumes?.Devices.Count > 0 ? node : null),
             ByState = node is null ? byState : byState.AddCount((int)node.Status.State, 1, null),
+            Architectures = node is null ? architectures : architectures.AddCount(PulledImages.ArchitectureOf(node), 1, null),
             Numbers = hasSameRanges && before?.Number == node?.Number ? Numbers
                 : Recount(Numbers, TunnelAddress.NumberOf(before), TunnelAddress.NumberOf(node)),
             TunnelMtus = Recount(TunnelMtus, before?.Description?.TunnelMtu, node?.Description?.TunnelMtu),
