@@ -59,12 +59,10 @@ public sealed partial class DocumentTests
         where page is null || (heading.Length > 0 && !page.Anchors().Contains(heading, StringComparer.Ordinal))
         select $"{file}: there is no {mention.Value}");
 
-    /// <summary>The page of a single command is listed by the index of commands.</summary>
     [Fact]
     public void The_index_lists_every_page() => Assert.Empty(
         DocumentPage.All.Select(page => page.Name)
             .Where(name => name.StartsWith("docs/", StringComparison.Ordinal) && name != Index)
-            .Where(name => !name.StartsWith("docs/reference/commands/", StringComparison.Ordinal))
             .Except(
                 Link().Matches(File.ReadAllText(Checkout.At(Index))).Select(link => $"docs/{link.Groups["file"].Value}"),
                 StringComparer.Ordinal));

@@ -22,7 +22,7 @@ public sealed partial class UserWordTests
 
     [Fact]
     public void The_help_says_cluster_and_node() => Assert.Empty(
-        from page in CommandPages.Build()
+        from page in CommandPages.BuildSite()
         let prose = Code().Replace(page.Value, "")
         from word in Swarm().Matches(prose).Concat((Joining.Contains(page.Key) ? MemberAsServer() : Server()).Matches(prose))
         select $"{page.Key}: {word.Value}");

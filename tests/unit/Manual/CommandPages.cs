@@ -6,68 +6,99 @@ using Orchestrator.Shim.Oci;
 
 namespace Orchestrator.Tests.Unit.Manual;
 
-/// <summary>The reference of commands: an index, and a page for each first word. Both show what <c>--help</c> shows.</summary>
-internal static class CommandPages
+/// <summary>
+/// The reference of commands. The checkout has only the index. The site also has a page for each first word, with what <c>--help</c> shows.
+/// </summary>
+internal sealed class CommandPages
 {
     private const string Program = CommandTable.Program;
 
-    /// <summary>The texts by their paths below <c>docs/reference</c>.</summary>
-    internal static Dictionary<string, string> Build()
+    private readonly Command root = CommandTable.Root([], HostCommands.CreateShell());
+
+    /// <summary>The first command that has each flag. Later ones link to it.</summary>
+    private readonly Dictionary<Flag, string> describers = [];
+
+    internal static string BuildIndex() => new CommandPages().DescribeAll((name, _) => $"`{name}`");
+
+    /// <summary>The site's texts by their paths below <c>docs/reference</c>.</summary>
+    internal static Dictionary<string, string> BuildSite()
     {
-        var root = CommandTable.Root([], HostCommands.CreateShell());
-        var pages = Visible(root).Where(command => FullForm(root, command) is null).ToDictionary(
-            command => $"commands/{command.Name}.md",
-            command => Markdown.Title($"{Program} {command.Name}") + Describe(command, $"{Program} {command.Name}")
-                + (command.Name == "runtime" ? DescribeRuntime() : "")
-                + "[All commands, and the flags that they share](../commands.md)\n",
-            StringComparer.Ordinal);
-        pages["commands.md"] = Markdown.Title("Commands")
-            + "`orch COMMAND --help` prints the same texts, and the package has them as manual pages: `man orch-stack-deploy`.\n\n"
-            + Markdown.Table(["command", "what it does"], Visible(root).Select(command => IndexRow(root, command)))
-            + "## Flags before the command\n\n" + FlagTable(root);
-        return pages;
+        var site = new CommandPages();
+        var index = site.DescribeAll((name, path) => $"[`{name}`](commands/{Locate($"{Program} {path}")})");
+        return Visible(site.root).Where(command => site.FindFullForm(command) is null)
+            .Select(command => (Path: $"commands/{command.Name}.md", Text: site.BuildPage(command)))
+            .Append((Path: "commands.md", Text: index)).ToDictionary(page => page.Path, page => page.Text, StringComparer.Ordinal);
     }
 
-    private static string[] IndexRow(Command root, Command command) => FullForm(root, command) is var (group, full)
-        ? [$"`{command.Name}`", $"short for [`{group.Name} {full.Name}`](commands/{group.Name}.md#{Program}-{group.Name}-{full.Name})"]
-        : [$"[`{command.Name}`](commands/{command.Name}.md)", Markdown.Escape(command.Description)];
+    private static string Locate(string path) => $"{path.Split(' ')[1]}.md#{path.Replace(' ', '-')}";
+
+    private static IEnumerable<Flag> ListFlags(Command command) =>
+        command.Options.Where(option => !option.Hidden).OrderBy(option => option.Name, StringComparer.Ordinal).Select(option => new Flag(
+            string.Join(", ", option.Aliases.Append(option.Name).OrderBy(name => name.Length).ThenBy(name => name, StringComparer.Ordinal)),
+            option.ValueType == typeof(bool) || option.ValueType == typeof(bool?) ? null : option.HelpName ?? "value",
+            option.Description));
+
+    private static IEnumerable<Flag> ListFlags(IEnumerable<RuntimeFlag> flags) => flags.Where(flag => flag.Refusal is null)
+        .Select(flag => new Flag(flag.Letter is { } letter ? $"-{letter}, --{flag.Name}" : $"--{flag.Name}", flag.Value, flag.Help));
+
+    private static string FlagTable(IEnumerable<Flag> flags) => Markdown.Table(
+        ["flag", "meaning"], flags.Select(flag => new[] { $"`{$"{flag.Names} {flag.Value}".TrimEnd()}`", Markdown.Escape(flag.Help) }));
+
+    private static IEnumerable<Command> Visible(Command command) =>
+        command.Subcommands.Where(child => !child.Hidden).OrderBy(child => child.Name, StringComparer.Ordinal);
+
+    /// <param name="mention">Gets a text and the words of the command that it stands for.</param>
+    private string DescribeAll(Func<string, string, string> mention)
+    {
+        return Markdown.Title("Commands")
+            + "`orch COMMAND --help` shows a command's flags and examples. So do its manual page, such as `man orch-stack-deploy`, and\n"
+            + "the manual's site.\n\n"
+            + Markdown.Table(["command", "what it does", "subcommands"], Visible(root).Select(Row))
+            + "## Flags before the command\n\n" + FlagTable(ListFlags(root));
+
+        string[] Row(Command command) => FindFullForm(command) is { } full
+            ? [$"`{command.Name}`", $"short for {mention(full, full)}", ""]
+            : [
+                mention(command.Name, command.Name), Markdown.Escape(command.Description),
+                string.Join(", ", Visible(command).Select(child => mention(child.Name, $"{command.Name} {child.Name}"))),
+            ];
+    }
 
     /// <summary>The command of a group for which a first word is short, as <c>ps</c> is for <c>container ls</c>.</summary>
-    private static (Command Group, Command Command)? FullForm(Command root, Command command) => (
+    private string? FindFullForm(Command command) => (
         from parent in Visible(root)
         from other in Visible(parent)
-        where command.Subcommands.Count == 0 && other.Description == command.Description && FlagTable(other) == FlagTable(command)
-        select ((Command, Command)?)(parent, other)).FirstOrDefault();
+        where command.Subcommands.Count == 0 && other.Description == command.Description
+        where ListFlags(other).SequenceEqual(ListFlags(command))
+        select $"{parent.Name} {other.Name}").FirstOrDefault();
 
-    private static string Describe(Command command, string path) =>
+    private string BuildPage(Command command) =>
+        Markdown.Title($"{Program} {command.Name}") + Describe(command, $"{Program} {command.Name}")
+        + (command.Name == "runtime" ? DescribeRuntime() : "") + "[All commands, and the flags that they share](../commands.md)\n";
+
+    private string Describe(Command command, string path) =>
         $"{Markdown.Escape(command.Description)}\n\n{string.Concat(HelpText.Usages(path, command).Select(usage => $"    {usage}\n"))}\n"
         + Markdown.Table(
             ["example", "effect"], HelpExamples.For(path).Select(example => new[] { $"`{example.Line}`", Markdown.Escape(example.Effect) }))
         + (command.Aliases.Count > 0 ? $"Aliases: {Markdown.CodeList(command.Aliases.Order(StringComparer.Ordinal))}\n\n" : "")
         + Markdown.Table(["argument", "meaning"], command.Arguments.Where(argument => !string.IsNullOrEmpty(argument.Description))
             .Select(argument => new[] { $"`{argument.Name}`", Markdown.Escape(argument.Description) }))
-        + FlagTable(command)
-        + Markdown.Table(["command", "what it does"], Visible(command).Select(child =>
-            new[] { $"[`{child.Name}`](#{path.Replace(' ', '-')}-{child.Name})", Markdown.Escape(child.Description) }))
+        + DescribeFlags(ListFlags(command), path)
         + string.Concat(Visible(command).Select(child => $"## {path} {child.Name}\n\n{Describe(child, $"{path} {child.Name}")}"));
 
-    private static string FlagTable(Command command) => FlagTable(
-        command.Options.Where(option => !option.Hidden).OrderBy(option => option.Name, StringComparer.Ordinal).Select(option => (
-            string.Join(", ", option.Aliases.Append(option.Name).OrderBy(name => name.Length).ThenBy(name => name, StringComparer.Ordinal)),
-            option.ValueType == typeof(bool) || option.ValueType == typeof(bool?) ? null : option.HelpName ?? "value",
-            option.Description)));
-
     /// <summary><c>orch runtime</c> parses runc's command line by itself.</summary>
-    private static string DescribeRuntime() => FlagTable(RuntimeVerb.Global) + string.Concat(RuntimeVerb.All.Select(verb =>
-        $"## {Program} runtime {verb.Name}\n\n{Markdown.Escape(verb.Help)}\n\n"
-        + $"    {Program} runtime {verb.Name} [OPTIONS] {verb.Arguments}".TrimEnd() + $"\n\n{FlagTable(verb.Flags)}"));
+    private string DescribeRuntime() => DescribeFlags(ListFlags(RuntimeVerb.Global), $"{Program} runtime") + string.Concat(
+        from verb in RuntimeVerb.All
+        let path = $"{Program} runtime {verb.Name}"
+        select $"## {path}\n\n{Markdown.Escape(verb.Help)}\n\n" + $"    {path} [OPTIONS] {verb.Arguments}".TrimEnd()
+            + $"\n\n{DescribeFlags(ListFlags(verb.Flags), path)}");
 
-    private static string FlagTable(IEnumerable<RuntimeFlag> flags) => FlagTable(flags.Where(flag => flag.Refusal is null)
-        .Select(flag => (flag.Letter is { } letter ? $"-{letter}, --{flag.Name}" : $"--{flag.Name}", flag.Value, (string?)flag.Help)));
+    private string DescribeFlags(IEnumerable<Flag> flags, string path)
+    {
+        var byDescriber = flags.ToLookup(flag => describers.TryAdd(flag, path) ? path : describers[flag], StringComparer.Ordinal);
+        return FlagTable(byDescriber[path]) + string.Concat(byDescriber.Where(shared => shared.Key != path).Select(shared =>
+            $"As in [`{shared.Key}`]({Locate(shared.Key)}): {Markdown.CodeList(shared.Select(flag => flag.Names.Split(' ')[^1]))}\n\n"));
+    }
 
-    private static string FlagTable(IEnumerable<(string Names, string? Value, string? Help)> flags) => Markdown.Table(
-        ["flag", "meaning"], flags.Select(flag => new[] { $"`{$"{flag.Names} {flag.Value}".TrimEnd()}`", Markdown.Escape(flag.Help) }));
-
-    private static IEnumerable<Command> Visible(Command command) =>
-        command.Subcommands.Where(child => !child.Hidden).OrderBy(child => child.Name, StringComparer.Ordinal);
+    private sealed record Flag(string Names, string? Value, string? Help);
 }

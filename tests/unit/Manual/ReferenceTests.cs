@@ -10,16 +10,22 @@ public sealed class ReferenceTests
     private static bool Writes => Environment.GetEnvironmentVariable("ORCH_REFERENCE") == "write";
 
     [Fact]
-    public void The_pages_of_commands_are_up_to_date()
+    public void The_index_of_commands_is_up_to_date() => AssertUpToDate("commands.md", CommandPages.BuildIndex());
+
+    /// <summary><c>scripts/site</c> gets the pages from this test, in the directory that <c>ORCH_SITE_REFERENCE</c> names.</summary>
+    [Fact]
+    public void The_sites_pages_of_commands_describe_a_shared_flag_once()
     {
-        var pages = CommandPages.Build();
-        var removed = new DirectoryInfo(Path.Combine(Root, "commands")).GetFiles()
-            .Where(file => !pages.ContainsKey($"commands/{file.Name}")).ToList();
-        if (Writes)
-            removed.ForEach(file => file.Delete());
-        else
-            AssertNoneIsStale(removed.Select(file => $"commands/{file.Name}"));
-        AssertNoneIsStale(pages.Where(page => !Compare(page.Key, page.Value)).Select(page => page.Key));
+        var pages = CommandPages.BuildSite();
+        var rows = pages.Where(page => page.Key != "commands.md").SelectMany(page => page.Value.Split('\n'))
+            .Where(line => line.StartsWith("| `-", StringComparison.Ordinal));
+        Assert.Distinct(rows, StringComparer.Ordinal);
+        Assert.Contains("As in [`orch service create`](service.md#", pages["commands/service.md"], StringComparison.Ordinal);
+        if (Environment.GetEnvironmentVariable("ORCH_SITE_REFERENCE") is not { } site)
+            return;
+        Directory.CreateDirectory(Path.Combine(site, "commands"));
+        foreach (var (page, text) in pages)
+            File.WriteAllText(Path.Combine(site, page), text);
     }
 
     [Fact]
@@ -34,20 +40,12 @@ public sealed class ReferenceTests
     [Fact]
     public void The_page_of_problems_is_up_to_date() => AssertUpToDate("problems.md", ProblemPage.Build());
 
-    private static void AssertUpToDate(string page, string text) => AssertNoneIsStale(Compare(page, text) ? [] : [page]);
-
-    private static void AssertNoneIsStale(IEnumerable<string> pages)
-    {
-        var stale = string.Join(", ", pages);
-        Assert.True(stale.Length == 0, $"docs/reference differs from the code in {stale}. Run: {WriteCommand}");
-    }
-
-    /// <summary>Whether the page has this text, after writing it if that was asked for.</summary>
-    private static bool Compare(string page, string text)
+    private static void AssertUpToDate(string page, string text)
     {
         var (path, expected) = (Path.Combine(Root, page), text.TrimEnd('\n') + '\n');
         if (Writes)
             File.WriteAllText(path, expected);
-        return File.Exists(path) && File.ReadAllText(path) == expected;
+        var isUpToDate = File.Exists(path) && File.ReadAllText(path) == expected;
+        Assert.True(isUpToDate, $"docs/reference differs from the code in {page}. Run: {WriteCommand}");
     }
 }
