@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Orchestrator.Tests.Bench.Cluster;
 using Orchestrator.Tests.Bench.Containers;
 using Orchestrator.Tests.Bench.Services;
@@ -16,6 +17,8 @@ internal static class NodeCostBench
 
     internal static async Task<int> RunAsync(string former)
     {
+        await EvictAsync(OrchBinary.Path);
+        await EvictAsync(former);
         await using var ours = PeerDaemon.Start("orch", ServiceStart.OrchDaemon);
         await using var theirs = PeerDaemon.Start("former", $"{Path.GetFullPath(former)} {ServiceStart.DaemonWords}");
         using var ourApi = new EngineDriver(ours.Socket);
@@ -42,6 +45,18 @@ internal static class NodeCostBench
         foreach (var api in both)
             await api.RemoveServiceAsync("web");
         return 0;
+    }
+
+    /// <summary>
+    /// Takes the file out of the page cache, as a reboot does. A file that was just written can be cached in larger folios, of which a
+    /// process maps more: the same binary then has 104 MiB instead of 75.
+    /// </summary>
+    private static async Task EvictAsync(string binary)
+    {
+        using var shell = Process.Start("sh", ["-ec", """sync "$0"; dd if="$0" iflag=nocache count=0 status=none""", binary]);
+        await shell.WaitForExitAsync();
+        if (shell.ExitCode != 0)
+            throw new InvalidOperationException($"{binary} could not be taken out of the page cache");
     }
 
     private static async Task CompareIdleAsync(string state, PeerDaemon ours, PeerDaemon theirs)
