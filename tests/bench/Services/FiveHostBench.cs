@@ -5,7 +5,8 @@ namespace Orchestrator.Tests.Bench.Services;
 
 /// <summary>
 /// Four changes of a service on three managers and two workers, orch against Docker Swarm: the same requests by the same driver, in turn.
-/// Each is timed from its request until the managers show every new task running.
+/// Each is timed from its request until the managers show every new task running. With <c>ORCH_RELEASED_BINARY</c>, that
+/// version takes part too.
 /// </summary>
 internal static class FiveHostBench
 {
@@ -14,30 +15,37 @@ internal static class FiveHostBench
     internal static async Task<int> RunAsync(string[] arguments)
     {
         var rounds = arguments.Length > 0 ? int.Parse(arguments[0], CultureInfo.InvariantCulture) : 3;
-        await using var ours = new Hosts();
-        await using var theirs = new Hosts();
-        using var orchApi = await ours.JoinAsync("orch", ServiceStart.OrchDaemon);
-        using var dockerApi = arguments is [_, "alone"] ? null : await theirs.JoinAsync("docker", ServiceStart.DockerDaemon);
-        List<double[]> a = [], b = [];
+        await using var hosts = new Hosts();
+        List<(string Name, EngineDriver Api, List<double[]> Rounds)> sides = [];
+        await AddAsync("orch", ServiceStart.OrchDaemon);
+        if (Environment.GetEnvironmentVariable("ORCH_RELEASED_BINARY") is { Length: > 0 } released)
+            await AddAsync("released", $"{Path.GetFullPath(released)} {ServiceStart.DaemonWords}");
+        var versions = sides.ToList();
+        if (arguments is not [_, "alone"])
+            await AddAsync("docker", ServiceStart.DockerDaemon);
         for (var round = 0; round <= rounds; round++)
         {
-            a.Add(await OnceAsync(orchApi));
-            if (dockerApi is not null)
-                b.Add(await OnceAsync(dockerApi));
+            foreach (var side in sides)
+                side.Rounds.Add(await OnceAsync(side.Api));
         }
 
         for (var step = 0; step < Titles.Length; step++)
         {
-            if (dockerApi is null)
-                Console.WriteLine($"{Titles[step]}: {BenchReport.Row(Column(a), "s")}");
-            else
-                BenchReport.Print(Titles[step], "Docker Swarm", Column(b), "orch", Column(a), "s");
+            foreach (var (name, _, times) in versions)
+            {
+                if (sides.Count == versions.Count)
+                    Console.WriteLine($"{Titles[step]}, {name}: {BenchReport.Row(Column(times), "s")}");
+                else
+                    BenchReport.Print(Titles[step], "Docker Swarm", Column(sides[^1].Rounds), name, Column(times), "s");
+            }
 
             // The first round warms up.
             List<double> Column(List<double[]> times) => [.. times.Skip(1).Select(round => round[step])];
         }
 
         return 0;
+
+        async Task AddAsync(string name, string command) => sides.Add((name, await hosts.JoinAsync(name, command), []));
     }
 
     private static async Task<double[]> OnceAsync(EngineDriver api)
@@ -61,19 +69,21 @@ internal static class FiveHostBench
         return await step();
     }
 
-    /// <summary>Five daemons whose namespaces share a bridge in that of the first.</summary>
+    /// <summary>Clusters of five daemons, whose namespaces share a bridge in that of the first.</summary>
     private sealed class Hosts : IAsyncDisposable
     {
         private readonly List<PeerDaemon> daemons = [];
+        private readonly List<EngineDriver> drivers = [];
 
         /// <returns>The API of the first manager.</returns>
         internal async Task<EngineDriver> JoinAsync(string name, string command)
         {
             daemons.AddRange(Enumerable.Range(1, 5).Select(number => PeerDaemon.Start($"{name}{number}", command)));
-            var first = daemons[0];
-            for (var index = 0; index < daemons.Count; index++)
+            var cluster = daemons[^5..];
+            var first = cluster[0];
+            for (var index = 0; index < cluster.Count; index++)
             {
-                var (host, address) = (daemons[index], $"198.51.100.{index + 1}");
+                var (host, address) = (cluster[index], $"198.51.100.{index + 1}");
                 using var api = new EngineDriver(host.Socket);
                 await api.WaitReadyAsync();
                 await api.ImportAsync(ServiceStart.Busybox(), "busybox");
@@ -89,11 +99,13 @@ internal static class FiveHostBench
             }
 
             await HostPair.RunAsync(first, "network create --driver overlay bench");
-            return new(first.Socket);
+            drivers.Add(new(first.Socket));
+            return drivers[^1];
         }
 
         public async ValueTask DisposeAsync()
         {
+            drivers.ForEach(driver => driver.Dispose());
             foreach (var daemon in Enumerable.Reverse(daemons))
                 await daemon.DisposeAsync();
         }
