@@ -314,7 +314,8 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         var isTooLarge = found.Count > FileManifest.MaxEntries || bytes > FileManifest.MaxBytes;
         if (isTooLarge)
         {
-            throw new IOException($"it has more than {FileManifest.MaxEntries} files or {Humanized.BinarySize(FileManifest.MaxBytes)}: "
+            throw new IOException($"it has more than {FileManifest.MaxEntries} files and directories, or more than "
+                + $"{Humanized.BinarySize(FileManifest.MaxBytes)}: "
                 + "mount a named volume instead, and copy the files into it with \"orch volume cp\"");
         }
 
