@@ -12,6 +12,7 @@ internal sealed class PortHolder(PortProtocol protocol, Socket first, Socket? se
     : IAsyncDisposable
 {
     private readonly RelayedSocket main = new(first, host, services);
+    private readonly bool hasIpv6 = second is not null;
     private RelayedSocket? ipv6 = second is null ? null : new(second, host, services);
 
     /// <summary>Takes the port's destinations. Without any, [::1] leads to 127.0.0.1.</summary>
@@ -20,9 +21,10 @@ internal sealed class PortHolder(PortProtocol protocol, Socket first, Socket? se
         main.RelayTo(From(main.Address.Address));
         var open = From(IPAddress.IPv6Any);
         var wanted = open.Length > 0 ? IPAddress.IPv6Any : IPAddress.IPv6Loopback;
-        if (ipv6 is not null && !ipv6.Address.Address.Equals(wanted))
+        if (hasIpv6 && !wanted.Equals(ipv6?.Address.Address))
         {
-            await ipv6.DisposeAsync();
+            if (ipv6 is not null)
+                await ipv6.DisposeAsync();
             ipv6 = null;
             ipv6 = await TryBindAsync(wanted) ?? await TryBindAsync(IPAddress.IPv6Loopback);
         }

@@ -29,8 +29,23 @@ internal sealed class RelayedSocket(Socket socket, HostSockets host, LoopService
     public async ValueTask DisposeAsync()
     {
         await stop.CancelAsync();
+        if (socket.SocketType == SocketType.Stream)
+            StopListening();
         socket.Dispose();
         await (relaying ?? Task.CompletedTask);
         stop.Dispose();
+    }
+
+    /// <summary>A child of the shim has a copy of the descriptor until its exec, so closing it may not free the port.</summary>
+    private void StopListening()
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException error) when (error.SocketErrorCode == SocketError.NotConnected)
+        {
+            // It has stopped already, as after "ss --kill".
+        }
     }
 }
