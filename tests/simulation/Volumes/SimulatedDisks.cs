@@ -59,6 +59,9 @@ internal sealed class SimulatedDisks
     {
         foreach (var volume in before.Volumes.Values.Where(volume => volume.Share is not null && volume.PrimaryIfUp(before) is not null))
         {
+            // One entry can end a share without clients and begin the next epoch, as two entries can. Nobody reaches that server.
+            if (volume.Share!.Clients.Count == 0 && after.Volumes[volume.Name].Share is null)
+                continue;
             var hasPassed = after.Volumes[volume.Name].Epoch > volume.Epoch;
             Assert.False(hasPassed && servers.Contains((volume.Primary, volume.Name, volume.Epoch)), $"{volume.Name} has two servers");
         }
