@@ -56,8 +56,9 @@ internal sealed class TakeoverSteps(SwarmParts parts, NodeFiles files, NodeMembe
     {
         if (member.Managers.Dispatcher.Leader is { } leader)
         {
-            throw new ApiException(409, $"this worker still has a session with its manager at {leader.Address}. To change roles while "
-                + "both run, use \"orch node promote\" and \"orch node demote\"");
+            throw new ApiException(409, $"this worker still has a session with its manager at {leader.Address}. If that manager has just "
+                + "been lost, try again in a few seconds. To change roles while both run, use \"orch node promote\" and "
+                + "\"orch node demote\"");
         }
 
         return own.ReadCopy() is { } copy && copy.Manager == member.StateCopy.OnlyManager?.NodeId ? copy : throw new ApiException(
