@@ -67,8 +67,9 @@ internal sealed record ExampleScenario(params ExampleStep[] Steps)
         ["postgres-pitr.yml"] = new(
             new("dump-at")
             {
-                Before = "orch exec pg_db psql -c 'create table orders as select 7 as id'; orch exec pg_db psql -Atc 'select now()' >time; "
-                    + "orch exec pg_db psql -c 'drop table orders'",
+                // pgBackRest needs a backup that has ended in an earlier second than the time.
+                Before = "orch exec pg_db psql -c 'create table orders as select 7 as id'; sleep 2; "
+                    + "orch exec pg_db psql -Atc 'select now()' >time; orch exec pg_db psql -c 'drop table orders'",
                 Placeholder = Time,
             },
             new("<orders.sql", "COPY 1"), new("pgbackrest restore") { Placeholder = Time },
