@@ -101,6 +101,7 @@ internal sealed class EvictionLoop(WorkerHost host, TimeProvider time, ILogger l
         var listed = sample with
         {
             Users = users.List(withStalls: sample.IsTight), FreeSwap = sampler.ReadFreeSwap(), TotalSwap = sampler.ReadTotalSwap(),
+            DaemonBytes = Environment.WorkingSet,
         };
         if (!listed.Users.Any(user => user.IsNew))
             arrivalsDueAt = null;

@@ -8,11 +8,14 @@ namespace Orchestrator.Worker.Eviction;
 /// </summary>
 internal static class KillOrderPlan
 {
-    /// <summary>All memory that the suspect does not hold and cannot take, so it goes before any other process.</summary>
+    /// <summary>
+    /// All memory that the suspect does not hold and cannot take, so it goes before any other process. The daemon can hold more than that:
+    /// the kernel counts the pages of its program, and in a lab those are not the node's memory.
+    /// </summary>
     internal static int ScoreSuspect(MemorySample memory, string? suspect)
     {
         var held = memory.Users.Where(user => user.Name == suspect).Select(user => user.Bytes).DefaultIfEmpty().Max();
-        return OomScorePlan.FromShare(memory.Capacity - memory.Free - held, memory.Capacity);
+        return OomScorePlan.FromShare(Math.Max(memory.Capacity - memory.Free - held, memory.DaemonBytes), memory.Capacity);
     }
 
     /// <summary>

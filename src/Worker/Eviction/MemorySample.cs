@@ -20,6 +20,9 @@ internal sealed record MemorySample(TimeSpan At, long Total, long Available)
     /// <summary>Read with the users.</summary>
     internal long TotalSwap { get; init; }
 
+    /// <summary>The daemon's resident set, with the mapped pages of its program. Read with the users.</summary>
+    internal long DaemonBytes { get; init; }
+
     /// <summary>A node with less available memory is nearly out of it. All thresholds are multiples of this one.</summary>
     internal long Reserve => Math.Min(Total / 10, MaxReserve);
 

@@ -42,6 +42,14 @@ public sealed class KillOrderPlanTests
     }
 
     [Fact]
+    public void A_suspect_of_many_small_processes_goes_before_a_daemon_whose_program_is_not_the_nodes_memory()
+    {
+        const int daemon = 90, process = 32;
+        var memory = Sample(40, User("leak", 940)) with { DaemonBytes = daemon * Mebi };
+        Assert.InRange(KillOrderPlan.ScoreSuspect(memory, "leak") + process, daemon + 1, OomScorePlan.Disposable);
+    }
+
+    [Fact]
     public void With_swap_a_score_is_a_share_of_memory_and_swap()
     {
         var memory = Sample(100, User("db", 600), User("leak", 800)) with { TotalSwap = 1000 * Mebi, FreeSwap = 400 * Mebi };
