@@ -39,7 +39,8 @@ public sealed class StackWatchTests
         await EndsAsync(lab, "shop", "deployed", "1 file uploaded");
         Assert.Equal("6000\n6000\n3000", await orch.RunAsync(Sizes));
 
-        await GitAsync(lab, "cd shop; rm -r .git/lfs/objects; git commit -q --allow-empty -m lost");
+        // git commit would read a file that is as new as the index again, and its filter would store the object again.
+        await GitAsync(lab, "cd shop; rm -r .git/lfs/objects; git update-ref HEAD $(git commit-tree -p HEAD -m lost HEAD:)");
         await EndsAsync(lab, "shop", "failed to fetch", "git lfs of .* failed: .*Object does not exist");
         await orch.RunAsync("stack watch rm shop logs");
         Assert.Equal("6000\n6000\n3000", await orch.RunAsync(Sizes));
