@@ -77,6 +77,35 @@ public sealed class SharedFolderTests
     }
 
     [Fact]
+    public async Task Tasks_that_start_on_the_next_primary_during_a_move_do_not_keep_its_server_from_starting()
+    {
+        await using var lab = await LabCluster.UpAsync(2);
+        using var app = new AppFolder(lab, $$"""
+            services:
+              web: { {{AppFolder.Idle}}, volumes: [uploads:/uploads], deploy: {mode: global, update_config: {monitor: 1s} } }
+              late: { {{AppFolder.Idle}}, volumes: [uploads:/uploads], network_mode: host, deploy: {replicas: 0} }
+            volumes:
+              uploads: {x-orch: {data: shared} }
+            """);
+        await app.DeployAsync();
+        await lab.Inside("host1").RunAsync($"touch {Mount}/photo");
+        var next = await PrimaryAsync(lab) == "host1" ? "host2" : "host1";
+        var shim = await lab.Inside(next).RunAsync("pgrep -f ' shim --exec-root'");
+
+        // The launches wait in the shim's socket, and reach the mount when its client has paused.
+        await lab.Inside(next).RunAsync($"kill -STOP {shim}");
+        await app.Orch.RunAsync($"service update --detach --replicas 8 --constraint-add node.hostname=={next} app_late");
+        await app.Orch.EventuallyAsync("service ps --format {{.CurrentState}} app_late", "Starting");
+        var move = app.Orch.RunAsync($"volume move app_uploads {next}");
+        await app.Orch.EventuallyAsync("volume ls --owned --format {{.Node}}", next);
+        await lab.Inside(next).RunAsync($"kill -CONT {shim}");
+
+        await move;
+        await app.Orch.EventuallyAsync("service ls --filter name=app_late --format {{.Replicas}}", "8/8");
+        Assert.Equal(8, (await app.Orch.LinesAsync("service ps -q app_late")).Length);
+    }
+
+    [Fact]
     public async Task A_folder_with_a_standby_copy_keeps_each_stored_file_through_a_crash_of_all_daemons()
     {
         await using var lab = await LabCluster.UpAsync(3);

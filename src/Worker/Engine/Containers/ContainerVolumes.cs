@@ -69,7 +69,8 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                 (mount.Type == "volume" ? volumes : inherited).Add(BindMounts.Create(mount, source));
             }
 
-            return new MountedVolumes(volumes.ToImmutable(), inherited.ToImmutable(), pins);
+            var launchLock = container.Volumes.Any(mount => mount.IsSharedFolder) ? await SharedFolders!.LockLaunchAsync() : null;
+            return new MountedVolumes(volumes.ToImmutable(), inherited.ToImmutable(), pins) { LaunchLock = launchLock };
         }
         catch (Exception e)
         {
@@ -182,8 +183,12 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
 /// <param name="Pins">Released when the runtime has made the mounts.</param>
 internal sealed record MountedVolumes(ImmutableArray<OciMount> Volumes, ImmutableArray<OciMount> Inherited, IReadOnlyList<string> Pins)
 {
+    /// <summary>See <see cref="SharedFolderBinds.LockLaunchAsync"/>. It is released with the pins.</summary>
+    internal IDisposable? LaunchLock { get; init; }
+
     internal void Unpin()
     {
+        LaunchLock?.Dispose();
         foreach (var pin in Pins)
             VolumeStore.Unpin(pin);
     }

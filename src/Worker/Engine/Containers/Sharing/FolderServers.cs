@@ -27,8 +27,9 @@ internal sealed class FolderServers(ContainerServices services, SharePaths paths
     internal IEnumerable<string> List() =>
         services.Volumes.List().Where(view => view.Users.Contains(SharePaths.ServerId(view.Volume.Name))).Select(view => view.Volume.Name);
 
-    internal async Task<bool> RunsAsync(string volume, CancellationToken stop) =>
-        (await services.Runtime.ListAsync(stop)).Any(program => program.Id == SharePaths.ServerId(volume) && program.Exit is null);
+    /// <summary>The runtime's list waits for the launches in progress, and those of a folder wait for its next server.</summary>
+    internal async Task<bool> RunsAsync(string volume, CancellationToken stop) => List().Contains(volume)
+        && (await services.Runtime.ListAsync(stop)).Any(program => program.Id == SharePaths.ServerId(volume) && program.Exit is null);
 
     /// <exception cref="VolumeException">The volume may not be mounted now.</exception>
     /// <exception cref="RuntimeException">The program cannot be started.</exception>

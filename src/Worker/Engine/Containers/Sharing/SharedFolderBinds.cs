@@ -12,6 +12,14 @@ internal sealed class SharedFolderBinds(SharePaths paths, TimeProvider time)
 
     private static readonly TimeSpan LockRetryDelay = TimeSpan.FromMilliseconds(100), LockTimeout = TimeSpan.FromMinutes(10);
 
+    private readonly AsyncLock launchLock = new();
+
+    /// <summary>
+    /// While a folder moves, a launch that binds it keeps one of the runtime's few threads until the next server runs. Such launches take
+    /// turns, so that the other threads can start that server.
+    /// </summary>
+    internal Task<IDisposable> LockLaunchAsync() => launchLock.AcquireAsync(CancellationToken.None);
+
     /// <exception cref="VolumeException">The node has no such mount.</exception>
     internal string Find(string volume) => FolderMounts.IsMounted(paths, volume)
         ? paths.MountPoint(volume)
