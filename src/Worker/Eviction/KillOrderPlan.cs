@@ -4,7 +4,7 @@ namespace Orchestrator.Worker.Eviction;
 
 /// <summary>
 /// Measures the scores that lead the kernel to the cause of a shortage. A score counts like that share of the memory. Neither score is more
-/// than other programs hold, so the kernel's sum stays below <see cref="OomScorePlan.Disposable"/>.
+/// than other programs hold, so the kernel's sum stays below <see cref="OomScorePlan.Disposable"/>, but for the daemon's mapped pages.
 /// </summary>
 internal static class KillOrderPlan
 {
