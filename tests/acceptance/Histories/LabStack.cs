@@ -13,6 +13,12 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
 {
     private const string StartTime = "cut -d \" \" -f 22 /proc/1/stat";
 
+    /// <summary>
+    /// A copy from up to this long after a migration's end counts as older than the migration. Without a later one, the lab's speed would
+    /// decide whether a failover makes the migration due.
+    /// </summary>
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(5);
+
     private readonly Laptop laptop = new($"/run/orch-test-{Guid.NewGuid():N}"); // no host of a lab sees /run
     private readonly LabRegistry registry = new(lab);
     private readonly CommandRunner orch =
@@ -91,9 +97,9 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
 
     public async Task<string> PowerOffAsync(string service, IEnumerable<string> copied)
     {
-        var now = TimeProvider.System.GetUtcNow();
+        var earliest = TimeProvider.System.GetUtcNow() + MaxClockSkew;
         foreach (var volume in copied)
-            await AwaitCopyAsync(volume, now);
+            await AwaitCopyAsync(volume, earliest);
         var host = await FindHostAsync(service);
         await registry.StopAsync(host);
         await lab.PowerOffAsync(host);
@@ -163,10 +169,10 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
         return mounts.FirstOrDefault(mount => mount.StartsWith($"volume /app/{target}", StringComparison.Ordinal))?.Split(' ')[2];
     }
 
-    /// <summary>Waits until a standby has the present content of the volume.</summary>
-    private Task AwaitCopyAsync(string volume, DateTimeOffset written) => Shell.EventuallyAsync(
+    /// <summary>Waits until a standby has the content that the volume has after an instant.</summary>
+    private Task AwaitCopyAsync(string volume, DateTimeOffset instant) => Shell.EventuallyAsync(
         $"a new copy of {volume}", () => lab.ListAsync<VolumeOverview>("host1", "/orch/volumes"),
-        all => all.Where(one => one.Volume.Name == volume).All(one => one.Volume.Status.Standbys.Any(copy => copy.SnapshotTime > written)),
+        all => all.Where(one => one.Volume.Name == volume).All(one => one.Volume.Status.Standbys.Any(copy => copy.SnapshotTime > instant)),
         Wait.Timeout);
 
     public ValueTask DisposeAsync()
