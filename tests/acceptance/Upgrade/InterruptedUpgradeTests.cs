@@ -5,6 +5,7 @@ using Orchestrator.Tests.Acceptance.Chaos.Shop;
 namespace Orchestrator.Tests.Acceptance.Upgrade;
 
 /// <summary>The shop of the last release runs on three managers with autolock, and on a worker.</summary>
+[Collection(nameof(UpgradesUnderRequests))]
 public sealed class InterruptedUpgradeTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Orchestrator.Tests.Acceptance.Chaos.Shop;
 namespace Orchestrator.Tests.Acceptance.Upgrade;
 
 /// <summary>The last release sets up the chaos test's shop on three managers and the worker host4. That test's checker judges.</summary>
+[Collection(nameof(UpgradesUnderRequests))]
 public sealed class UpgradeTests
 {
     private static readonly Operation Move = Operations.Named("move");
