@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Acceptance.Apps;
 using Orchestrator.Tests.Histories;
@@ -12,12 +13,6 @@ namespace Orchestrator.Tests.Acceptance.Histories;
 internal sealed class LabStack(LabCluster lab) : IStackDriver
 {
     private const string StartTime = "cut -d \" \" -f 22 /proc/1/stat";
-
-    /// <summary>
-    /// A copy from up to this long after a migration's end counts as older than the migration. Without a later one, the lab's speed would
-    /// decide whether a failover makes the migration due.
-    /// </summary>
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(5);
 
     private readonly Laptop laptop = new($"/run/orch-test-{Guid.NewGuid():N}"); // no host of a lab sees /run
     private readonly LabRegistry registry = new(lab);
@@ -97,7 +92,8 @@ internal sealed class LabStack(LabCluster lab) : IStackDriver
 
     public async Task<string> PowerOffAsync(string service, IEnumerable<string> copied)
     {
-        var earliest = TimeProvider.System.GetUtcNow() + MaxClockSkew;
+        // With an earlier copy, the lab's speed would decide whether the failover makes a migration due.
+        var earliest = TimeProvider.System.GetUtcNow() + OutdatedMigrationSteps.MaxClockSkew;
         foreach (var volume in copied)
             await AwaitCopyAsync(volume, earliest);
         var host = await FindHostAsync(service);

@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Deploys.State;
 internal static class OutdatedMigrationSteps
 {
     /// <summary>The instant of the data is by a node's clock, and the end of the run by a leader's.</summary>
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(5);
+    internal static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(5);
 
     internal static void Record(Draft draft, ClusterState before)
     {
