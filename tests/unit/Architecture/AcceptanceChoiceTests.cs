@@ -51,6 +51,16 @@ public sealed partial class AcceptanceChoiceTests
     }
 
     [Fact]
+    public async Task A_serial_test_takes_four_times_its_seconds_from_the_budget()
+    {
+        const string Serial = "Upgrade.UpgradeTests.Serial", Changed = "tests/acceptance/Upgrade/UpgradeTests.cs";
+        var seconds = (await ChooseAmongAsync([Serial], "shards", "1"))[Serial].Seconds;
+
+        Assert.Equal("left", (await ChooseAmongAsync([Serial], "gate", $"{(4 * seconds) - 1}", Changed))[Serial].Group);
+        Assert.Equal("changed", (await ChooseAmongAsync([Serial], "gate", $"{4 * seconds}", Changed))[Serial].Group);
+    }
+
+    [Fact]
     public async Task The_first_shard_has_the_core_and_the_others_divide_the_rest()
     {
         Assert.Equal("1 1 1 1 1 1", Groups(await ChooseAsync("shards", "1")));
@@ -97,13 +107,16 @@ public sealed partial class AcceptanceChoiceTests
     private static string Groups(Dictionary<string, (string Group, int Seconds)> chosen) =>
         string.Join(' ', Tests.Select(test => chosen[test].Group));
 
-    private static async Task<Dictionary<string, (string Group, int Seconds)>> ChooseAsync(params string[] arguments)
+    private static Task<Dictionary<string, (string Group, int Seconds)>> ChooseAsync(params string[] arguments) =>
+        ChooseAmongAsync(Tests, arguments);
+
+    private static async Task<Dictionary<string, (string Group, int Seconds)>> ChooseAmongAsync(string[] tests, params string[] arguments)
     {
         using var process = Process.Start(new ProcessStartInfo(Checkout.At("scripts/test/choose"), arguments)
         {
             RedirectStandardInput = true, RedirectStandardOutput = true, UseShellExecute = false,
         })!;
-        await process.StandardInput.WriteLineAsync(string.Join('\n', Tests));
+        await process.StandardInput.WriteLineAsync(string.Join('\n', tests));
         process.StandardInput.Close();
         var output = await process.StandardOutput.ReadToEndAsync();
         return output.TrimEnd().Split('\n').Select(line => line.Split(' '))
