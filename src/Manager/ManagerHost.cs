@@ -247,7 +247,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     /// <summary>Grows each time that another manager proves that this one has gone back in time.</summary>
     public int Regressions => raft.Status.Regressions;
 
-    /// <summary>The reason why writes wait for the journal's server; null: they do not.</summary>
+    /// <summary>The reason why writes wait for the journal's server or for disk space; null: they do not.</summary>
     public string? JournalProblem => options.Outage.Reason;
 
     public TaskFailures Failures { get; } = new();
@@ -275,8 +275,8 @@ public sealed partial class ManagerHost : IAsyncDisposable
     public string? LostServer => JournalUnavailableException.In(failed.Task.Exception)?.Message;
 
     /// <summary>
-    /// Restores the state, and starts the voter and the loops. If this manager is the only voter, it leads when this completes. With others
-    /// an election may take a while, or there may be no majority.
+    /// Restores the state, and starts the voter and the loops. If this manager is the only voter, it leads when this completes, unless its
+    /// journal accepts no writes. With others an election may take a while, or there may be no majority.
     /// </summary>
     /// <exception cref="JournalException">The journal is damaged or in use; the message says what to do.</exception>
     public async Task StartAsync(CancellationToken stop)
@@ -285,12 +285,10 @@ public sealed partial class ManagerHost : IAsyncDisposable
         if (raft.Members.Voters is not [var only] || only != self)
             return;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, stopping.Token);
-        await foreach (var status in raft.WatchLeadershipAsync(either.Token))
-        {
-            if (status.IsLeader || failed.Task.IsFaulted)
-                break;
-        }
-
+        // The election is a write. The operator needs the daemon's API to learn why it waits, and to free disk space.
+        await Task.WhenAny(raft.WaitUntilLeaderAsync(either.Token), running, options.Outage.Began);
+        either.Token.ThrowIfCancellationRequested();
+        either.Cancel();
         if (failed.Task.IsFaulted)
             await failed.Task;
     }
@@ -318,6 +316,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     {
         if (!stopping.IsCancellationRequested)
             stopping.Cancel();
+        journal.GiveUp(); // Raft ends only after its writes
         await running;
     }
 

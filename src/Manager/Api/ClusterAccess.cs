@@ -105,9 +105,11 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
         : "";
 
     /// <summary>The other managers may all run, so a new cluster would give their newest entries up for nothing.</summary>
-    private string WithOwnCause(string message) =>
-        node.Conditions.FirstOrDefault(own => own.Type is ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid) is { } cause
-            ? message.Replace(LeaderForwarder.NewClusterAdvice, LeaderForwarder.RetryAdvice, StringComparison.Ordinal)
-                .Replace(LeaderForwarder.RetryAdvice, $"The cause may be here: {cause.Message}.", StringComparison.Ordinal)
-            : message;
+    private string WithOwnCause(string message) => FindOwnCause() is { } cause
+        ? message.Replace(LeaderForwarder.NewClusterAdvice, LeaderForwarder.RetryAdvice, StringComparison.Ordinal)
+            .Replace(LeaderForwarder.RetryAdvice, $"The cause may be here: {cause}.", StringComparison.Ordinal)
+        : message;
+
+    private string? FindOwnCause() => node.Manager?.JournalProblem()
+        ?? node.Conditions.FirstOrDefault(own => own.Type is ConditionTypes.CpuPressure or ConditionTypes.CertificateTimeInvalid)?.Message;
 }

@@ -88,7 +88,7 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
     /// <summary>Null: the nodes have no disks.</summary>
     public INodeVolumes? NodeVolumes { get; init; }
 
-    /// <summary>Returns why writes wait for the journal's server; null: they do not.</summary>
+    /// <summary>Returns why writes wait for the journal's server or for disk space; null: they do not.</summary>
     public Func<string?> JournalProblem { get; init; } = () => null;
 
     /// <summary>Waits until the built or loaded images of the named services are on a second node, and returns warnings.</summary>

@@ -8,6 +8,8 @@ public sealed class FullDiskTests : IAsyncLifetime
     private const string NoSpace = "No space left on device";
     private OrchHost host = null!;
 
+    private string Reserve => $"{host.Root}/data/manager/journal.reserve";
+
     public async ValueTask InitializeAsync()
     {
         Assert.SkipUnless(
@@ -37,6 +39,8 @@ public sealed class FullDiskTests : IAsyncLifetime
             "300ms", "--health-retries", "1",
             "busybox", "sh", "-c", "touch /dev/shm/well; sleep 1000")).Succeeded();
 
+        // The journal deletes its reserve at any write on the full disk. This link keeps the space from the ballast, for the restart.
+        (await host.InsideAsync("ln", Reserve, $"{Reserve}.kept")).Succeeded();
         await FillAsync(leave: 512 * 1024);
         var filling = await host.DockerAsync("create", "--name", "filler", "-v", "fresh:/bin", "busybox", "true");
         Assert.Contains("fill volume fresh: ", filling.Error, StringComparison.Ordinal);
@@ -83,23 +87,61 @@ public sealed class FullDiskTests : IAsyncLifetime
 
         // A daemon that is killed now finds its containers and its cluster again on the full disk.
         await host.KillDaemonAsync();
+        (await host.InsideAsync("sh", "-ec", $"rm -f {Reserve}; mv {Reserve}.kept {Reserve}")).Succeeded();
         await host.StartDaemonAsync();
         Assert.Equal(pid, await PidAsync());
-        await Shell.EventuallyAsync(
-            "the cluster answers", () => host.OrchAsync("service", "ls", "--format", "{{.Name}}"), ls => ls.ExitCode == 0);
+        await Shell.EventuallyAsync("the cluster answers", ListServicesAsync, ls => ls.ExitCode == 0);
         (await host.InsideAsync("rm", $"{host.Root}/data/ballast")).Succeeded();
         await host.StopDaemonAsync();
         await host.StartDaemonAsync();
 
         Assert.Equal(pid, await PidAsync());
         await Shell.EventuallyAsync("lines after the disk was full", LastLineAsync, last => last > written);
-        var names = (await host.OrchAsync("service", "ls", "--format", "{{.Name}}")).Succeeded().Output.Split('\n');
+        var names = (await ListServicesAsync()).Succeeded().Output.Split('\n');
         Assert.All(kept, name => Assert.Contains(name, names));
         Assert.Equal("busybox\n", (await host.OrchAsync("images", "--format", "{{.Repository}}")).Output);
         (await host.DockerAsync("create", "--name", "filler", "-v", "fresh:/bin", "busybox", "true")).Succeeded();
         Assert.True((await host.InsideAsync("ls", $"{host.Root}/data/volumes/fresh/_data/busybox")).ExitCode == 0);
         (await host.OrchAsync("image", "load", "-i", $"{host.Root}/other.tar")).Succeeded();
     }
+
+    [Fact]
+    public async Task A_manager_that_cannot_write_its_vote_says_why_and_leads_when_a_container_is_removed()
+    {
+        (await host.OrchAsync("run", "--name", "large", "busybox", "dd", "if=/dev/zero", "of=/large", "bs=1M", "count=10")).Succeeded();
+        await RestartWithoutReserveAsync();
+
+        Assert.Contains(NoSpace, (await ListServicesAsync()).Error, StringComparison.Ordinal);
+        (await host.OrchAsync("rm", "large")).Succeeded();
+
+        await Shell.EventuallyAsync("a leader", ListServicesAsync, ls => ls.Output == "kept\n");
+        (await host.OrchAsync("service", "rm", "kept")).Succeeded();
+    }
+
+    [Fact]
+    public async Task A_daemon_stops_while_its_journal_waits_for_space_and_loses_nothing_acknowledged()
+    {
+        await RestartWithoutReserveAsync();
+        Assert.Contains("Writes wait", host.DaemonLog, StringComparison.Ordinal);
+
+        await host.StopDaemonAsync();
+
+        (await host.InsideAsync("rm", $"{host.Root}/data/ballast")).Succeeded();
+        await host.StartDaemonAsync();
+        Assert.Equal("kept\n", (await ListServicesAsync()).Succeeded().Output);
+    }
+
+    /// <summary>As if the journal had deleted its reserve, and other writers had taken that space.</summary>
+    private async Task RestartWithoutReserveAsync()
+    {
+        (await host.OrchAsync("service", "create", "-d", "--name", "kept", "--replicas", "0", "busybox", "true")).Succeeded();
+        await host.KillDaemonAsync();
+        (await host.InsideAsync("rm", Reserve)).Succeeded();
+        await FillAsync(leave: 0);
+        await host.StartDaemonAsync();
+    }
+
+    private Task<ShellResult> ListServicesAsync() => host.OrchAsync("service", "ls", "--format", "{{.Name}}");
 
     /// <summary>Takes all free space but so many bytes.</summary>
     private async Task FillAsync(long leave)

@@ -28,6 +28,15 @@ internal sealed class RaftNode(RaftNodeOptions options, RaftDependencies outside
 
     public IAsyncEnumerable<LeadershipStatus> WatchLeadershipAsync(CancellationToken stop) => status.Leadership.WatchAsync(stop);
 
+    internal async Task WaitUntilLeaderAsync(CancellationToken stop)
+    {
+        await foreach (var leadership in WatchLeadershipAsync(stop))
+        {
+            if (leadership.IsLeader)
+                return;
+        }
+    }
+
     public MembershipView Members => status.Members.Current;
 
     public IAsyncEnumerable<MembershipView> WatchMembersAsync(CancellationToken stop) => status.Members.WatchAsync(stop);

@@ -40,6 +40,12 @@ internal interface IJournal : IAsyncDisposable
     /// Begins a snapshot that is written in chunks. It has no effect before <c>SaveAsync</c> or <c>InstallAsync</c> completes.
     /// </summary>
     ISnapshotWriter BeginSnapshot(SnapshotMeta meta) => new BufferedSnapshotWriter(this, meta);
+
+    /// <summary>From now on, a write fails instead of waiting for the server or for disk space.</summary>
+    void GiveUp()
+    {
+        // A journal in memory waits for neither.
+    }
 }
 
 /// <summary>A journal that encrypts what it stores with keys of its own.</summary>

@@ -74,6 +74,8 @@ internal sealed partial class Journal : ISealedJournal
         return Ask(Work.Exclusive(() => ProtectKeys(by)));
     }
 
+    public void GiveUp() => store.GiveUp();
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref closed, 1) == 0)

@@ -69,6 +69,6 @@ internal interface IJournalStore : IDisposable
     /// <summary>Deletes a journal that is not open here. The store cannot be used for anything else then.</summary>
     void Erase();
 
-    /// <summary>Ends a wait for a server that does not come back; called from another thread, before the store is disposed.</summary>
+    /// <summary>Ends a wait for the server or for disk space; called from another thread, before the store is disposed.</summary>
     void GiveUp();
 }

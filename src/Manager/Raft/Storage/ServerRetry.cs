@@ -36,7 +36,7 @@ internal sealed class ServerRetry(JournalOptions options, string name, Func<Exce
             try
             {
                 var result = work();
-                options.Outage.Reason = null;
+                options.Outage.End();
                 if (lost != 0)
                     options.Log.ServerBack(name, options.Time.GetElapsedTime(lost));
                 return result;
@@ -45,7 +45,7 @@ internal sealed class ServerRetry(JournalOptions options, string name, Func<Exce
             {
                 disconnect();
                 if (lost != 0) // one broken connection is no outage
-                    options.Outage.Reason = $"the journal {name} accepts no writes ({e.Message.TrimEnd('.')}): check its database server";
+                    options.Outage.Begin($"the journal {name} accepts no writes ({e.Message.TrimEnd('.')}): check its database server");
                 if (lost == 0)
                 {
                     lost = options.Time.GetTimestamp();

@@ -40,6 +40,7 @@ internal sealed partial class SqliteStore
             try
             {
                 CommitOnce(rows);
+                options.Outage.End();
                 if (full != 0)
                     options.Log.DiskHasSpace(Name, options.Time.GetElapsedTime(full));
                 reserve.Restore();
@@ -53,7 +54,10 @@ internal sealed partial class SqliteStore
                     options.Log.DiskFull(Name);
                 }
 
-                if (!reserve.Spend() && closing.Wait(DiskFullRetryDelay))
+                if (reserve.Spend())
+                    continue;
+                options.Outage.Begin($"the journal {Name} accepts no writes (No space left on device): free some space on its disk");
+                if (closing.Wait(DiskFullRetryDelay))
                     throw new JournalException($"{cause.Message}. Changes made during this time were not acknowledged; free some space and start this manager again", cause);
             }
         }
