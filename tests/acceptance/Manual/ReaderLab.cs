@@ -42,7 +42,7 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
     {
         await CommandRunner.Machine.WithInput($"""
             mkdir {work.At("release")} && cd {work.At("release")}
-            mv "$(ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=deb '{Checkout.At("scripts/package")}' '{lab.Program}')" .
+            ORCH_PACKAGE_FOLDER=. ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=deb '{Checkout.At("scripts/package")}' '{lab.Program}'
             sha256sum *.deb >SHA256SUMS
             """).RunAsync("bash -e");
         return $"ORCH_RELEASE={work.At("release")}";
