@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Installs and builds what the tests run: Debian's packages, the suites, the release binary, and the last released version.
 solution_parts="${root:?}/build/solution.parts"
-released_commit=da65d4dbfa4e64d8cc484b221caa3971a7e20984 # 0.14.0
+released_commit=4f060e5a3838c30a5276dc9f18b2fd900c3bbf76 # 0.15.0
 
 # prepare SUITE… provides the packages of these suites. "sample" stands for the integration tests of a plain ./test.
 prepare() {

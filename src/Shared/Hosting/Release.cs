@@ -4,5 +4,5 @@ namespace Orchestrator.Shared.Hosting;
 public static class Release
 {
     /// <summary>The assemblies' version, as a literal for a fast <c>--version</c>; a test compares the two.</summary>
-    public const string Version = "0.15.0";
+    public const string Version = "0.16.0";
 }
