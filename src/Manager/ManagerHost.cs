@@ -57,6 +57,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
     private readonly LeaderLoops leaderLoops;
     private readonly RpcPeerNetwork? rpc;
     private readonly PeerDirectory peers;
+    private readonly OutdatedManagers outdated;
     private readonly RaftManagers managers;
     private readonly GossipLoop? gossip;
     private readonly LeaderForwarder forwarding;
@@ -93,12 +94,14 @@ public sealed partial class ManagerHost : IAsyncDisposable
         work = new("manager", options.Time, log);
         GossipCalls = new(node => peers!.ChannelOptions(node));
         peers = new(() => cluster.Current, options.StoredManagers, options.Connect, options.Time) { Locate = options.Locate };
+        outdated = new(() => cluster.Current);
         this.network = network
             ?? (rpc = new RpcPeerNetwork(
                 peers.ChannelOptions, options.Time, options.Logs.CreateLogger<RpcPeerNetwork>(), () => options.Random.Fraction())
         {
             Address = options.Address,
             Heard = Heard,
+            IsIgnored = outdated.IsVoteOfOne,
         });
         raft = new(
             voter, new(journal, this.network, cluster, options.Time, options.Logs.CreateLogger<RaftNode>()),
@@ -111,7 +114,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
         cluster.SetReleaseSource(MemberStatuses);
         forwarding = new(cluster, self, raft, new ControlLink(peers.Control), options.Time)
         {
-            ReachesMajority = () => managers.View.ReachesMajority,
+            ReachesMajority = () => managers.View.ReachesMajority, RefuseLeader = outdated.Refuse,
         };
         var leader = new ControlCaller(() => [.. peers.All.OrderBy(IsAway)], peers.Control, options.Time);
         admission = new(() => new() { NodeId = options.NodeId, Member = self.Value, Address = options.Address() }, cluster, managers,
@@ -393,6 +396,9 @@ public sealed partial class ManagerHost : IAsyncDisposable
             throw new RpcException(RpcStatus.PermissionDenied, $"node {by.NodeId} claims to be manager {peer}, which is another node");
         if (call.Metadata[RaftMethods.AddressHeader] is { Length: > 0 } address)
             peers.Heard(peer, new() { NodeId = by.NodeId, Address = address });
+        outdated.Heard(peer, by.NodeId, call.Metadata[RaftMethods.ReleaseHeader]);
+        if (outdated.Refuse(peer) is { } reason)
+            log.OnlyFollows(reason);
     }
 
     private static PeerId NumberOf(ManagerOptions options) => new(MemberNumber.For(options.NodeId, options.Member).Value);

@@ -7,7 +7,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
@@ -84,8 +83,6 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic)
         var state = await Manager.Cluster.FreshAsync(request.Stop);
         var source = BackupQuery.Parse(state, request);
         var wanted = Open(state, source) with { Snapshot = RequireId(request.Argument("id")), Path = request.Query("path") };
-        if (source.Node is { } id && !ClusterCapabilities.BackupChecks.IsSupportedBy(state.Nodes[id]))
-            source = source with { Node = null };
         await OnNodeAsync(source, () => ReadHereAsync(wanted, request),
             other => Engines.RelayAsync(state, other, ReadRoute, ModelJson.Write(wanted), request));
     }

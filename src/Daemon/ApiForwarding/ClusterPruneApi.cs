@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 
@@ -31,8 +30,6 @@ internal sealed class ClusterPruneApi(ISwarmNode node, Func<RemoteEngineClient?>
 
         async Task<NodePruneReport> PruneAsync(Node asked, CancellationToken stop)
         {
-            if (!ClusterCapabilities.ClusterPrune.IsSupportedBy(asked))
-                return Failed(asked, $"it runs orch {ClusterCapability.GetRelease(asked)}: upgrade it, or run \"orch system prune\" there");
             foreach (var step in steps)
             {
                 var response = await proxy.AskAsync(state, asked.Id, HttpMethod.Post, step.Path, step.Body, stop);

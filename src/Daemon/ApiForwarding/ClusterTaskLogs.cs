@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -17,13 +16,11 @@ internal sealed class ClusterTaskLogs(NodeId self, WorkerHost own, NodeLinks lin
 
     public IAsyncEnumerable<LogRecord> ReadAsync(ServiceTask task, LogQuery query, CancellationToken stop) => task.NodeId == self
         ? own.TaskLogs.ReadAsync(task, query, stop)
-        : SearchAsync(task.NodeId, query, record => record, asked =>
-            ReadRemoteAsync(task.NodeId, rpc => TaskLogsRpc.Client(rpc).ReadAsync(task, asked, stop), stop));
+        : ReadRemoteAsync(task.NodeId, rpc => TaskLogsRpc.Client(rpc).ReadAsync(task, query, stop), stop);
 
     public IAsyncEnumerable<ArchivedLine> ReadAsync(ArchiveQuery query, CancellationToken stop) => query.Node == self
         ? own.ArchivedLogs.ReadAsync(query, stop)
-        : SearchAsync(query.Node, query.Lines, line => line.Record, asked =>
-            ReadRemoteAsync(query.Node, rpc => ArchivedLogsRpc.Client(rpc).ReadAsync(query with { Lines = asked }, stop), stop));
+        : ReadRemoteAsync(query.Node, rpc => ArchivedLogsRpc.Client(rpc).ReadAsync(query, stop), stop);
 
     public async Task<ArchiveSummary> DescribeAsync(ArchiveQuery query, CancellationToken stop)
     {
@@ -37,26 +34,6 @@ internal sealed class ClusterTaskLogs(NodeId self, WorkerHost own, NodeLinks lin
         catch (RpcException failure)
         {
             throw Explain(failure, query.Node);
-        }
-    }
-
-    /// <summary>An older node ignores the text or its context. It is asked for all lines then, and the search happens here.</summary>
-    private IAsyncEnumerable<T> SearchAsync<T>(
-        NodeId node, LogQuery query, Func<T, LogRecord> recordOf, Func<LogQuery, IAsyncEnumerable<T>> read)
-        where T : class
-    {
-        var needed = query.GrepContext > 0 ? ClusterCapabilities.SearchContext : ClusterCapabilities.LogSearch;
-        var isOlder = cluster.Current.Nodes.TryGetValue(node, out var known) && !needed.IsSupportedBy(known);
-        return isOlder && query.Grep is { } text ? FilterAsync(new(text)) : read(query);
-
-        async IAsyncEnumerable<T> FilterAsync(LogSearch search)
-        {
-            var context = new SearchContext<T>(query.GrepContext ?? 0);
-            await foreach (var line in read(query with { Grep = null, Tail = query.Tail == 0 ? 0 : null }))
-            {
-                foreach (var shown in context.Add(line, search.IsIn(recordOf(line).Line.Span)))
-                    yield return shown;
-            }
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class StorageApi(ISwarmNode node, Func<RemoteEngineClient?> engi
             var name => ListVolumesAsync(name, request.Stop),
         })));
 
-    /// <summary>The volume and its copies, without sizes. A node of a release before 0.12.0 responds with all its volumes.</summary>
+    /// <summary>The volume and its copies, without sizes.</summary>
     internal Task<IReadOnlyList<NodeStorage>> ListVolumesAsync(string name, CancellationToken stop) =>
         AskAsync($"{VolumeQuery(name)}&size=0", ListTimeout, stop);
 
@@ -54,7 +54,5 @@ internal sealed class StorageApi(ISwarmNode node, Func<RemoteEngineClient?> engi
         static NodeStorage Name(Node asked) => new() { NodeId = asked.Id, Hostname = asked.Description?.Hostname ?? asked.Id.Value };
     }
 
-    private static NodeStorage Read(NodeStorage node, NodeResponse response) => response.Status == StatusCodes.Status404NotFound
-        ? node with { Problem = "its release is older than 0.10.0 and does not report this" }
-        : node with { Usage = response.Read<DiskUsageReply>() };
+    private static NodeStorage Read(NodeStorage node, NodeResponse response) => node with { Usage = response.Read<DiskUsageReply>() };
 }

@@ -31,7 +31,7 @@ internal sealed class DiscoveryNetwork(CredentialHolder credentials, LinkQuery l
         catch (RpcException refusal) when (peer is not null
             && refusal.Status is RpcStatus.Unimplemented or RpcStatus.PermissionDenied or RpcStatus.Unauthenticated)
         {
-            return new(address, peer.NodeId, new("")); // it is there, but has an older release or refuses this node
+            return new(address, peer.NodeId, new("")); // it is there, but refuses this node
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException && !stop.IsCancellationRequested)
         {

@@ -6,7 +6,6 @@ using Orchestrator.Linux.Netlink;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Worker.Network.Firewalls;
@@ -37,9 +36,7 @@ internal sealed class FloatingProbeApi(Func<RemoteEngineClient?> engines, TimePr
         var path = $"{FloatingProbe.NodeRoute}?address={Uri.EscapeDataString(address)}";
         return new NodeFanOut(NodeTimeout, time).AskAsync(
             nodes,
-            async (node, ends) => ClusterCapabilities.FloatingAddresses.IsSupportedBy(node)
-                ? (await client.AskAsync(state, node.Id, HttpMethod.Get, path, body: null, ends)).Read<FloatingProbe>()
-                : Fail(node, $"it needs orch {ClusterCapabilities.FloatingAddresses.Release}"),
+            async (node, ends) => (await client.AskAsync(state, node.Id, HttpMethod.Get, path, body: null, ends)).Read<FloatingProbe>(),
             Fail, stop);
 
         static FloatingProbe Fail(Node node, string reason) =>

@@ -74,7 +74,7 @@ internal sealed class DialBack(IdentityHolder identity, ManagerLinks managers, A
         }
         catch (RpcException) when (!stop.IsCancellationRequested)
         {
-            return null; // the manager is down, or of a release before 0.11.0
+            return null; // the manager is down
         }
     }
 }

@@ -63,11 +63,7 @@ internal sealed class PeerRegistries : IRegistryPeers, IDisposable
         using var call = new HttpRequestMessage(new HttpMethod(method), new Uri($"http://{node.Id}/registry/mirror{query}"));
         if (range is not null)
             call.Headers.TryAddWithoutValidation("Range", range);
-        var response = await SendAsync(call, stop);
-        if (response.Headers.Contains("Docker-Distribution-Api-Version"))
-            return response;
-        response.Dispose();
-        throw new IOException("it runs an older release, which has no mirrors");
+        return await SendAsync(call, stop);
     }
 
     /// <exception cref="IOException">The node does not answer.</exception>

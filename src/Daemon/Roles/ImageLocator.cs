@@ -38,7 +38,7 @@ internal sealed class ImageLocator(LocalManager manager, ManagerLinks managers)
         }
         catch (RpcException)
         {
-            return new(); // the managers are away or of an earlier release, and the pull fails with the registry's error
+            return new(); // the managers are away, and the pull fails with the registry's error
         }
     }
 

@@ -1,7 +1,6 @@
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker;
@@ -36,9 +35,6 @@ internal sealed class ProbeClient(NetworkProbeRunner local, ProbedCluster? clust
         var (node, probe) = call;
         if (cluster is null || node.Id is not { } id || id == cluster.Self)
             return new(await local.RunAsync(probe, stop), Problem: null);
-        if (cluster.State.Nodes.GetValueOrDefault(id) is { } known && !ClusterCapabilities.NetworkProbes.IsSupportedBy(known))
-            return new(
-                null, $"it runs orch {ClusterCapability.GetRelease(known)}, and probes need {ClusterCapabilities.NetworkProbes.Release}");
         var result = (await cluster.Engine.AskAsync(cluster.State, id, HttpMethod.Post, NetworkProbe.Route, ModelJson.Write(probe), stop))
             .Read<NetworkProbeResult>();
         return (result.Outgoing.Count, result.Incoming.Count, result.Peers.Count)

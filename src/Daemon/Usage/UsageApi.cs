@@ -36,9 +36,9 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
 
     /// <summary>A node reports on no other node.</summary>
     internal static UsageReport Read(NodeId node, NodeResponse response) =>
-        response.Status == StatusCodes.Status404NotFound ? Missing(node, "its version is older than 0.11.0 and takes no samples")
-        : response.Read<UsageReport>() is { Nodes: [{ } own] } report && own.NodeId == node ? report
-        : Missing(node, "its response is about another node");
+        response.Read<UsageReport>() is { Nodes: [{ } own] } report && own.NodeId == node
+            ? report
+            : Missing(node, "its response is about another node");
 
     private async Task GatherAsync(ApiRequest request)
     {

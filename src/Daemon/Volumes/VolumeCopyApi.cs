@@ -5,7 +5,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Volumes;
@@ -48,13 +47,6 @@ internal sealed class VolumeCopyApi(
             return;
         }
 
-        if (!ClusterCapabilities.VolumeArchives.IsSupportedBy(holder))
-        {
-            throw new ApiException(
-                409, $"volume {name} is on node {holder.Description?.Hostname}, which runs orch {ClusterCapability.GetRelease(holder)}: "
-                    + "upgrade that node first");
-        }
-
         var path = route.Template.Replace("{name}", Uri.EscapeDataString(name), StringComparison.Ordinal);
         await forwarder.ForwardAsync(request, proxy, state, new(holder.Id, $"volume {name}", Hijacks: false, path, "is"));
     }
@@ -88,8 +80,7 @@ internal sealed class VolumeCopyApi(
         if (!writes)
             throw new ApiException(404, $"get {name}: no such volume");
         return state.Nodes.Values
-            .Where(other => (other.Id == self || IsActive(other)) && MayUse(request, other)
-                && ClusterCapabilities.VolumeArchives.IsSupportedBy(other))
+            .Where(other => (other.Id == self || IsActive(other)) && MayUse(request, other))
             .OrderBy(other => !IsActive(other)).ThenBy(other => other.Id != self).ThenBy(other => other.Id.Value, StringComparer.Ordinal)
             .FirstOrDefault() ?? throw new ApiException(409, $"no node that the user may use can take the new volume {name}");
     }

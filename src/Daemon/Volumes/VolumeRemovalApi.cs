@@ -5,15 +5,14 @@ using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Daemon.Volumes;
 
 /// <summary>
-/// Removes the volumes of other nodes. As for containers, a name means this host's own first. The node has a route and not a query
-/// parameter, which an older daemon would ignore while it removes its own volume. Only that route removes the data of a service.
+/// Removes the volumes of other nodes. As for containers, a name means this host's own first. Only the route that names the node
+/// removes the data of a service.
 /// </summary>
 internal sealed class VolumeRemovalApi(
     ISwarmNode node, Func<RemoteEngineClient?> engines, VolumeStore own, IClusterVolumes clusterVolumes, TimeProvider time)
@@ -89,12 +88,6 @@ internal sealed class VolumeRemovalApi(
         var (name, host) = (request.Argument("name"), holder.Description?.Hostname ?? holder.Id.Value);
         if (node.Manager is not { } manager || engines() is not { } proxy)
             throw new ApiException(503, node.NoManagerReason);
-        if (!ClusterCapabilities.VolumeInventory.IsSupportedBy(holder))
-        {
-            throw new ApiException(
-                409, $"remove {name}: node {host} runs orch {ClusterCapability.GetRelease(holder)}: upgrade it, or run this there");
-        }
-
         if (!request.Flag("force") && cluster.FindProtectedStack(holder.Id, name) is { } stack)
             throw new ApiException(409, $"remove {name}: volume is in use by the protected stack {stack}: add --force to delete its data");
         request.BeginChange();

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Acme;
 
@@ -17,8 +16,7 @@ internal sealed class CertificateLoop(LeaderContext leader, AcmeServices service
         }
     }
 
-    private static bool HasWork(ClusterState state) => (!state.RouteIndex.IsEmpty || state.SiteCertificates.Count > 0)
-        && ClusterCapabilities.SiteCertificates.IsAvailable(state.NodeIndex.Outdated.Values);
+    private static bool HasWork(ClusterState state) => !state.RouteIndex.IsEmpty || state.SiteCertificates.Count > 0;
 
     /// <summary>Returns when the authority's settings have changed. Steps under way are then cancelled, as at a change of leader.</summary>
     private async Task ReconcileAsync(ClusterState first, CancellationToken stop)

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.Acme;
@@ -18,8 +17,8 @@ internal static class CertificateOverviews
         var isQueued = false;
         if (need.Wildcard is { } wildcard)
             (need, route) = (wildcard, wildcard.Route);
-        var (nextOrder, problem) = need.Source == CertificateSource.Secret ? (null, SecretProblem(state, need, route, now))
-            : ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..] ? (null, outdated.Message)
+        var (nextOrder, problem) = need.Source == CertificateSource.Secret
+            ? (null, SecretProblem(state, need, route, now))
             : Progress(state, need, now, ref isQueued);
         var expiry = served is null || now < served.WarnAt ? null
             : $"the certificate {(now < served.NotAfter ? "expires" : "has expired")} at {served.NotAfter:u}";

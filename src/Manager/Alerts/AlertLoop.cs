@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Alerts;
 
@@ -34,7 +33,5 @@ internal sealed class AlertLoop(LeaderContext leader, ProblemFinder finder)
     internal static TimeSpan Interval(ClusterState state) =>
         state.Swarm?.Spec.Notifications?.After / 6 is { } part && part < MaxInterval ? part : MaxInterval;
 
-    /// <summary>An older manager could not read the entries.</summary>
-    internal static bool IsOn(ClusterState state) =>
-        state.Swarm?.Spec.Notifications is not null && ClusterCapabilities.Notifications.IsAvailable(state.NodeIndex.Outdated.Values);
+    internal static bool IsOn(ClusterState state) => state.Swarm?.Spec.Notifications is not null;
 }

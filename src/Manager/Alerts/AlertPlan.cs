@@ -35,7 +35,7 @@ internal static class AlertPlan
 
         // Events, failovers and the lack of a leader have their own announcements.
         var found = report.Problems
-            .Where(problem => problem.Type != ProblemTypes.NoLeader && !ProblemRecordPlan.Announces(state, problem))
+            .Where(problem => problem.Type != ProblemTypes.NoLeader && !ProblemRecordPlan.Announces(problem))
             .ToDictionary(problem => problem.Key, StringComparer.Ordinal);
         if (found.Values.Count(problem => problem.NeedsPerson) is > MaxAlerts and var count)
             found[Overflow] =

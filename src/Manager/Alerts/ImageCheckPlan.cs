@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Alerts;
@@ -18,8 +17,7 @@ internal static class ImageCheckPlan
     /// <summary>Null while the check is off, or nobody would get its notice.</summary>
     internal static DateTimeOffset? FindDueTime(ClusterState state, DateTimeOffset now)
     {
-        if (state.Swarm?.Spec is not { Orchestration.ChecksImages: true, Notifications.Receivers.Count: > 0 }
-            || !ClusterCapabilities.ImageChecks.IsAvailable(state.NodeIndex.Outdated.Values))
+        if (state.Swarm?.Spec is not { Orchestration.ChecksImages: true, Notifications.Receivers.Count: > 0 })
             return null;
 
         // A check in the future was stamped by a wrong clock.

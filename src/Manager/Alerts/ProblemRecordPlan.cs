@@ -2,7 +2,6 @@ using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Alerts;
@@ -10,19 +9,15 @@ namespace Orchestrator.Manager.Alerts;
 /// <summary>Decides which past problems the cluster keeps, and which events it announces.</summary>
 internal static class ProblemRecordPlan
 {
-    /// <summary>An older manager could not read the entries. Events are then alerts like any other.</summary>
-    internal static bool IsOn(ClusterState state) => ClusterCapabilities.ProblemCodes.IsAvailable(state.NodeIndex.Outdated.Values);
-
     /// <summary>Whether the problem is announced with its record, and has no alert.</summary>
-    internal static bool Announces(ClusterState state, ClusterProblem problem) =>
-        (problem.Type.IsEvent || problem.Type == ProblemTypes.NodeFailedOver) && IsOn(state);
+    internal static bool Announces(ClusterProblem problem) => problem.Type.IsEvent || problem.Type == ProblemTypes.NodeFailedOver;
 
     /// <param name="alerts">The result of <see cref="AlertPlan"/> for the same report, as are the timers.</param>
     /// <returns>Null if nothing is to change.</returns>
     internal static EditProblems? Plan(ProblemReport report, EditAlerts? alerts, AlertTimers timers)
     {
         var records = report.State.ProblemRecords;
-        if (records.Count + report.Past.Count == 0 || !IsOn(report.State))
+        if (records.Count + report.Past.Count == 0)
             return null;
         var past = report.Past.ToDictionary(problem => problem.Key, StringComparer.Ordinal);
         var removed = records.Values

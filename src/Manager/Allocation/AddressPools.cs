@@ -3,7 +3,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 
@@ -68,9 +67,6 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
             return "has no subnet: the default address pools are used up";
         if (have[0].IsV6 || !ChosenRanges.Are(state.Swarm!, network))
             return $"has no free address: its subnet {have[0]} is full";
-        var ranges = ClusterCapabilities.MultipleRanges;
-        if (ranges.ListOutdated(state.NodeIndex.Outdated.Values) is { } outdated)
-            return $"has no free address: it gets more when every node runs orch {ranges.Release} or later; upgrade {outdated}";
         if (Free.TakeAfter(have) is not { } more)
             return "has no free address, and the default address pools are used up";
         var config = NetworkPlan.WithGateway(new(), more);

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
@@ -65,8 +64,6 @@ internal sealed class ArchiveSearch(RunningManager manager)
 
     private async Task<NodeArchive> AskAsync(NodeArchive asked, SemaphoreSlim slots, CancellationToken stop)
     {
-        if (!ClusterCapabilities.LogArchive.IsSupportedBy(asked.Node))
-            return asked with { Problem = LogNoticePlan.Outdated };
         if (asked.Node.Id != manager.Self && asked.Node.Status.State == NodeState.Down)
             return asked with { Problem = "down" };
         if (asked.Node.Id != manager.Self && asked.Node.Description is { IsBehindNat: true, WireGuard: null })

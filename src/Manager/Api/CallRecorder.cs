@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Api;
@@ -60,8 +59,7 @@ public sealed class CallRecorder(Func<ICluster?> cluster, TimeProvider time)
             (calls, uses) = ([], new(StringComparer.Ordinal));
         }
 
-        if (command.Calls.Count + command.Uses.Count == 0 || cluster() is not { } target
-            || !ClusterCapabilities.CallAudit.IsAvailable(target.Current.NodeIndex.Outdated.Values))
+        if (command.Calls.Count + command.Uses.Count == 0 || cluster() is not { } target)
             return;
         try
         {

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Floating;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.Api;
@@ -17,7 +16,7 @@ internal static class FloatingAdmissionPlan
 
     /// <summary>The addresses that an update adds. None if the leader will refuse the update anyway.</summary>
     internal static IEnumerable<string> ListNew(ClusterState state, FloatingConfig? wanted) =>
-        wanted is null || wanted.Check(Field).Any() || !ClusterCapabilities.FloatingAddresses.IsAvailable(state.NodeIndex.Outdated.Values)
+        wanted is null || wanted.Check(Field).Any()
             ? []
             : wanted.Addresses.Except(state.Swarm?.Spec.Floating?.Addresses ?? [], StringComparer.Ordinal);
 

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Api;
@@ -18,17 +17,14 @@ internal static class ForwardPlan
     /// The serving tasks to try, in the order of their slots, so that a client's connections go to one task while that task serves. Empty:
     /// a task may serve soon.
     /// </summary>
-    /// <exception cref="ApiException">409: the service is not meant to have a task, or its nodes are too old.</exception>
+    /// <exception cref="ApiException">409: the service is not meant to have a task.</exception>
     internal static List<ServiceTask> Plan(ClusterState state, Service service)
     {
-        var (name, capability) = (service.Spec.Name, ClusterCapabilities.PortForwards);
+        var name = service.Spec.Name;
         var serving = state.Tasks.OfService(service.Id).Where(task => task is { IsServing: true, Status.ContainerStatus: not null }
             && state.Nodes.GetValueOrDefault(task.NodeId)?.Status.State == NodeState.Ready);
-        var chosen = serving.Where(task => capability.IsSupportedBy(state.Nodes[task.NodeId])).DistinctBy(task => task.NodeId.Value)
-            .Take(MaxNodes).ToList();
+        var chosen = serving.DistinctBy(task => task.NodeId.Value).Take(MaxNodes).ToList();
         var refusal = chosen.Count > 0 ? null
-            : serving.FirstOrDefault() is { } older
-                ? $"{capability.Name} needs orch {capability.Release} on node {VolumeReasons.Hostname(state, older.NodeId)}"
             : service.Spec.Mode.IsJob && !state.Tasks.OfService(service.Id).Any(task => task.IsLive && !task.Status.State.IsTerminal())
                 ? $"{name} is a job, and does not run now"
             : service.Spec.Mode is { IsGlobal: true } or { IsJob: true } || ReplicaCount.For(service) > 0 ? null

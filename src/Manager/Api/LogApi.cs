@@ -45,7 +45,7 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
 
         // The nodes know the gaps of a service, and not which run they belong to.
         if (run is not null)
-            archives = [.. archives.Where(one => one.Problem != LogNoticePlan.Outdated).Select(one => Within(one, run))];
+            archives = [.. archives.Select(one => Within(one, run))];
         await RespondAsync(request, new(scope, query, service, service.Spec.TaskTemplate) { Recorded = recorded, Archives = archives });
     }
 

@@ -8,8 +8,6 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Words the lines that a log lacks: one sentence for each reason, whatever the number of nodes.</summary>
 internal static class LogNoticePlan
 {
-    internal const string Outdated = "of a version that keeps no logs of ended tasks";
-
     private const int MaxNames = 5;
 
     internal static List<string> Describe(string service, IReadOnlyList<NodeArchive> nodes)

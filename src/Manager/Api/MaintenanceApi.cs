@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
@@ -20,8 +19,7 @@ internal sealed class MaintenanceApi(ClusterAccess access)
     private async Task SetAsync(ApiRequest request, bool isOn)
     {
         var stack = StackApi.Name(request);
-        var hasKey = isOn && ClusterCapabilities.RoutePages.IsAvailable(access.State.NodeIndex.Outdated.Values);
-        var key = hasKey ? RandomNumberGenerator.GetHexString(32, lowercase: true) : null;
+        var key = isOn ? RandomNumberGenerator.GetHexString(32, lowercase: true) : null;
         await access.ProposeAsync(new SetMaintenance(stack, isOn) { At = access.Now, Key = key }, request);
         await access.FreshAsync(request.Stop);
         await (request.Flag("links") ? request.ReplyAsync(ListLinks(access.State, stack)) : request.ReplyAsync(204));

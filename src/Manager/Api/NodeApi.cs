@@ -89,8 +89,6 @@ internal sealed class NodeApi(ClusterAccess access)
             Role = wanted.Role ?? node.Spec.Role,
             Availability = wanted.Availability ?? node.Spec.Availability,
         };
-        if (node is { Spec.Role: NodeRole.Manager, Status.State: NodeState.Ready } && spec.Role == NodeRole.Worker)
-            RequireOtherCopies(node, DataAct.Demote, "Role", "Older nodes get images only from managers: upgrade them first");
         await access.ProposeAsync(new UpdateNode(node.Id, version, spec) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }
@@ -99,14 +97,15 @@ internal sealed class NodeApi(ClusterAccess access)
     {
         var node = ClusterLookup.Node(access.State, request.Argument("id"));
         if (node.Status.State == NodeState.Down && !request.Flag("force"))
-            RequireOtherCopies(node, DataAct.Remove, "force", "Bring the node back, or use \"--force\" to continue without that data");
+            RequireOtherCopies(node);
         await access.ProposeAsync(new RemoveNode(node.Id, request.Flag("force")) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }
 
-    private void RequireOtherCopies(Node node, DataAct act, string where, string remedy)
+    private void RequireOtherCopies(Node node)
     {
-        if (OnlyCopyText.Describe(OnlyCopies.DroppedBy(access.State, node.Id, new(act)), remedy) is { } reason)
-            throw new ApiException(409, reason, [new(where, reason)]);
+        const string Remedy = "Bring the node back, or use \"--force\" to continue without that data";
+        if (OnlyCopyText.Describe(OnlyCopies.DroppedBy(access.State, node.Id, new(DataAct.Remove)), Remedy) is { } reason)
+            throw new ApiException(409, reason, [new("force", reason)]);
     }
 }

@@ -8,7 +8,6 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
@@ -107,7 +106,7 @@ internal static class OneOffPlan
         {
             var reason = volume.PrimaryIfUp(state) is null ? $"is on node {VolumeReasons.Hostname(state, volume.Primary)}, which is down"
                 : volume.Primary != owned[0].Primary ? $"is on another node than {owned[0].Title}"
-                : volume.IsMountableOn(state, volume.Primary) ? null
+                : volume.IsMountableOn(volume.Primary) ? null
                 : "is being moved, restored or put in place";
             if (reason is not null)
                 throw Refuse(service, $"{volume.Title} {reason}. See \"orch {(volume.IsListed ? "volume ls" : "problems")}\"");
@@ -146,7 +145,6 @@ internal static class OneOffPlan
     private static string? FindProblem(ClusterState state, ServiceTask task, Node node) =>
         !IsUp(state, node.Id) ? "is down"
         : !NodeFit.Allows(node, task.Spec) ? "does not meet the service's constraints or platforms"
-        : !ClusterCapabilities.OneOffCommands.IsSupportedBy(node) ? $"needs orch {ClusterCapabilities.OneOffCommands.Release}"
         : task.NetworksAttachments.Select(attachment => state.Networks.GetValueOrDefault(attachment.NetworkId))
             .FirstOrDefault(network => network is not null && !EncryptedNetworks.CanHave(state, node, network)) is { } encrypted
             ? $"cannot encrypt network {encrypted.Name}"

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Api;
 
@@ -104,10 +103,9 @@ internal sealed class PayloadApi(ClusterAccess access)
     /// The stock client's <c>stack deploy</c> sends a stack's changed secret as an update, and then each service with the secret's present
     /// id. Returns the stack of such a request. Any other update of the Engine API may change only labels, as in Docker.
     /// </summary>
-    private string? DeployedStack(StoredPayload stored, PayloadSpec wanted) =>
+    private static string? DeployedStack(StoredPayload stored, PayloadSpec wanted) =>
         stored.Content.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack && StackSteps.InStack(wanted.Labels, stack)
         && wanted.Data is not null && !PayloadSteps.HasSameContent(stored.Content, wanted)
-        && ClusterCapabilities.PayloadVersions.IsAvailable(access.State.NodeIndex.Outdated.Values)
             ? stack
             : null;
 

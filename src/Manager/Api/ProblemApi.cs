@@ -84,7 +84,7 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
             incomplete = "this manager has just started, and lists some problems only when it has seen them last";
         var visible = Visible(found, request);
 
-        // A released client would take a preview's problem for one that needs a person, so only a client that asks gets it.
+        // A preview's problem needs no person, so only a client that asks gets it.
         var (all, previews) = (request.Flag("all"), request.Flag("previews"));
         var listed = visible.FindAll(problem => all || (previews ? problem.NeedsRepair : problem.NeedsPerson));
         var omitted = visible.Count(problem => problem.CausedBy is null) - listed.Count(problem => problem.CausedBy is null);

@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Api;
@@ -59,8 +58,7 @@ internal sealed class RegistryApi(ClusterAccess access)
     private async Task SetAsync(ApiRequest request, RegistrySpec? spec)
     {
         var state = access.State;
-        var isNew = state.Registry?.Spec is null && state.Repositories.IsEmpty
-            && ClusterCapabilities.StrictRegistry.IsAvailable(state.NodeIndex.Outdated.Values);
+        var isNew = state.Registry?.Spec is null && state.Repositories.IsEmpty;
         if (spec is { Strict: null })
             spec = spec with { Strict = state.Registry?.Spec?.Strict ?? state.Registry?.WasStrict ?? (isNew ? true : null) };
         await access.ProposeAsync(new SetRegistry(spec) { At = access.Now }, request);

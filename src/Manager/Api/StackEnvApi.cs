@@ -24,7 +24,7 @@ internal sealed class StackEnvApi(ClusterAccess access)
         var inputs = InputRecordPlan.ReadPresent(access.State, stack);
         return request.ReplyAsync(stored with
         {
-            Authors = others?.Count > 0 ? others : null, Inputs = inputs is null ? null : KeptTextPlan.AddTo(inputs, access.State, stack),
+            Authors = others?.Count > 0 ? others : null, Inputs = KeptTextPlan.AddTo(inputs, access.State, stack),
             ExpireAfter = lifetime?.ExpireAfter, ExpiresAt = lifetime?.Deadline, IsUnused = null,
         });
     }

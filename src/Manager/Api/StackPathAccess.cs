@@ -32,8 +32,11 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
         return ListMounts(access.State, stack);
     }
 
+    /// <exception cref="ApiException">The client does not ask what tasks have written, so its deploy could replace their data.</exception>
     public Task<IReadOnlyList<PathReport>> AskAsync(ApiRequest request, PathQuery query) =>
-        AskAsync(access, request, Admit(request), query);
+        query.Volumes.Any(volume => volume is { AsksForWrites: false, Changes.Count: > 0 })
+            ? throw new ApiException(400, $"this client is older than orch {OldestRelease.Version}: install a newer one")
+            : AskAsync(access, request, Admit(request), query);
 
     /// <summary>Puts the part of the query that the caller may ask to the nodes that it concerns.</summary>
     internal static async Task<IReadOnlyList<PathReport>> AskAsync(ClusterAccess access, ApiRequest request, string stack, PathQuery wanted)
@@ -48,8 +51,7 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
         var asksAll = query.Paths.Count > 0 || primaries.Contains(null);
         List<Node> nodes = [.. state.Nodes.Values.Where(asked => asksAll || primaries.Contains(asked.Id))];
         List<string> withheld = [.. wanted.Paths.Except(query.Paths, StringComparer.Ordinal)];
-        List<VolumeQuery> volumes = [.. query.Volumes.Select(volume => volume with { Versions = ListVersions(state, volume) })];
-        var reports = await askNodes(nodes, query with { Stack = stack, Volumes = volumes }, request.Stop);
+        var reports = await askNodes(nodes, query with { Stack = stack }, request.Stop);
         return [.. nodes.Zip(reports, (asked, report) => WithNode(asked, report) with { Withheld = withheld })];
     }
 
@@ -63,7 +65,6 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
         var specs = heldBack.UnionBy(state.ServiceIndex.InStack(stack).Select(service => service.Spec), spec => spec.Name);
         return new()
         {
-            OutdatedNodes = ClusterCapabilities.StackPaths.ListOutdated(state.NodeIndex.Outdated.Values),
             VolumesFollow = state.Swarm?.Spec.Orchestration.VolumeData == VolumeDataMode.Follow,
             Services =
             [
@@ -76,7 +77,7 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
             ],
             Volumes = StoredMounts.ListVolumes(state, stack),
             Records = StoredMounts.Read(state, stack, specs),
-            ResolvesMounts = true, RecordsHeldChanges = ClusterCapabilities.HeldChanges.IsAvailable(state.NodeIndex.Outdated.Values),
+            ResolvesMounts = true, RecordsHeldChanges = true,
         };
     }
 
@@ -97,8 +98,4 @@ public sealed class StackPathAccess(ISwarmNode node, AskNodes ask, TimeProvider 
             .Refuse(scope, scope.State, new() { Name = stack }, new() { Type = type, Source = source, ReadOnly = true })
             .All(refusal => refusal is null);
     }
-
-    /// <summary>Only a client of release 0.13.0 asks about changes and not about writes.</summary>
-    private static IReadOnlyList<string> ListVersions(ClusterState state, VolumeQuery query) =>
-        query is { AsksForWrites: false, Changes.Count: > 0 } ? state.Volumes.GetValueOrDefault(query.Name)?.Files?.Versions ?? [] : [];
 }

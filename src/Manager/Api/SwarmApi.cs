@@ -6,7 +6,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Manager.Api;
@@ -91,7 +90,7 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
         var kept = spec with
         {
             CaConfig = spec.CaConfig with { SigningCaKey = null }, // the key is stored with the cluster's secrets instead
-            Dispatcher = Dispatcher(state, before.Dispatcher, spec.Dispatcher),
+            Dispatcher = Dispatcher(before.Dispatcher, spec.Dispatcher),
             Backup = spec.Backup is { To: "" } ? null : spec.Backup ?? before.Backup, // stock clients post the spec back without it
         };
         await access.ProposeAsync(new UpdateSwarm(request.Number("version"), kept) { At = access.Now, Security = change }, request);
@@ -134,13 +133,8 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
     }
 
     /// <summary>Stock clients do not know the time until a node is lost, and post the settings back without it.</summary>
-    /// <exception cref="ApiException">The time changes while a manager runs a release that does not know it.</exception>
-    private static SwarmDispatcherOptions Dispatcher(ClusterState state, SwarmDispatcherOptions before, SwarmDispatcherOptions wanted)
-    {
-        var (old, next) = (before.Shown().NodeLostAfter, wanted.NodeLostAfter);
-        if (next is null || next == old)
-            return wanted with { NodeLostAfter = before.NodeLostAfter };
-        var problems = ClusterCapabilities.NodeLossTimeout.Check(state.NodeIndex.Outdated.Values, "Dispatcher.NodeLostAfter");
-        return problems.Count == 0 ? wanted : throw ClusterAccess.Refused(new(RefusalKind.Invalid, [.. problems]));
-    }
+    private static SwarmDispatcherOptions Dispatcher(SwarmDispatcherOptions before, SwarmDispatcherOptions wanted) =>
+        wanted.NodeLostAfter is null || wanted.NodeLostAfter == before.Shown().NodeLostAfter
+            ? wanted with { NodeLostAfter = before.NodeLostAfter }
+            : wanted;
 }

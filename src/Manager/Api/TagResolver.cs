@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
@@ -29,7 +28,7 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
     internal async Task<CreateService> ResolveAsync(CreateService command, CancellationToken stop)
     {
         var spec = WithDigest(command.Spec, null);
-        if (!IsDigestStored || Tag(spec) is null)
+        if (Tag(spec) is null)
             return command with { Spec = spec };
         var resolved = await pin(RegistryLogin.ImageOf(spec.TaskTemplate), command.Registry ?? RegistryAuth.Anonymous, stop);
         return command with { Spec = Pin(spec, null, resolved, intoName: false) };
@@ -53,7 +52,7 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
 
         // Only Apply knows whether the tasks change, for example by a secret's new data, and which login the service ends up with.
         var next = CommandApplier.DryRun(state, command).State;
-        var lookups = specs.ConvertAll(spec => Lookup(spec, next, command));
+        var lookups = specs.ConvertAll(spec => Lookup(spec, next));
         var results = new Dictionary<(string Image, RegistryAuth Login), ResolvedTag?>();
         foreach (var batch in lookups.OfType<(string Image, RegistryAuth Login)>().Distinct().Chunk(MaxConcurrentLookups))
         {
@@ -66,16 +65,12 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
     }
 
     /// <summary>The image to ask for, with its login; null if the spec keeps the digest that it has.</summary>
-    private (string Image, RegistryAuth Login)? Lookup(ServiceSpec spec, ClusterState next, Command command)
+    private (string Image, RegistryAuth Login)? Lookup(ServiceSpec spec, ClusterState next)
     {
         if (Tag(spec) is null)
             return null;
         var (old, service) = (Stored(spec), next.ServiceIndex.Named(spec.Name));
         if (old is not null && IsSameName(old, spec) && (service is null || SpecEquivalence.HasSameTasks(old, service.Spec)))
-            return null;
-
-        // While a manager runs an older release, the digest can only go into the image's name, which a forced update allows.
-        if (!IsDigestStored && !IsForced(spec, command))
             return null;
         var image = RegistryLogin.ImageOf(spec.TaskTemplate);
         var login = service is null ? null : next.LoginOf(service);
@@ -106,8 +101,6 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
 
     private string? RefuseUnresolved(ImageReference tag) => Deployer is null ? null
         : ImagePolicy.RefuseUnresolved(new(state, Deployer), tag);
-
-    private bool IsDigestStored => ApplyRules.Includes(ApplyRules.InForce(state), ClusterCapabilities.ImageDigests);
 
     /// <summary>The digest that the service has for this tag, whether a client or a manager resolved it.</summary>
     private static string? PresentDigest(ServiceSpec? stored, ImageReference tag) =>

@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
 
@@ -15,12 +14,10 @@ public sealed class UserLogouts(Func<ICluster> requireCluster, TimeProvider time
     public Task<bool> ContainsAsync(string token, DashboardSession session, CancellationToken stop) =>
         CallAsync(async cluster => Find(await cluster.FreshAsync(stop), token)?.Login.HasEnded(session) != false);
 
-    /// <summary>While a manager runs an older release, only the manager that got the logout knows it.</summary>
     public Task AddAsync(string token, DashboardSession session, CancellationToken stop) => CallAsync(async cluster =>
     {
         var state = await cluster.FreshAsync(stop);
-        if (Find(state, token) is not { } stored || stored.Login.HasEnded(session)
-            || !ClusterCapabilities.SharedLogouts.IsAvailable(state.NodeIndex.Outdated.Values))
+        if (Find(state, token) is not { } stored || stored.Login.HasEnded(session))
             return false;
         var outcome = await cluster.ProposeAsync(new LogOutUser(stored.User.Id, session) { At = time.GetUtcNow() }, stop);
         return outcome.Refusal is { } refusal ? throw ClusterAccess.Refused(refusal) : true;

@@ -109,8 +109,6 @@ internal static class DeployPlan
     /// <summary>An automatic rollback has nobody to ask, so a service that would lose its data stays as it is.</summary>
     private static AdvanceDeploy WithData(ClusterState state, StoredDeploy deploy, AdvanceDeploy command)
     {
-        if (!VolumeFilesPlan.IsAvailable(state))
-            return command;
         var records = StoredMounts.Read(state, deploy.Name);
         var unwritten = records.Where(record => record.IsWritten == false);
         var former = deploy.Before.Select(item => item.Service?.Spec).OfType<ServiceSpec>().ToList();

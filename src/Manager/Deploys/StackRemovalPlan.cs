@@ -3,7 +3,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys;
 
@@ -43,7 +42,7 @@ internal sealed class StackRemovalPlan
     internal List<Node> ListDue(IReadOnlyDictionary<NodeId, NodeProgress> progress) =>
         hasUnusedObjects || ExpirySteps.FindStoppingTask(state, lifetime.Stack) is not null
             ? []
-            : [.. ListOpen(progress).Where(CanBeAsked)];
+            : [.. ListOpen(progress).Where(node => !IsDown(node))];
 
     /// <param name="elapsed">The time for which this leader has worked on the removal.</param>
     /// <returns>Null if there is nothing to store.</returns>
@@ -61,23 +60,17 @@ internal sealed class StackRemovalPlan
             status = new() { Error = reason };
         return status == stored ? null : step with { Status = status };
 
-        string? DescribeFailure(Node node) => this switch
-        {
-            _ when IsDown(node) => null,
-            _ when !CanBeAsked(node) => $"node {NameOf(node)} runs a release before 0.12.0: upgrade it",
-            _ => progress.GetValueOrDefault(node.Id)?.Error is { } error ? $"on node {NameOf(node)}: {error}" : null,
-        };
+        string? DescribeFailure(Node node) =>
+            !IsDown(node) && progress.GetValueOrDefault(node.Id)?.Error is { } error ? $"on node {NameOf(node)}: {error}" : null;
     }
 
     private static bool IsDown(Node node) => node.Status.State == NodeState.Down;
 
-    private static bool CanBeAsked(Node node) => !IsDown(node) && ClusterCapabilities.VolumeInventory.IsSupportedBy(node);
-
-    /// <summary>A node that cannot be asked holds the removal up only if it is known to have data.</summary>
+    /// <summary>A node that is down holds the removal up only if it is known to have data.</summary>
     private IEnumerable<Node> ListOpen(IReadOnlyDictionary<NodeId, NodeProgress> progress) =>
         from node in lifetime.Volumes.Count == 0 ? [] : state.Nodes.Values
         let known = progress.GetValueOrDefault(node.Id)
-        where known is not { IsEmpty: true } && (CanBeAsked(node) || lifetime.Removal!.Nodes.Contains(node.Id))
+        where known is not { IsEmpty: true } && (!IsDown(node) || lifetime.Removal!.Nodes.Contains(node.Id))
         select node;
 
     private string DescribeDown(List<Node> nodes) => nodes is [var only]

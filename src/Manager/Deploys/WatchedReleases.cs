@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys;
@@ -32,8 +31,6 @@ internal sealed class WatchedReleases
         ClusterState state, IReadOnlyList<ClusterProblem> problems, IReadOnlyDictionary<ServiceId, DateTimeOffset> errors,
         DateTimeOffset now)
     {
-        if (!ClusterCapabilities.ServedReleases.IsAvailable(state.NodeIndex.Outdated.Values))
-            return [];
         Follow(state, now);
         var (commands, excusedBefore) = (new List<Command>(), excusedAt);
         excusedAt = [];

@@ -2,29 +2,17 @@ using System.Runtime.CompilerServices;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Dispatch;
 
-/// <summary>Writes the managers' decisions into a task's template, where nodes of every release look for them.</summary>
+/// <summary>Writes the managers' decisions into a task's template, where the nodes look for them.</summary>
 /// <remarks>Tasks share their template, so they share the result, too.</remarks>
 internal sealed class AssignedSpecs
 {
     private readonly ConditionalWeakTable<TaskSpec, TaskSpec> pinned = [];
     private readonly ConditionalWeakTable<TaskSpec, TaskSpec> withoutCheck = [];
 
-    internal ServiceTask Complete(ClusterState state, ServiceTask task) => WithHostname(state, WithSharedParts(state, task));
-
-    /// <summary>An older node reads no <see cref="ServiceTask.SlotHostname"/>, and refuses a host name in a joined network.</summary>
-    private static ServiceTask WithHostname(ClusterState state, ServiceTask task)
-    {
-        if (task is not { SlotHostname: { } name, Spec.ContainerSpec: { Orch: null or { NetworkOf: null } } container })
-            return task;
-        var isRead = state.Nodes.TryGetValue(task.NodeId, out var node) && ClusterCapabilities.ReplicaIdentity.IsSupportedBy(node);
-        return isRead ? task : task with { Spec = task.Spec with { ContainerSpec = container with { Hostname = name } } };
-    }
-
-    private ServiceTask WithSharedParts(ClusterState state, ServiceTask task)
+    internal ServiceTask Complete(ClusterState state, ServiceTask task)
     {
         if (IsUnchecked(state, task))
             return task with { Spec = withoutCheck.GetValue(task.Spec, static spec => DisableHealthCheck(spec.WithPinnedImage())) };

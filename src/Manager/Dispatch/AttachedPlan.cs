@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -43,19 +42,13 @@ internal static class AttachedPlan
         {
             Network = found,
             Problem = found is null ? null
-                : Attachment.Refuse(state, found, hasPermit) ?? EncryptedNetworks.Refuse(state, node, found)
-                    ?? RefuseOutdated(state, node, found),
+                : Attachment.Refuse(state, found, hasPermit) ?? EncryptedNetworks.Refuse(state, node, found),
         };
     }
 
     /// <summary>The key of an attachment begins with its node.</summary>
     internal static IEnumerable<Attachment> OnNode(ClusterState state, NodeId node) =>
         state.Attachments.From($"{node}/").Select(a => a.Value).TakeWhile(a => a.NodeId == node);
-
-    private static string? RefuseOutdated(ClusterState state, NodeId id, Network network) =>
-        network.EnableIpv6 && state.Nodes.TryGetValue(id, out var node) && !ClusterCapabilities.Ipv6.IsSupportedBy(node)
-            ? $"network {network.Name} has IPv6, which needs orch {ClusterCapabilities.Ipv6.Release} on this node"
-            : null;
 
     /// <summary>False for a container that was refused an address, so that it is tried again.</summary>
     private static bool IsKnown(Attachment? known, AttachedContainer container) =>

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Floating;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 
@@ -19,7 +18,6 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private BTreeMap<NodeId, Revocation> revocations = BTreeMap<NodeId, Revocation>.Empty;
     private RegistrySetup? registry;
     private BTreeMap<string, StoredUser>? users;
-    private bool knowsExpiry;
     private string excludedStacks = "";
     private BTreeMap<NodeId, RegistryNode> registryNodes = BTreeMap<NodeId, RegistryNode>.Empty;
 
@@ -57,19 +55,18 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     {
         if (state.Registry is not { } setup)
             return null;
-        var isCurrent = state.Nodes.TryGetValue(node, out var known) && ClusterCapabilities.Users.IsSupportedBy(known);
         if (ReferenceEquals(setup, registry) && users == state.Users && registryNodes == dispatch.Registry.Current
-            && knowsExpiry == isCurrent && excludedStacks == dispatch.ExcludedStacks)
+            && excludedStacks == dispatch.ExcludedStacks)
             return null;
         excludedStacks = dispatch.ExcludedStacks;
         var changes = dispatch.Registry.Current.ChangesSince(registryNodes).ToList();
-        (registry, users, registryNodes, knowsExpiry) = (setup, state.Users, dispatch.Registry.Current, isCurrent);
+        (registry, users, registryNodes) = (setup, state.Users, dispatch.Registry.Current);
         return new()
         {
             Removed = [.. changes.Where(change => change.After is null).Select(change => change.Key)],
             Added = new()
             {
-                Spec = setup.Spec, Tokens = [.. setup.Tokens, .. UserRegistryTokens.List(state, knowsExpiry)],
+                Spec = setup.Spec, Tokens = [.. setup.Tokens, .. UserRegistryTokens.List(state)],
                 Nodes = [.. changes.Select(c => c.After).OfType<RegistryNode>()],
             },
         };

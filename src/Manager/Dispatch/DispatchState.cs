@@ -276,12 +276,10 @@ internal sealed class DispatchState
             stopping.Add(task);
         else if (hasNewNetworks || old?.DesiredState != task?.DesiredState)
             node.Feed?.Mark(any.Id, Priority(state, any));
-        if (node.Feed is not null && PayloadStage(old) != PayloadStage(task) && PayloadPlan.Concerns(state, any))
+        if (node.Feed is not null && NeedsPayloads(old) != NeedsPayloads(task) && PayloadPlan.Concerns(state, any))
             node.Mark(FeedParts.Payloads);
         nodes.Prune(node);
 
-        // The logins of an older node also depend on which tasks may still download their image.
-        int PayloadStage(ServiceTask? one) => one is null || one.Status.State.IsTerminal() ? 0
-            : one.Status.State <= TaskState.Preparing && state.NodeIndex.Outdated.ContainsKey(one.NodeId) ? 1 : 2;
+        static bool NeedsPayloads(ServiceTask? one) => one is not null && !one.Status.State.IsTerminal();
     }
 }

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -19,16 +18,8 @@ internal static class LoginPlan
         if (!state.RegistryLogins.TryGetValue(tasks[0].ServiceId, out var login)
             || !state.Services.TryGetValue(login.ServiceId, out var service))
             return [];
-        if (!state.Nodes.TryGetValue(tasks[0].NodeId, out var node) || ClusterCapabilities.LoginsPerRegistry.IsSupportedBy(node))
-            return Logins(tasks).OfType<AssignedLogin>();
-        // An older node gets a login only while it is the right one for every task that may still download its image.
-        return Logins(tasks.Where(t => t.Status.State <= TaskState.Preparing)) is [{ } only] ? [only] : [];
-
-        List<AssignedLogin?> Logins(IEnumerable<ServiceTask> some) =>
-        [
-            .. some.DistinctBy(t => t.Spec, ReferenceEqualityComparer.Instance).Select(t => Choose(state, service, login, t.Spec))
-                .DistinctBy(l => l?.Id),
-        ];
+        return tasks.DistinctBy(t => t.Spec, ReferenceEqualityComparer.Instance).Select(t => Choose(state, service, login, t.Spec))
+            .OfType<AssignedLogin>().DistinctBy(chosen => chosen.Id);
     }
 
     /// <summary>

@@ -8,7 +8,6 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Protocol;
@@ -26,11 +25,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
 
     private readonly ClusterFeed cluster = new(dispatch, node.Id);
     private readonly ProxyFeed proxy = new(dispatch.Map, node);
-
-    /// <summary>Keeps the full tables for a node that does not accept differences.</summary>
-    private readonly AssignmentAssembler? assembler = request.AcceptsDifferences ? null : new();
-
-    private readonly TableDigest? digest = request.AcceptsDifferences ? request.Tables : null;
+    private readonly TableDigest? digest = request.Tables;
 
     private FeedParts parts = FeedParts.All;
     private HashSet<TaskId>? tasks;
@@ -116,17 +111,18 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             Secrets = plan.Secrets, Configs = plan.Configs, Logins = plan.Logins, RemovedPayloads = plan.Removed,
             Networks = isFirst || !ReferenceEquals(networks, tables.Networks) ? tables.Networks : null,
             EndpointChanges = endpoints, OverlayChanges = overlay, Kept = isFirst ? tables.Kept : [],
-            Volumes = parts.HasFlag(FeedParts.Volumes) && assembler is null ? TakeVolumes(state) : null,
+            Volumes = parts.HasFlag(FeedParts.Volumes) ? TakeVolumes(state) : null,
             ClusterVolumes = parts.HasFlag(FeedParts.ClusterVolumes) ? TakeClusterVolumes(state) : null,
-            LostEndpoints = TakeLosses(state),
+            LostEndpoints = TakeLosses(),
         };
         message = proxy.AddChanges(message, parts, pools ?? []);
         (parts, tasks, pools) = (FeedParts.None, null, null);
         var isEmpty = plan.IsEmpty && assigned.Count + removed.Count == 0 && !TableCodec.All.Any(table => table.IsIn(message));
-        var messages = (cluster.AddChanges(message) ?? (isEmpty ? null : message)) is { } due ? Split(due, state) : [];
+        var due = cluster.AddChanges(message) ?? (isEmpty ? null : message);
+        var messages = due is not null ? dispatch.Splitter.Split(due, state) : [];
         Sequence += (ulong)messages.Count;
         IsReady &= messages.Count == 0;
-        var at = messages.FindLastIndex(part => part.Endpoints is not null || part.EndpointChanges is not null || ChangesProxy(part));
+        var at = messages.FindLastIndex(part => part.EndpointChanges is not null || ChangesProxy(part));
         var isAwaited = dispatch.Stops.Sent(Node.Id, at < 0 ? null : messages[at].Sequence);
         isAwaited &= ChangesProxy(message) || (tables.HasPeers && HasEndpoints(state));
         if (at >= 0)
@@ -147,10 +143,6 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             dispatch.Queue.Add(this);
     }
 
-    private List<Assignments> Split(Assignments message, ClusterState state) => assembler is null
-        ? dispatch.Splitter.Split(message, state)
-        : dispatch.Splitter.SplitForOlderNode(assembler.Assemble(message), state);
-
     private (List<TaskAssignment> Assigned, List<TaskId> Removed) TakeTasks(ClusterState state)
     {
         if (IsNew)
@@ -167,13 +159,10 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         return (assigned, removed);
     }
 
-    private List<LostEndpoint> TakeLosses(ClusterState state)
+    private List<LostEndpoint> TakeLosses()
     {
         (var since, losses) = (losses, dispatch.Losses.Count);
-        return since < losses && state.Nodes.GetValueOrDefault(Node.Id) is { } stored
-            && ClusterCapabilities.ConnectionResets.IsSupportedBy(stored)
-            ? dispatch.Losses.ListFor(Node, since)
-            : [];
+        return since < losses ? dispatch.Losses.ListFor(Node, since) : [];
     }
 
     private List<VolumeAssignment>? TakeVolumes(ClusterState state)

@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -30,7 +29,7 @@ internal sealed class RegistryNodes(NodeDirectory directory)
     internal void Set(NodeId id, Node? node)
     {
         var before = Current.GetValueOrDefault(id);
-        var now = node is null || !ClusterCapabilities.RegistryServer.IsSupportedBy(node) ? null : new RegistryNode
+        var now = node is null ? null : new RegistryNode
         {
             Id = id, Hosts = RegistryHosts.For(node), Address = WireGuardNodes.DialAddress(node) ?? "",
             Up = node.Status.State == NodeState.Ready, IsManager = RegistryRights.IsTrusted(node),

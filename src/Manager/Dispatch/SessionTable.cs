@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
@@ -106,6 +107,8 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         {
             var term = running ?? throw NotLeading();
             var stored = Require(node);
+            if (ReleaseAdmission.RefuseNode(request.Description) is { } refusal)
+                throw new RpcException(RpcStatus.FailedPrecondition, refusal);
             var verdict = Admit(stored, request.Description.Boot);
             if (open.Remove(node, out var older))
                 older.End();
@@ -181,16 +184,14 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
                 session.Conditions.Report(ConditionLimits.Apply(clones.Concat(session.Reported)), Now);
             }
 
-            // Compared at every heartbeat, so that conditions are also stored after a failed write, or when the last manager was upgraded.
-            var state = cluster.Current;
-            if (state.Nodes.TryGetValue(heartbeat.NodeId, out var node)
-                && session.Conditions.Take(node.Status.Conditions, Now) is { } due && NodeRegistrar.StoresConditions(state))
-                session.SetDescription(due);
-            if (NodeRegistrar.LacksCsiPlugins(state, session.Request) || NodeRegistrar.LacksPath(state, session.Request)
-                || NodeRegistrar.LacksVolumes(state, session.Request) || NodeRegistrar.HasOtherStop(state, session.Request)
-                || NodeRegistrar.LacksNetworkNames(state, session.Request) || NodeRegistrar.LacksBoot(state, session.Request)
-                || NodeRegistrar.LacksDevices(state, session.Request) || NodeRegistrar.LacksGlusterFs(state, session.Request))
-                session.HasNewDescription = true;
+            // Compared at every heartbeat, so that conditions and a planned stop are also stored after a failed write.
+            if (cluster.Current.Nodes.TryGetValue(heartbeat.NodeId, out var node))
+            {
+                if (session.Conditions.Take(node.Status.Conditions, Now) is { } due)
+                    session.SetDescription(due);
+                session.HasNewDescription |= node.Status.Stop != session.Request.Stop;
+            }
+
             if (session.HasNewDescription && !wasListed)
                 described.Add(session);
             return session.HasNewDescription;

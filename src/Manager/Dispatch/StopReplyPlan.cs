@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
@@ -34,7 +33,7 @@ internal static class StopReplyPlan
     internal static StopReply? Plan(ClusterState state, NodeId id, PlannedStop? announced, DateTimeOffset now)
     {
         var losesLeases = LosesQuorum(state) && PrimariesWithoutLease(state, id).Contains(id);
-        return (announced is not null || losesLeases) && IsAvailable(state) && state.Nodes.TryGetValue(id, out var node)
+        return (announced is not null || losesLeases) && state.Nodes.TryGetValue(id, out var node)
             ? new()
             {
                 Stored = Confirm(state, node), LosesLeases = losesLeases, IsReady = IsReady(state, node, now),
@@ -42,8 +41,6 @@ internal static class StopReplyPlan
             }
             : null;
     }
-
-    internal static bool IsAvailable(ClusterState state) => ClusterCapabilities.PlannedStops.IsAvailable(state.NodeIndex.Managers.Values);
 
     internal static bool IsReady(ClusterState state, Node node, DateTimeOffset now)
     {
@@ -82,8 +79,7 @@ internal static class StopReplyPlan
     private static IEnumerable<NodeId> PrimariesWithoutLease(ClusterState state, NodeId node) => Volumes(state, node)
         .Where(volume => volume.Standbys.Select(state.Nodes.GetValueOrDefault).Any(IsAway)).Select(volume => volume.Primary);
 
-    private static bool WouldFreeze(Node? primary) => primary is { Status: { State: NodeState.Ready, Stop: not { IsUnfenced: true } } }
-        && ClusterCapabilities.PlannedStops.IsSupportedBy(primary);
+    private static bool WouldFreeze(Node? primary) => primary is { Status: { State: NodeState.Ready, Stop: not { IsUnfenced: true } } };
 
     /// <summary>The wait includes the replacement's start, which may need this node as the only manager, or for its image.</summary>
     private static bool DelaysHandover(ClusterState state, Node node, ServiceTask task)

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Masking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -12,7 +11,7 @@ internal static class TaskMasks
 {
     /// <summary>See <see cref="TaskAssignment.StoredValues"/>.</summary>
     internal static IReadOnlyList<string>? ListForNode(ClusterState state, ServiceTask task) =>
-        ClusterMasks.For(state).ListIn(StackOf(state, task), task.Spec) is { } values && MasksItsLog(state, task.NodeId) ? values : null;
+        ClusterMasks.For(state).ListIn(StackOf(state, task), task.Spec);
 
     /// <summary>An error is stored without the values, so nothing that repeats it has them, also after the variable has gone.</summary>
     internal static TaskStatusUpdate Hide(ClusterState state, TaskStatusUpdate update)
@@ -22,9 +21,6 @@ internal static class TaskMasks
         var mask = ClusterMasks.For(state).OfStack(StackOf(state, task));
         return update with { Status = update.Status with { Err = mask.HideInMessage(error) } };
     }
-
-    private static bool MasksItsLog(ClusterState state, NodeId id) =>
-        state.Nodes.GetValueOrDefault(id) is { } node && ClusterCapabilities.MaskedLogs.IsSupportedBy(node);
 
     private static string? StackOf(ClusterState state, ServiceTask task) =>
         state.Services.GetValueOrDefault(task.ServiceId) is { } service ? StackNames.FromLabels(service.Spec.Labels) : null;

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.DnsRecords;
@@ -93,8 +92,6 @@ internal sealed class AddressReconciler(IAddressSteps steps, ServingNodes nodes,
             if (result.Error is null)
                 name.CheckAt = now + (name.Rechecks > 0 ? Retry.Delay(name.Rechecks, 0) : AddressRecordPlan.CheckInterval);
             queue.Release(host, kind);
-            if (!ClusterCapabilities.ObservedZones.IsAvailable(state.NodeIndex.Outdated.Values))
-                result = result with { IsPublicZone = false, IsUnresolved = false };
             if (!result.HasSameContent(state.AddressRecords.GetValueOrDefault(host) ?? new() { Host = host }))
                 results.Add(result);
         }

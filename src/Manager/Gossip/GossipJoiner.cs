@@ -15,7 +15,7 @@ internal sealed class GossipJoiner(Incarnation self, IManagerGossip gossip, Time
     /// </summary>
     private static readonly TimeSpan SplitCheckDelay = TimeSpan.FromSeconds(10);
 
-    /// <summary>The delays between requests to managers. Those of release 0.1.0 cannot answer them.</summary>
+    /// <summary>The delays between requests to managers.</summary>
     private static readonly Backoff JoinBackoff = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(30) };
 
     private NodeId? led;

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Gossip;
 
-/// <summary>The gossip service between managers. Release 0.1.0 does not have it.</summary>
+/// <summary>The gossip service between managers.</summary>
 internal static class GossipMethods
 {
     /// <summary>
@@ -47,7 +47,7 @@ internal sealed record GossipHello
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Sees { get; init; }
 
-    /// <summary>Frames are compressed if both sides say so. Releases before 0.14.0 do not.</summary>
+    /// <summary>Frames are compressed if both sides say so.</summary>
     public bool Compresses { get; init; }
 }
 

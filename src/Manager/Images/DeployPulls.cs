@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 
@@ -22,7 +21,7 @@ internal sealed class DeployPulls(Cluster cluster, NodeId self, Func<NodeId, INo
         var state = cluster.Current;
         var users = change.Specs.ToLookup(spec => ImageNames.For(spec.TaskTemplate), StringComparer.Ordinal);
         var images = users.Select(group => state.Images.GetValueOrDefault(group.Key) ?? new(group.Key))
-            .Where(image => change.FindLogin(image.Name) is not null && PulledImages.Contains(state, image)).ToList();
+            .Where(image => change.FindLogin(image.Name) is not null && PulledImages.Contains(image)).ToList();
         if (images.Count == 0)
             return [];
         var own = (await nodes(self).CheckAsync(new(images.ConvertAll(image => image.Name)), stop)).Held;
@@ -52,11 +51,10 @@ internal sealed class DeployPulls(Cluster cluster, NodeId self, Func<NodeId, INo
             return [[self]]; // no node could run it yet
         var architecture = state.Nodes.GetValueOrDefault(self) is { } manager ? PulledImages.ArchitectureOf(manager) : null;
 
-        // Nodes before release 0.12.0 ask only the managers. And some registries are reachable only from a manager.
-        var hasOlderNodes = !state.NodeIndex.Outdated.Values.All(ClusterCapabilities.ImageReplicas.IsSupportedBy);
+        // Some registries are reachable only from a manager.
         return shortages.Where(shortage => shortage.Copies == 0)
-            .Select(shortage => shortage.Candidates.Union(shortage.Architecture == architecture ? [self] : []))
-            .Select(order => order.OrderBy(node => !(hasOlderNodes && node == self)).ToList()).Where(order => order.Count > 0);
+            .Select(shortage => shortage.Candidates.Union(shortage.Architecture == architecture ? [self] : []).ToList())
+            .Where(order => order.Count > 0);
     }
 
     /// <summary>The next node begins when one has failed or is slow. The first that has the image ends the others.</summary>
@@ -71,7 +69,7 @@ internal sealed class DeployPulls(Cluster cluster, NodeId self, Func<NodeId, INo
             while (waiting.Count + running.Count > 0)
             {
                 if (waiting.TryDequeue(out var node))
-                    running.Add(FetchAsync(state, node, request, ends.Token));
+                    running.Add(FetchAsync(node, request, ends.Token));
                 var slow = DelayAsync(waiting.Count > 0 ? SlowPull : Timeout.InfiniteTimeSpan, ends.Token);
                 var ended = await Task.WhenAny(running.Append(slow));
                 stop.ThrowIfCancellationRequested();
@@ -96,13 +94,11 @@ internal sealed class DeployPulls(Cluster cluster, NodeId self, Func<NodeId, INo
     /// <summary>A bare delay that is cancelled would complete the wait on the thread pool.</summary>
     private async Task DelayAsync(TimeSpan delay, CancellationToken stop) => await Task.Delay(delay, time, stop);
 
-    private async Task<ImageObservation> FetchAsync(ClusterState state, NodeId node, ImageFetchRequest request, CancellationToken stop)
+    private async Task<ImageObservation> FetchAsync(NodeId node, ImageFetchRequest request, CancellationToken stop)
     {
         try
         {
-            var held = await nodes(node).FetchAsync(request, stop);
-            var hasChecked = node == self || ClusterCapabilities.PulledImageCopies.IsSupportedBy(state.Nodes[node]);
-            return new(request.Image, node) { Held = hasChecked ? held : held with { IsPrivate = true } };
+            return new(request.Image, node) { Held = await nodes(node).FetchAsync(request, stop) };
         }
         catch (RpcException failure)
         {

@@ -44,7 +44,7 @@ internal sealed class ImageReplicaLoop(LeaderContext leader, Func<NodeId, INodeI
 
         Decision Plan(ClusterState state, DateTimeOffset now)
         {
-            if (state.Swarm is null || !ImageReplicaPlan.IsInForce(state))
+            if (state.Swarm is null)
                 return Decision.Nothing;
             if (command is not null && loop.HasFailed)
                 work = new(); // the results in that command are lost, so the nodes are asked again

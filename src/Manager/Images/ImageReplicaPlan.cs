@@ -15,21 +15,18 @@ namespace Orchestrator.Manager.Images;
 internal sealed record ImageUsers(IReadOnlyCollection<ServiceId> Services, IReadOnlyCollection<string> Volumes, bool IsInStackHistory)
 {
     internal bool NeedsRecord(ClusterState state, ReplicatedImage image) =>
-        Volumes.Count > 0 || ((Services.Count > 0 || IsInStackHistory) && (image.IsLocal || PulledImages.Contains(state, image)));
+        Volumes.Count > 0 || ((Services.Count > 0 || IsInStackHistory) && (image.IsLocal || PulledImages.Contains(image)));
 }
 
 /// <summary>
 /// Decides which nodes download an image without a task. The standbys of its users' volumes do. An image that no registry has is also kept
-/// on two ready nodes, one of them a manager: nodes ask the managers first, and those of earlier releases ask no others.
+/// on two ready nodes, one of them a manager, because nodes ask the managers first.
 /// </summary>
 /// <param name="Forget">The nodes that have left, and those whose failure no longer matters.</param>
 internal sealed record ImageReplicaPlan(IReadOnlyList<(NodeId Node, ImageFetchRequest Request)> Fetch, IReadOnlyList<NodeId> Forget)
 {
     /// <summary>An image that no node can take is not offered to all of them.</summary>
     private const int MaxWorkers = 3;
-
-    internal static bool IsInForce(ClusterState state) =>
-        ApplyRules.Includes(ApplyRules.InForce(state), ClusterCapabilities.ImageReplicas);
 
     /// <param name="isDelayed">Whether the node has failed to get the image a short time ago.</param>
     internal static ImageReplicaPlan Plan(ClusterState state, ReplicatedImage image, ImageUsers users, Func<NodeId, bool> isDelayed)

@@ -22,8 +22,6 @@ internal sealed class ImageReplicaWaiter(Cluster cluster, NodeId self, INodeImag
     internal async Task<IReadOnlyList<string>> WaitAsync(IEnumerable<string> services, CancellationToken stop)
     {
         var state = cluster.Current;
-        if (!ImageReplicaPlan.IsInForce(state))
-            return [];
         var wanted = services.ToHashSet(StringComparer.Ordinal);
         var heldBack = state.Deploys.Values.SelectMany(deploy => deploy.Pending?.Spec.Services ?? [])
             .Where(spec => wanted.Contains(spec.Name));

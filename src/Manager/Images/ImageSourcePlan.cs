@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Images;
@@ -28,7 +27,7 @@ public static class ImageSourcePlan
         var ofCommands = OneOffPermit.OnNode(state, node).Where(permit => permit.Image == image).Select(permit => permit.ServiceId);
         var services = ofTasks.Union(ofStandbys).Union(ofCommands).ToList();
         var record = state.Images.GetValueOrDefault(image) ?? new(image);
-        var isPulled = PulledImages.Contains(state, record);
+        var isPulled = PulledImages.Contains(record);
         if (services.Count == 0 && isPulled)
             services = PulledImagePlan.ListServices(state, record, node);
         var isManager = state.NodeIndex.Managers.ContainsKey(node);
@@ -53,6 +52,5 @@ public static class ImageSourcePlan
 
     /// <summary>Whether other nodes can call this one about its images.</summary>
     internal static bool CanServe(Node? node) =>
-        node is { Status.State: NodeState.Ready, Description: not { IsBehindNat: true, WireGuard: null } }
-        && ClusterCapabilities.ImageReplicas.IsSupportedBy(node);
+        node is { Status.State: NodeState.Ready, Description: not { IsBehindNat: true, WireGuard: null } };
 }

@@ -203,7 +203,7 @@ internal sealed class ImageWork
     /// <param name="copyTime">The default value if it has lacked none so far.</param>
     private PulledImagePlan? PlanPulled(ReplicatedImage image, ImageUsers users, DateTimeOffset copyTime, DateTimeOffset now)
     {
-        if (!PulledImages.Contains(state, image))
+        if (!PulledImages.Contains(image))
             return null;
         var services = users.Services.Order().Select(id => state.Services[id]).ToList();
         var isWanted = state.Nodes.Count > 1 && !demand.IsOfOldVersion(state, image.Name);
@@ -238,7 +238,7 @@ internal sealed class ImageWork
 
     private void FollowNodes(ClusterState before)
     {
-        var concernsAll = PulledImages.AreKept(state) != PulledImages.AreKept(before);
+        var concernsAll = false;
         var hasOtherPlacement = false;
         foreach (var (id, old, node) in state.Nodes.ChangesSince(before.Nodes))
         {

@@ -29,7 +29,7 @@ internal static class KeyPlan
     /// <returns>A key may be listed more than once.</returns>
     internal static List<WorkKey> Plan(ClusterState before, ClusterState after)
     {
-        if (!ReferenceEquals(before.Swarm, after.Swarm) || VolumeKeyPlan.ConcernsEverything(before, after))
+        if (!ReferenceEquals(before.Swarm, after.Swarm))
             return [WorkKey.Everything];
         var keys = new List<WorkKey>();
         foreach (var change in after.Tasks.ChangesSince(before.Tasks))

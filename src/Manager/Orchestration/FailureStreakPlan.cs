@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -10,8 +9,7 @@ internal static class FailureStreakPlan
     /// <summary>The failures before the slot's next task; null if the slot's last task of this template has not failed.</summary>
     internal static FailureStreak? Plan(Slot slot, TaskSpec template)
     {
-        if (slot.Tasks is not [.., var last] || !ReferenceEquals(last.Spec, template)
-            || !slot.Context.Has(ClusterCapabilities.FailureStreaks))
+        if (slot.Tasks is not [.., var last] || !ReferenceEquals(last.Spec, template))
             return null;
         if (!TaskFaults.HasFailed(last, slot.Service.Spec) || TaskFaults.EndedWithNode(last))
             return last.RunningSince is null ? last.EarlierFailures : null;

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -24,7 +23,7 @@ internal static class PenaltyPlan
     {
         if (slot.Tasks.IsEmpty || slot.Service.Spec.Mode.IsGlobal
             || slot.Tasks.LastOrDefault(t => ReferenceEquals(t.Spec, template)) is not { } last
-            || (last.Penalties is null && !BlamesNode(last)) || !slot.Context.Has(ClusterCapabilities.NodePenalties))
+            || (last.Penalties is null && !BlamesNode(last)))
             return null;
         var (now, known) = (slot.Context.Now, last.Penalties ?? []);
         var others = known.Where(p => p.NodeId != last.NodeId);

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -84,7 +83,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
 
     /// <summary>No replacement could be prepared beside the task. One that may run beside it can wait for a node that restarts.</summary>
     private bool CannotPrepareReplacement => IsExclusive || cause == ReplacementCause.Misplaced
-        ? Context.OtherNodeAvailableAt(task) is null || (IsExclusive && !Context.Has(ClusterCapabilities.Handovers))
+        ? Context.OtherNodeAvailableAt(task) is null
         : Context.State.NodeIndex.Drained.Count == Context.State.Nodes.Count;
 
     /// <summary>The replacement must not run beside the task. After a change of constraints, only start-first allows that.</summary>

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -65,20 +64,10 @@ internal static class ReplacementPlan
     /// <summary>Creates a task that starts after the slot's old one has ended. It replaces a new task that has found no node.</summary>
     internal static SlotDecision BeginHandover(Slot slot, TaskHandover handover)
     {
-        if (!slot.Context.Has(ClusterCapabilities.Handovers))
-            return StopAtOnce(slot);
         var superseded = Superseded(slot);
         var isNeeded = superseded.Count < slot.Live.Length || handover.Evicts.Count > 0;
         return SlotDecision.Desire(TaskState.Shutdown, superseded)
             with { Create = slot.CreateTask(TaskState.Ready) with { Handover = isNeeded ? handover : null } };
-    }
-
-    /// <summary>Stops the slot's old tasks before the new one is prepared: the only way while a manager knows no handovers.</summary>
-    internal static SlotDecision StopAtOnce(Slot slot)
-    {
-        var placed = slot.Live.FirstOrDefault(t => t.OccupiesNode && slot.Context.IsUpToDate(t));
-        return SlotDecision.Desire(TaskState.Shutdown, slot.Live.Where(t => t.Id != placed?.Id))
-            with { Create = placed is null ? slot.CreateTask(TaskState.Ready) : null };
     }
 
     /// <summary>

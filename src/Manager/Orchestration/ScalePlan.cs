@@ -2,7 +2,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -48,7 +47,7 @@ internal static class ScalePlan
     internal static IEnumerable<SlotId> ChooseExcess(ServiceContext context)
     {
         var held = context.Index.Slots.Where(slot => ServiceTasks.IsHeld(slot.Value)).Select(slot => slot.Key);
-        if (SlotPlan.Count(context.Service) == 0 || !context.Has(ClusterCapabilities.SlotGaps))
+        if (SlotPlan.Count(context.Service) == 0)
             return held.Reverse().Take(Excess(context));
         var attributes = (context.Service.Spec.TaskTemplate.Placement?.Preferences ?? [])
             .Select(p => NodeAttributes.Find(p.Spread?.SpreadDescriptor ?? "")).OfType<string>().Distinct(StringComparer.Ordinal);

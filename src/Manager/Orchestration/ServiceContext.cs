@@ -9,7 +9,6 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Orchestration;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
@@ -98,7 +97,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// limited to its canary, or no new task serves: a restart must not spread a version that may not work. A job or a migration never
     /// repeats an old version.
     /// </summary>
-    private bool KeepsVersions => !service.Spec.Mode.IsJob && service.Migration is null && Has(ClusterCapabilities.ResumableUpdates)
+    private bool KeepsVersions => !service.Spec.Mode.IsJob && service.Migration is null
         && (IsPaused || Canary is not null || (!IsRollingBack && !ServesNewestVersion));
 
     /// <summary>Tasks with a former target port may have the newest template, so then the counts by template do not tell.</summary>
@@ -114,8 +113,6 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     private DateTimeOffset? RestartsSince { get; } = DependencyConditions.RestartsSince(state, service);
 
     internal bool IsAtTaskLimit => isAtTaskLimit ??= SlotPlan.IsAtTaskLimit(state);
-
-    internal bool Has(ClusterCapability capability) => capability.IsAvailable(state.NodeIndex.Managers.Values);
 
     internal TaskId NextTaskId() => ids.NextTask();
 

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -158,7 +157,7 @@ internal readonly record struct SlotProgress
     /// no better one.
     /// </summary>
     private static bool TriesOtherNode(Slot slot, ServiceTask task) => MayBeNodesFault(task)
-        && !slot.Service.Spec.Mode.IsGlobal && slot.Context.State.Nodes.Count > 1 && slot.Context.Has(ClusterCapabilities.NodePenalties)
+        && !slot.Service.Spec.Mode.IsGlobal && slot.Context.State.Nodes.Count > 1
         && (task.Penalties ?? []) is { Count: < MaxRejectingNodes - 1 } earlier && earlier.All(p => p.NodeId != task.NodeId)
         && (task.Id != slot.Tasks[^1].Id || (task.IsLive && RestartRule.WantsAnother(slot.Service, task, slot.Tasks)));
 

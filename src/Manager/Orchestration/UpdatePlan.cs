@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Settings;
 
@@ -58,11 +57,9 @@ internal static class UpdatePlan
     internal static IReadOnlyList<Command> Evict(
         ServiceContext context, IReadOnlyList<(ServiceTask Waiting, IReadOnlyList<ServiceTask> Old)> evictions)
     {
-        var replaced = context.Has(ClusterCapabilities.Handovers)
-            ? evictions.DistinctBy(e => SlotId.For(e.Waiting)).Select(e => ReplacementPlan.BeginHandover(
-                new(context, SlotId.For(e.Waiting)),
-                new() { Evicts = [.. e.Old.Where(t => SlotId.For(t) != SlotId.For(e.Waiting)).Select(t => t.Id)] }))
-            : evictions.SelectMany(e => e.Old).Select(SlotId.For).Distinct().Select(id => ReplacementPlan.StopAtOnce(new(context, id)));
+        var replaced = evictions.DistinctBy(e => SlotId.For(e.Waiting)).Select(e => ReplacementPlan.BeginHandover(
+            new(context, SlotId.For(e.Waiting)),
+            new() { Evicts = [.. e.Old.Where(t => SlotId.For(t) != SlotId.For(e.Waiting)).Select(t => t.Id)] }));
         var explained = evictions.Where(e => context.Rollout.StartFirst && e.Old.Any(t => SlotId.For(t) == SlotId.For(e.Waiting))).Take(1)
             .Select(e => Write(context, context.Service.UpdateStatus! with
             {
@@ -155,24 +152,21 @@ internal static class UpdatePlan
     private static IEnumerable<Command> ReportWaiting(ServiceContext context, string? held)
     {
         var status = context.Service.UpdateStatus!;
-        return ReleasedTexts.WaitReasonOf(status) == held ? [] : [Write(context, WithWait(context, status, held))];
+        return status.WaitReason == held ? [] : [Write(context, WithWait(context, status, held))];
     }
 
     /// <param name="reason">Null if the update goes on.</param>
     internal static UpdateStatus WithWait(ServiceContext context, UpdateStatus status, string? reason) => status with
     {
-        Message = reason is null ? InProgress(context) : ReleasedTexts.WaitMessage(reason),
-        WaitReason = context.Has(ClusterCapabilities.ChangePlans) ? reason : null,
+        Message = reason is null ? InProgress(context) : $"update {reason}", WaitReason = reason,
     };
 
     private static string InProgress(ServiceContext context) => context.IsRollingBack ? "rollback in progress" : "update in progress";
 
     private static string OnRequest(ServiceContext context) => $"until \"orch service resume {context.Service.Spec.Name}\"";
 
-    private static SetUpdateStatus Fail(ServiceContext context, string reason) => Write(context, Paused(context, reason) with
-    {
-        HasCanaryFailed = context.Canary is not null && context.Has(ClusterCapabilities.FailedCanaries),
-    });
+    private static SetUpdateStatus Fail(ServiceContext context, string reason) =>
+        Write(context, Paused(context, reason) with { HasCanaryFailed = context.Canary is not null });
 
     private static UpdateStatus Paused(ServiceContext context, string reason) => context.Service.UpdateStatus! with
     {

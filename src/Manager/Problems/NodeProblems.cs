@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
@@ -96,9 +97,14 @@ internal static class NodeProblems
             null,
         { Status.State: NodeState.Ready } when node.Status.Conditions.Any(IsManagerStopped) => null,
         _ => FindRestart(node, now)
-            ?? NodeDown.On(ProblemSubject.For(node), (node.Status.State.ToWireName(), true), ("stopped", StoppedAt(node)))
+            ?? NodeDown.On(
+                    ProblemSubject.For(node), (node.Status.State.ToWireName(), true), ("stopped", StoppedAt(node)),
+                    ("outdated", FindRefusedRelease(node)))
                 with { Since = node.Status.SilentSince },
     };
+
+    private static string? FindRefusedRelease(Node node) =>
+        node.Description?.Engine.EngineVersion is var release && OldestRelease.IsAfter(release) ? release : null;
 
     /// <summary>The node goes on as a worker, and says why. With a subject, the condition is about a part of a running manager.</summary>
     private static bool IsManagerStopped(NodeCondition condition) => condition is { Type: ConditionTypes.ManagerDegraded, Subject: "" };

@@ -8,7 +8,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -108,7 +107,6 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 ? [ProblemTypes.BackupPasswordShared.On(new(ProblemSubject.Cluster, "", "backups"), ("user", sharer))]
                 : Array.Empty<ClusterProblem>(),
             .. state.Registry?.Spec is { Strict: null } && state.Nodes.Count > state.NodeIndex.Managers.Count
-                && ClusterCapabilities.StrictRegistry.IsAvailable(state.NodeIndex.Outdated.Values)
                 ? [ProblemTypes.RegistryNotStrict.On(new(ProblemSubject.Cluster, "", "registry"))]
                 : Array.Empty<ClusterProblem>(),
             .. volumes.Evaluate(

@@ -12,6 +12,9 @@ internal interface IStateMachine
     /// <summary>After how many entries a snapshot is taken; null: the state does not say.</summary>
     ulong? SnapshotInterval => null;
 
+    /// <summary>Whether the state lacks a snapshot that this release has written. Asked once, when the journal has been opened.</summary>
+    bool NeedsSnapshot => false;
+
     /// <summary>Multiplies the election timeout.</summary>
     int ElectionFactor => 1;
 

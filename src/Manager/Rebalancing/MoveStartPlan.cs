@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -84,8 +83,6 @@ internal static class MoveStartPlan
         if (run.IsAutomatic && state.Swarm!.Spec.Orchestration.Rebalance != RebalanceMode.Auto
             && !ReturnTimer.HasReturned(state.Nodes.GetValueOrDefault(move.To), context.Now))
             return new("automatic rebalancing was turned off");
-        if (ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..])
-            return new(outdated.Message);
         if (!state.Nodes.TryGetValue(move.To, out var target))
             return new($"node {move.ToName} was removed");
         if (state.Tasks.Find(move.TaskId) is not { IsLive: true } task || TaskVolumes.Used(state, task).Any() != (move.Volumes.Count > 0))

@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Rebalancing;
 
@@ -39,7 +38,7 @@ internal sealed class RebalanceTimer
         if (!(Next <= now))
             return [];
         notBefore = now + SteadyAfter;
-        if (state.Rebalance is { IsActive: true } || !ClusterCapabilities.Rebalancing.IsAvailable(state.NodeIndex.Managers.Values))
+        if (state.Rebalance is { IsActive: true })
             return [];
         var scope = new RebalanceScope
         {

@@ -35,4 +35,7 @@ internal static partial class RoleLog
     [LoggerMessage(
         11, LogLevel.Warning, "This manager stops without having handed over leadership, so the others have to elect a leader: {Reason}")]
     public static partial void StopsAsLeader(this ILogger log, string reason);
+
+    [LoggerMessage(12, LogLevel.Error, "This manager counts no vote of another one, because {Reason}")]
+    public static partial void OnlyFollows(this ILogger log, string reason);
 }

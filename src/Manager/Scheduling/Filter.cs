@@ -5,7 +5,6 @@ using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.Scheduling;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Problems;
@@ -38,7 +37,6 @@ internal sealed record Filter(
     [
         new(IsAvailable, (_, n) => $"{Nodes(n)} not available for new tasks")
             { Cause = ProblemTypes.TaskNodesUnavailable },
-        new(KnowsFeatures, (task, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs: {Lacked(task, n)}"),
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}")
             { Cause = ProblemTypes.TaskLacksResources },
         new(HasGenericResources, (task, n) => $"insufficient resources on {Nodes(n)}: {WantedUnits(task, n)}")
@@ -56,11 +54,7 @@ internal sealed record Filter(
         new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}") { Cause = ProblemTypes.TaskPlatformUnsupported },
         new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}")
             { Cause = ProblemTypes.TaskPortTaken },
-        new(KnowsIpv6, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with IPv6"),
-        new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
-        new(KnowsDirectNetworks, (_, n) => $"an older release on {Nodes(n)}, which supports neither macvlan nor --config-from"),
         new(HasIpsecAddress, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose address is translated, shared or IPv6"),
-        new(KnowsNetworkOptions, (_, n) => $"an older release on {Nodes(n)}, which supports neither routed networks nor multicast"),
         new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed") { Cause = ProblemTypes.TaskReplicaLimit },
@@ -122,19 +116,6 @@ internal sealed record Filter(
         return $"{string.Join(", ", demands)} wanted by each task, but {reason}";
     }
 
-    /// <summary>
-    /// A service that needs a newer release is refused while there is an older node. An older node that joins later gets none of its tasks.
-    /// </summary>
-    private static IEnumerable<NodeTest> KnowsFeatures(ServiceTask task, CandidateSet set) => set.State.NodeIndex.Outdated.Count == 0
-        ? []
-        : Capabilities(task).Select(capability => Supports(capability, set));
-
-    private static IEnumerable<ClusterCapability> Capabilities(ServiceTask task) =>
-        ServiceCapabilities.UsedBy(new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } });
-
-    private static string Lacked(ServiceTask task, IReadOnlyList<Node> nodes) =>
-        string.Join(", ", Capabilities(task).Where(needed => !nodes.All(needed.IsSupportedBy)).Select(needed => needed.Name));
-
     private static IEnumerable<NodeTest> HasResources(ServiceTask task, CandidateSet set)
     {
         if (task.Spec.Resources?.Reservations is { NanoCpus: not 0 and var cpus })
@@ -173,32 +154,11 @@ internal sealed record Filter(
     private static IEnumerable<NodeTest> HasFreePorts(ServiceTask task, CandidateSet set) =>
         task.HostPorts.Count == 0 ? [] : [(node, _) => !node.HasAnyHostPort(task.HostPorts)];
 
-    private static IEnumerable<NodeTest> KnowsIpv6(ServiceTask task, CandidateSet set) =>
-        set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(network => network.EnableIpv6)
-            ? [Supports(ClusterCapabilities.Ipv6, set)]
-            : [];
-
-    private static IEnumerable<NodeTest> KnowsNetworks(ServiceTask task, CandidateSet set) =>
-        set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(network => network.Ipam.Config.Count > 1)
-            ? [Supports(ClusterCapabilities.MultipleRanges, set)]
-            : [];
-
-    private static IEnumerable<NodeTest> KnowsDirectNetworks(ServiceTask task, CandidateSet set) =>
-        set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(DirectNetworks.Contains)
-            ? [Supports(ClusterCapabilities.DirectNetworks, set)]
-            : [];
-
     private static IEnumerable<NodeTest> HasIpsecAddress(ServiceTask task, CandidateSet set) =>
         from network in Networks(task, set)
         where NetworkEncryption.IsOn(network.Options)
         select Cached(
             set, "IPsec address", network.Id.Value, node => EncryptedNetworks.HasIpsecAddress(node.Node) || set.State.Nodes.Count == 1);
-
-    private static IEnumerable<NodeTest> KnowsNetworkOptions(ServiceTask task, CandidateSet set) =>
-        from network in set.State.NodeIndex.Outdated.Count > 0 ? Networks(task, set) : []
-        let isRouted = NetworkSwitch.Routed.IsOn(network.Options)
-        where isRouted || NetworkSwitch.Multicast.IsOn(network.Options)
-        select Supports(isRouted ? ClusterCapabilities.RoutedNetworks : ClusterCapabilities.Multicast, set);
 
     private static IEnumerable<NodeTest> CanEncrypt(ServiceTask task, CandidateSet set) =>
         from network in Networks(task, set)
@@ -217,9 +177,6 @@ internal sealed record Filter(
     /// <summary>The task's networks, without the hosts' own ones.</summary>
     private static IEnumerable<Network> Networks(ServiceTask task, CandidateSet set) =>
         task.NetworksAttachments.Select(a => set.State.Networks.GetValueOrDefault(a.NetworkId)).OfType<Network>();
-
-    private static NodeTest Supports(ClusterCapability capability, CandidateSet set) =>
-        Cached(set, "capability", capability.Name, node => capability.IsSupportedBy(node.Node));
 
     private static NodeTest Cached(CandidateSet set, string kind, string subject, Func<Candidate, bool> holds)
     {

@@ -9,7 +9,6 @@ using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State;
 
@@ -37,6 +36,7 @@ internal sealed class Cluster : ICluster, IStateMachine
     private ulong requests;
     private long faults;
     private long refusals;
+    private string? snapshotRelease;
 
     /// <param name="process">A random number that distinguishes this process's log entries from those of others.</param>
     /// <param name="log">Reports entries that could not be applied.</param>
@@ -54,6 +54,9 @@ internal sealed class Cluster : ICluster, IStateMachine
     internal LeaderClock Clock { get; } = new();
 
     public ulong? SnapshotInterval => current.Swarm?.Spec.Raft.SnapshotInterval;
+
+    /// <summary>An entry of an earlier release is then replayed once, and not at every start until the log is long.</summary>
+    public bool NeedsSnapshot => snapshotRelease != Release.Version;
 
     /// <summary>
     /// A large cluster's managers pause longer, for the garbage collector above all. And a needless election costs it more: every node
@@ -138,7 +141,7 @@ internal sealed class Cluster : ICluster, IStateMachine
     }
 
     private Task<Outcome> AdmitAsync(Command command, ReadOnlyMemory<byte>? json, CancellationToken stop) =>
-        command is not LeaderCommand && current is { Users.Count: > 0 } state && RightsFence.IsInForce(RulesInForce(state))
+        command is not LeaderCommand && current.Users.Count > 0
             ? rights.WriteAsync(command, json, stop)
             : WriteAsync(command, json, stop);
 
@@ -162,21 +165,11 @@ internal sealed class Cluster : ICluster, IStateMachine
         var number = Interlocked.Increment(ref proposals);
         var tag = new ProposalTag(process, number);
         command = command with { Rules = RulesInForce(seen) };
-        if (command.UserId is not null && !ApplyRules.Includes(command.Rules, ClusterCapabilities.Users))
-            return new(seen.Index, new(RefusalKind.Conflict, [new("", "a manager runs an older release, which knows no users")]));
         var entry = json is { } bytes ? EntryCodec.Write(tag, bytes.Span, command.Rules) : EntryCodec.Write(tag, command);
-        var canDivide = ApplyRules.Includes(command.Rules, ClusterCapabilities.CommandParts);
-        if (!canDivide && command is AddPart or ApplyParts)
-            throw new ProposalDroppedException("a manager of an older release has joined while the change was being written");
+        if (EntryLimits.Check(entry.Length) is { } refusal)
+            return new(seen.Index, refusal);
         if (entry.Length > EntryLimits.MaxEntryBytes)
-        {
-            var refusal = EntryLimits.Check(entry.Length)
-                ?? (canDivide || command is LeaderCommand ? null : EntryLimits.CheckUndivided(seen, entry.Length));
-            if (refusal is not null)
-                return new(seen.Index, refusal);
-            if (canDivide)
-                return await partWriter.WriteAsync(UniqueId(number), EntryCodec.CommandText(entry), command.At, stop);
-        }
+            return await partWriter.WriteAsync(UniqueId(number), EntryCodec.CommandText(entry), command.At, stop);
 
         var waiter = new Waiter(json is not null || command is Turn or ReportTasks ? command : null);
         waiting[number] = waiter;
@@ -256,7 +249,7 @@ internal sealed class Cluster : ICluster, IStateMachine
 
     public async Task RestoreAsync(Stream snapshot, CancellationToken stop)
     {
-        var restored = await StateSnapshot.ReadAsync(snapshot, stop);
+        (var restored, snapshotRelease) = await StateSnapshot.ReadWithReleaseAsync(snapshot, stop);
         current = restored;
         broadcast.Restored(restored);
     }

@@ -163,7 +163,7 @@ public sealed record ClusterState
     /// <summary>Read them with <see cref="Ownership.Find"/>.</summary>
     internal BTreeMap<string, Ownership> Owners { get; init; } = BTreeMap<string, Ownership>.Empty;
 
-    /// <summary>Whether <see cref="Owners"/> is complete and counts. It does not while a manager runs an older release.</summary>
+    /// <summary>Whether <see cref="Owners"/> is complete and counts. It does not in a state of a release before 0.12.0.</summary>
     internal bool HasOwners { get; init; }
 
     /// <summary>Holds at most one: <see cref="Rebalance"/>.</summary>

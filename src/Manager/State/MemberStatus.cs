@@ -4,8 +4,7 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State;
 
 /// <summary>
-/// A manager's status according to gossip. It says whether the manager is reachable, never whether it is a member: Raft decides that. A
-/// manager without such a record may run release 0.1.0, which does not take part.
+/// A manager's status according to gossip. It says whether the manager is reachable, never whether it is a member: Raft decides that.
 /// </summary>
 /// <param name="Since">When this node noticed the state.</param>
 /// <param name="Release">The release that the manager says it runs.</param>

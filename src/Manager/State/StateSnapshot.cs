@@ -12,6 +12,7 @@ using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Users;
@@ -70,12 +71,11 @@ internal sealed record SnapshotRecord
     public RegistrySetup? Registry { get; init; }
     public StoredManifest? Manifest { get; init; }
 
-    /// <summary>Only written by rules that every manager of the cluster knows, so an older release never has to read one.</summary>
     public AuditRecord? Audit { get; init; }
 }
 
-/// <summary>The header of a state snapshot: its format and its log index.</summary>
-internal sealed record SnapshotHeader(int Format, ulong Index, ulong? PolicyIndex = null, bool? HasOwners = null);
+/// <summary>The header of a state snapshot: its format, its log index, and the release that wrote it (none before 0.16.0).</summary>
+internal sealed record SnapshotHeader(int Format, ulong Index, ulong? PolicyIndex = null, bool? HasOwners = null, string? Release = null);
 
 /// <summary>A task in a state snapshot, which refers to its spec by digest so that equal specs are stored once.</summary>
 /// <param name="Task">The task with an empty spec.</param>
@@ -93,7 +93,7 @@ internal static class StateSnapshot
 
     internal static IEnumerable<byte[]> Lines(ClusterState state)
     {
-        yield return Line(new() { Header = new(Format, state.Index, state.PolicyIndex, state.HasOwners ? true : null) });
+        yield return Line(new() { Header = new(Format, state.Index, state.PolicyIndex, state.HasOwners ? true : null, Release.Version) });
         if (state.Swarm is { } swarm)
             yield return Line(new() { Swarm = swarm });
         if (state.Security is { } security)
@@ -127,13 +127,16 @@ internal static class StateSnapshot
     }
 
     /// <exception cref="JsonException">The stream is not a snapshot of this format.</exception>
-    internal static async Task<ClusterState> ReadAsync(Stream source, CancellationToken stop)
+    internal static async Task<ClusterState> ReadAsync(Stream source, CancellationToken stop) =>
+        (await ReadWithReleaseAsync(source, stop)).State;
+
+    internal static async Task<(ClusterState State, string? Release)> ReadWithReleaseAsync(Stream source, CancellationToken stop)
     {
         using var reader = new StreamReader(source, Encoding.UTF8, leaveOpen: true);
         var loading = new Loader();
         while (await reader.ReadLineAsync(stop) is { } line)
             loading.Take(StateJson.SnapshotRecord.Read(line) ?? throw new JsonException("an empty snapshot record"), line);
-        return loading.Finish();
+        return (loading.Finish(), loading.WrittenBy);
     }
 
     /// <summary>SHA-256 of the snapshot: equal for equal states, on every manager.</summary>
@@ -157,6 +160,8 @@ internal static class StateSnapshot
         private readonly HashSet<ObjectVersion> versions = [];
         private ClusterState? state;
 
+        internal string? WrittenBy { get; private set; }
+
         internal void Take(SnapshotRecord record, string line)
         {
             if (record.Header is { } header)
@@ -164,6 +169,7 @@ internal static class StateSnapshot
                 if (header.Format != Format)
                     throw new JsonException($"the snapshot has format {header.Format}, this version reads {Format}");
                 state = new() { Index = header.Index, PolicyIndex = header.PolicyIndex, HasOwners = header.HasOwners == true };
+                WrittenBy = header.Release;
                 return;
             }
 

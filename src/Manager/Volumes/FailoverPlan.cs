@@ -53,12 +53,12 @@ internal static class FailoverPlan
             { Loss: { } loss } when AwaitsLastCopy(state, volume) => state.CountedFrom(loss.NoticedAt) + LastCopyTimeout,
             { Loss: { } loss } => state.CountedFrom(loss.NoticedAt) + LeasePlan.Wait(volume),
             { LeaseRevokedAt: not null } => null,
-            _ when volume.PrimaryIfUp(state) is not { } primary || !MayWrite(state, volume, primary) => DateTimeOffset.MinValue,
+            _ when volume.PrimaryIfUp(state) is null || !MayWrite(state, volume) => DateTimeOffset.MinValue,
             _ => null,
         };
 
-    private static bool MayWrite(ClusterState state, OwnedVolume volume, Node primary) =>
-        volume.MayBeWritten(state) || SharedFolderRules.MayServeWrites(volume, primary);
+    private static bool MayWrite(ClusterState state, OwnedVolume volume) =>
+        volume.MayBeWritten(state) || SharedFolderRules.MayServeWrites(volume);
 
     /// <summary>A node that is down keeps its last conditions.</summary>
     private static bool AwaitsLastCopy(ClusterState state, OwnedVolume volume) => volume.IsOnFailedDisk(state)

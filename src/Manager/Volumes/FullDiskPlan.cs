@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -27,7 +26,7 @@ internal static class FullDiskPlan
         if (group.Volumes[0].PrimaryIfUp(state) is not { } primary || FullDiskRules.FullSince(primary) is not { } fullSince)
             return VolumeDecision.Nothing;
         var isManual = group.Volumes.Any(volume => FailoverPolicy.MaxAge(volume) is null);
-        if (isManual || !ClusterCapabilities.FullDiskMoves.IsAvailable(state.NodeIndex.Outdated.Values))
+        if (isManual)
             return VolumeDecision.Nothing;
         if (group.Writers.Wanted.Min(task => FailingSince(state, task, primary)) is not { } failingSince)
             return VolumeDecision.Nothing;

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
@@ -23,7 +22,7 @@ internal static class LeasePlan
 
     private static VolumeDecision Plan(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
-        var wanted = FindWanted(state, volume);
+        var wanted = FindWanted(volume);
         var lease = volume.ShortLease;
         if (lease?.Length != wanted?.Length || lease?.Epoch != wanted?.Epoch)
             return Store(wanted);
@@ -43,9 +42,8 @@ internal static class LeasePlan
         VolumeDecision Store(ShortLease? next) => new([volume with { ShortLease = next }]);
     }
 
-    private static ShortLease? FindWanted(ClusterState state, OwnedVolume volume) =>
+    private static ShortLease? FindWanted(OwnedVolume volume) =>
         FailoverPolicy.After(volume) - DetectionTime - Margin is { } length && length < FailoverPolicy.MaxLease
-        && ClusterCapabilities.FailoverTime.IsAvailable(state.NodeIndex.Managers.Values)
             ? new() { Length = length, Epoch = volume.Epoch }
             : null;
 }

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
@@ -17,13 +16,11 @@ internal static class LeaseWaiverPlan
 
     private static LeaseWaiver? Next(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
-        // An older primary ignores a waiver. A new standby gets its first copy only from a primary that has read the record.
-        var isOlder = state.Nodes.GetValueOrDefault(volume.Primary) is { } node && !ClusterCapabilities.LeaseWaivers.IsSupportedBy(node);
-        if (isOlder || volume.Standbys.Count == 0)
+        // A new standby gets its first copy only from a primary that has read the record.
+        if (volume.Standbys.Count == 0)
             return null;
         if (FailoverPolicy.IsManual(volume.Options) && volume.LeaseRevokedAt is null
-            && FreezeRules.FindVitalStandby(state, volume) is not null
-            && ClusterCapabilities.LeaseWaivers.IsAvailable(state.NodeIndex.Managers.Values))
+            && FreezeRules.FindVitalStandby(state, volume) is not null)
             return new();
         return volume.LeaseWaiver switch
         {

@@ -51,7 +51,7 @@ internal static class MovePlan
         var target = primaries.Select(node => (NodeId?)node).FirstOrDefault(node => choice.CanTake(node!.Value))
             ?? choice.FindTarget(primaries);
         var leaving = following.FindAll(volume => volume.Primary != target);
-        return target is null || !leaving.TrueForAll(volume => CanSend(group, volume))
+        return target is null || !leaving.TrueForAll(CanSend)
             ? VolumeDecision.WaitFor(VolumeWaits.Capacity)
             : VolumeDecision.Edit(leaving.Select(volume => VolumeEdits.BeginMove(volume, new() { Number = 0, Target = target.Value })));
     }
@@ -60,13 +60,12 @@ internal static class MovePlan
     internal static VolumeDecision Align(VolumeGroup group, VolumeMove move) => VolumeDecision.Edit(group.Volumes
         .Where(volume => volume.Move is { } own
             ? own.Target != move.Target
-            : volume.Follows(group.State) && volume.Primary != move.Target && CanSend(group, volume))
+            : volume.Follows(group.State) && volume.Primary != move.Target && CanSend(volume))
         .Select(volume => volume.Primary == move.Target
             ? VolumeEdits.Cancel(volume)
             : VolumeEdits.BeginMove(volume, move with { IsStopping = false, IsFinal = false })));
 
-    private static bool CanSend(VolumeGroup group, OwnedVolume volume) =>
-        volume is { IsActive: true, Reset: null } && !volume.IsOnOlderNode(group.State);
+    private static bool CanSend(OwnedVolume volume) => volume is { IsActive: true, Reset: null };
 
     /// <summary>While the target is down the source keeps the epoch, so that the tasks can go back.</summary>
     private static VolumeDecision Finish(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move, DateTimeOffset now) =>

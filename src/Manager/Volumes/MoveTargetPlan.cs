@@ -84,7 +84,6 @@ internal static class MoveTargetPlan
     /// <summary>The copy ahead is under way, and a slot has no task left on the primary: it would be down until the move ends.</summary>
     private static bool AwaitsCopy(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move) =>
         move is { IsStopping: false, StalledUntil: null } && moving.TrueForAll(volume => volume.Progress is not null)
-        && VolumeIncidents.AreStored(group.State)
         && group.Live.GroupBy(task => (task.ServiceId, task.Slot)).Any(slot => slot.All(task => task.NodeId != moving[0].Primary));
 
     /// <summary>Failed targets come last, and are tried in turn: the operator may repair any of them.</summary>

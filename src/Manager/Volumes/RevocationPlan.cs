@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
@@ -41,7 +40,7 @@ internal static class RevocationPlan
         if (volume.Reset is not { Origin.IsRequested: true, Node: { } successor } || volume.Standbys.Contains(successor))
             return false;
         var isSilent = successor != volume.Primary && state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: NodeState.Down };
-        return isSilent && volume.Standbys.Count > 0 && ClusterCapabilities.FailedDisks.IsAvailable(state.NodeIndex.Managers.Values);
+        return isSilent && volume.Standbys.Count > 0;
     }
 
     /// <summary>A standby's copy shows that the primary's containers depend on a lease.</summary>

@@ -11,7 +11,7 @@ internal static class StandbyFitPlan
 {
     internal static VolumeDecision Plan(VolumeGroup group)
     {
-        if (group.Volumes.All(volume => volume.Standbys.Count + volume.UnfitStandbys.Count == 0) || !FailoverRules.AreStored(group.State))
+        if (group.Volumes.All(volume => volume.Standbys.Count + volume.UnfitStandbys.Count == 0))
             return VolumeDecision.Nothing;
         var (volumes, choice) = (group.Volumes, new NodeChoice(group.Writers));
         var unfit = volumes.SelectMany(volume => volume.Standbys).Distinct()

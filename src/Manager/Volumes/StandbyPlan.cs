@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
@@ -23,7 +22,7 @@ internal static class StandbyPlan
     private static VolumeDecision Plan(VolumeGroup group, OwnedVolume volume, DateTimeOffset now)
     {
         var state = group.State;
-        if (volume.PrimaryIfUp(state) is null || volume is not { IsActive: true, Reset: null } || volume.IsOnOlderNode(state))
+        if (volume.PrimaryIfUp(state) is null || volume is not { IsActive: true, Reset: null })
             return VolumeDecision.Nothing;
         var choice = new NodeChoice(group.Writers);
         var nodes = group.Volumes.SelectMany(other => other.Standbys).Distinct().Where(node => node != volume.Primary)
@@ -83,7 +82,7 @@ internal static class StandbyPlan
         var dropped = VolumeEdits.DropStandby(volume, node, FormerCopyKind.Replica);
         var getsCopies = group.State.Nodes.GetValueOrDefault(node) is { Status.State: NodeState.Ready }
             && !volume.Status.Standbys.Any(standby => standby.Node == node && standby.Error is not null);
-        return getsCopies || !FailoverRules.AreStored(group.State) ? dropped : dropped with
+        return getsCopies ? dropped : dropped with
         {
             FormerCopies =
             [
@@ -94,8 +93,7 @@ internal static class StandbyPlan
         };
     }
 
-    private static bool Fits(VolumeGroup group, Node node) => node.Spec.Availability != NodeAvailability.Drain
-        && ClusterCapabilities.VolumeRoles.IsSupportedBy(node) && group.MayKeepCopies(node);
+    private static bool Fits(VolumeGroup group, Node node) => node.Spec.Availability != NodeAvailability.Drain && group.MayKeepCopies(node);
 
     private static DateTimeOffset? ReplacedAt(VolumeGroup group, Node node) =>
         NodeLoss.DownFor(group.State, node, ReplacementDelay) ?? node.DiskFailedAt + ReplacementDelay;

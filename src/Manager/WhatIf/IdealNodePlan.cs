@@ -58,7 +58,7 @@ internal static class IdealNodePlan
 
     private static NodeVolumeReport? Report(ClusterState state, OwnedVolume volume)
     {
-        if (!IsUp(state, volume.Primary) || volume.HasLostData || volume.IsOnOlderNode(state))
+        if (!IsUp(state, volume.Primary) || volume.HasLostData)
             return null;
         var progress = volume.Move is { } move && IsUp(state, move.Target)
             ? new MoveProgress { Number = move.Number, IsCaughtUp = true, IsComplete = move.IsFinal }
@@ -66,7 +66,7 @@ internal static class IdealNodePlan
         var files = volume.Files is { } order && (order.Number != volume.Status.Files?.Number || volume.Status.Files.Image is null)
             ? new VolumeFilesStatus { Number = order.Number, Image = order.Image, HasTrialCopy = order.Trial is not null }
             : volume.Status.Files;
-        var stopsServer = SharedFolderRules.MayServeWrites(volume, state.Nodes[volume.Primary]);
+        var stopsServer = SharedFolderRules.MayServeWrites(volume);
         if (volume.IsActive && progress == volume.Progress && ReferenceEquals(files, volume.Status.Files) && !stopsServer)
             return null;
         var status = volume.Status with { ActiveEpoch = volume.Epoch, Move = progress, Files = files, IsServerStopped = stopsServer };

@@ -35,7 +35,7 @@ internal static class ImageOutcomePlan
         foreach (var service in run.Scenario.Lost.Count > 0 ? state.ServiceIndex.ByName.Values : [])
         {
             var name = ImageNames.For(service.Spec.TaskTemplate);
-            if (!state.Images.TryGetValue(name, out var image) || !PulledImages.Contains(state, image))
+            if (!state.Images.TryGetValue(name, out var image) || !PulledImages.Contains(image))
                 continue;
             if (FindLastCopy(run, service, image) is not { } last)
                 continue;

@@ -21,7 +21,7 @@ public sealed record HistoryEntry
     /// <summary>The commit that was deployed; for a rollback, the commit of the restored version. Null for other changes.</summary>
     public GitCommit? Commit { get; init; }
 
-    /// <summary>Null for a service's version, and from a manager of an older release.</summary>
+    /// <summary>Null for a service's version.</summary>
     public VersionKind? Kind { get; init; }
 
     /// <summary>It has changed only settings that a rollback keeps. Released clients cannot read another <see cref="Kind"/>.</summary>

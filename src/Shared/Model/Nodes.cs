@@ -126,14 +126,12 @@ public sealed record NodeDescription
     [JsonPropertyName("TLSInfo")] public TlsInfo? TlsInfo { get; init; }
 
     /// <summary>
-    /// The address ranges that the host itself uses, which the cluster's networks have to avoid. Not in Docker's API, and not reported
-    /// by nodes of release 0.1.0.
+    /// The address ranges that the host itself uses, which the cluster's networks have to avoid. Not in Docker's API.
     /// </summary>
     public IReadOnlyList<UsedRange> UsedRanges { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// The host's public key for encrypted tunnels, base64; null: the host has no encrypted tunnels. Not in Docker's API, and not reported
-    /// by nodes of release 0.1.0.
+    /// The host's public key for encrypted tunnels, base64; null: the host has no encrypted tunnels. Not in Docker's API.
     /// </summary>
     public string? TunnelKey { get; init; }
 
@@ -149,25 +147,24 @@ public sealed record NodeDescription
     /// <summary>True if the host has the programs for shared folders; else null. Not in Docker's API.</summary>
     [JsonPropertyName("GlusterFS")] public bool? HasGlusterFs { get; init; }
 
-    /// <summary>Null: it has none, or its release is older than 0.12.0. The API leaves it out, because deployers can read nodes.</summary>
+    /// <summary>Null: it has none. The API leaves it out, because deployers can read nodes.</summary>
     public Volumes.NodeVolumes? Volumes { get; init; }
 
     /// <summary>
-    /// The largest packet that the host's tunnels carry on the narrowest of its paths; null without peers. Not in Docker's API, and not
-    /// reported by nodes before release 0.11.0.
+    /// The largest packet that the host's tunnels carry on the narrowest of its paths; null without peers. Not in Docker's API.
     /// </summary>
     [JsonPropertyName("TunnelMTU")] public int? TunnelMtu { get; init; }
 
     /// <summary>
     /// The most memory that the daemon's heap may take, if its cgroup allows it less than the machine has. Tasks run in other cgroups, so
-    /// it does not limit <see cref="Resources"/>. Not in Docker's API, and not reported by nodes before release 0.11.0.
+    /// it does not limit <see cref="Resources"/>. Not in Docker's API.
     /// </summary>
     public long? HeapLimitBytes { get; init; }
 
-    /// <summary>Not in Docker's API, and not reported by nodes before release 0.14.0.</summary>
+    /// <summary>Not in Docker's API.</summary>
     public NodeBoot? Boot { get; init; }
 
-    /// <summary>The CSI plugins that can mount cluster volumes on the host. Not reported by nodes before release 0.11.0.</summary>
+    /// <summary>The CSI plugins that can mount cluster volumes on the host.</summary>
     [JsonPropertyName("CSIInfo")] public IReadOnlyList<NodeCsiInfo> CsiInfo { get; init => field = value ?? []; } = [];
 }
 
@@ -224,7 +221,7 @@ public sealed record NodeStatus
     /// <summary>The same for the disk of the volumes, which is usually that of the data root.</summary>
     public DateTimeOffset? VolumeDiskFailedAt { get; init; }
 
-    /// <summary>The faults that the node reported last. Not in Docker's API, and not reported by nodes before release 0.11.0.</summary>
+    /// <summary>The faults that the node reported last. Not in Docker's API.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }
 
@@ -242,8 +239,8 @@ public sealed record ManagerStatus
     public ulong? Member { get; init; }
 
     /// <summary>
-    /// This manager's gossip status, as the responding manager sees it. Not in Docker's API. Null: there is no gossip about it, as with
-    /// managers of release 0.1.0, or there is no other manager.
+    /// This manager's gossip status, as the responding manager sees it. Not in Docker's API. Null: there is no gossip about it yet, or
+    /// there is no other manager.
     /// </summary>
     [JsonPropertyName("Seen")]
     public GossipStatus? GossipStatus { get; init; }

@@ -9,8 +9,7 @@ public sealed record ObjectVersion(ulong Index);
 public sealed record Problem(string Where, string Message)
 {
     /// <summary>
-    /// If <see cref="Where"/> names only an object, its member that the problem is about, such as <c>TaskTemplate.Networks</c>. Managers
-    /// of release 0.1.0 do not send it.
+    /// If <see cref="Where"/> names only an object, its member that the problem is about, such as <c>TaskTemplate.Networks</c>.
     /// </summary>
     public string? Member { get; init; }
 

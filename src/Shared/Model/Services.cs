@@ -217,7 +217,6 @@ public sealed record ServiceCreateReply
     [JsonPropertyName("ID")] public required ServiceId Id { get; init; }
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 
-    /// <summary>Null from a manager of an older release.</summary>
     public ChangePlan? Plan { get; init; }
 }
 
@@ -226,6 +225,5 @@ public sealed record ServiceUpdateReply
 {
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 
-    /// <summary>Null from a manager of an older release.</summary>
     public ChangePlan? Plan { get; init; }
 }

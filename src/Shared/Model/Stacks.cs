@@ -29,7 +29,7 @@ public sealed record StackSpec
     /// <summary>Recorded in the versions that the deploy makes. It changes no spec, so it makes no version by itself.</summary>
     public GitCommit? Commit { get; init; }
     /// <summary>
-    /// Null means <see cref="DeployFailureAction.Pause"/>, except that a client of an older release keeps the stack's setting.
+    /// Null means <see cref="DeployFailureAction.Pause"/>, except that a request without the flag <c>steps</c> keeps the stack's setting.
     /// </summary>
     public DeployFailureAction? OnFailure { get; init; }
 
@@ -66,12 +66,9 @@ public sealed record StackReply
     /// <summary>Settings that were ignored or changed.</summary>
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 
-    /// <summary>
-    /// The deploy that makes the changes. Null if the stack is at this version already, or a manager runs an older release.
-    /// </summary>
+    /// <summary>The deploy that makes the changes. Null if the stack is at this version already.</summary>
     [System.Text.Json.Serialization.JsonPropertyName("DeployID")] public ulong? DeployId { get; init; }
 
-    /// <summary>Null from a manager of an older release.</summary>
     public ChangePlan? Plan { get; init; }
 
     /// <summary>The version to which a rollback goes. Only in a response.</summary>
@@ -92,7 +89,6 @@ public sealed record StackPreview
 
     public StackSpec? After { get; init; }
 
-    /// <summary>Null from a manager of an older release.</summary>
     public ChangePlan? Plan { get; init; }
 }
 

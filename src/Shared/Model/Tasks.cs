@@ -157,7 +157,7 @@ public sealed record ServiceTaskStatus
     public string? Message { get; init; }
     /// <summary>The error that keeps the task from making progress.</summary>
     public string? Err { get; init; }
-    /// <summary>The code of <see cref="Err"/> in <see cref="Problems.ProblemTypes"/>. Released versions set none.</summary>
+    /// <summary>The code of <see cref="Err"/> in <see cref="Problems.ProblemTypes"/>. Releases before 0.12.0 stored none.</summary>
     public string? Cause { get; init; }
     /// <summary>
     /// The time at which the failed step is retried. The node reports it for an image that it waits for; the API fills it in otherwise.

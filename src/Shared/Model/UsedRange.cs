@@ -11,6 +11,6 @@ public sealed record UsedRange
     /// <summary>The user of the addresses, as it appears in messages: <c>the host's route 10.0.0.0/16 on eth1</c>.</summary>
     public string By { get => field ?? ""; init; } = "";
 
-    /// <summary>The name of the host's own network that has them; null for a route, and from an older node.</summary>
+    /// <summary>The name of the host's own network that has them; null for a route.</summary>
     public string? Network { get; init; }
 }

@@ -22,7 +22,7 @@ public static class ApiForwardingRoutes
         new("HEAD", "/containers/{id}/archive"),
         new("GET", "/containers/{id}/archive"),
         new("PUT", "/containers/{id}/archive"),
-        new("GET", "/orch/containers/{id}/files"), // nodes of release 0.1.0 respond with 404
+        new("GET", "/orch/containers/{id}/files"),
         new("POST", "/containers/{id}/wait"),
         new("POST", "/containers/{id}/kill"), // what an attached client's Ctrl-C becomes
         new("POST", "/containers/{id}/resize"),
@@ -38,7 +38,7 @@ public static class ApiForwardingRoutes
         new("GET", "/exec/{id}/json"),
     ];
 
-    /// <summary>Routes for the files of a volume. Only nodes of release 0.13.0 and later are asked.</summary>
+    /// <summary>Routes for the files of a volume.</summary>
     public static IReadOnlyList<ApiForwardingRoute> Volumes { get; } =
     [
         new("GET", "/orch/volumes/{name}/stat"),
@@ -49,26 +49,26 @@ public static class ApiForwardingRoutes
     /// <summary>Routes for the node itself. Managers ask every node, and the responses are put together.</summary>
     public static IReadOnlyList<ApiForwardingRoute> Node { get; } =
     [
-        new("GET", "/system/df"), // nodes of release 0.1.0 respond with 404
+        new("GET", "/system/df"),
         new("POST", "/orch/snapshots/list"), // only the node that can reach the repository is asked
-        new("POST", "/orch/snapshots/read"), // the same node; before release 0.12.0 it responds with 404
+        new("POST", "/orch/snapshots/read"), // the same node
         new("POST", "/orch/swarm/snapshots"), // only a leader whose backups fail is asked
         new("GET", "/orch/proxy/traffic"), // only nodes that run a proxy are asked
         new("GET", "/orch/proxy/logs"),
-        new("POST", NetworkProbe.Route), // only nodes of release 0.11.0 and later are asked
-        new("POST", "/containers/prune"), // nodes before release 0.11.0 respond to all prunes with 404
+        new("POST", NetworkProbe.Route),
+        new("POST", "/containers/prune"),
         new("POST", "/volumes/prune"),
-        new("DELETE", "/volumes/{name}"), // only nodes of release 0.12.0 and later are asked
+        new("DELETE", "/volumes/{name}"),
         new("POST", "/build/prune"),
         new("POST", "/orch/images/prune"),
         new("POST", "/orch/networks/prune"),
-        new("POST", OneOffOrder.Route), // only nodes of release 0.12.0 and later are asked
+        new("POST", OneOffOrder.Route),
         new("POST", ForwardOrder.Route),
-        new("POST", PathQuery.NodeRoute), // only nodes of release 0.13.0 and later are asked
-        new("GET", Model.Networking.FloatingProbe.NodeRoute), // only nodes of release 0.15.0 and later are asked
-        new("GET", ImageLookup.NodeRoute), // nodes before release 0.14.0 respond with 404
-        new("GET", "/orch/usage/history/node"), // nodes before release 0.13.0 respond with 404
-        new("GET", "/orch/usage/node"), // nodes before release 0.11.0 respond with 404
+        new("POST", PathQuery.NodeRoute),
+        new("GET", Model.Networking.FloatingProbe.NodeRoute),
+        new("GET", ImageLookup.NodeRoute),
+        new("GET", "/orch/usage/history/node"),
+        new("GET", "/orch/usage/node"),
     ];
 
     /// <summary>

@@ -1,9 +1,6 @@
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>
-/// Turns the messages of one session with <see cref="SessionRequest.AcceptsDifferences"/> into messages with full tables, and joins the
-/// parts of a large message. The messages of a leader that sends neither pass unchanged.
-/// </summary>
+/// <summary>Turns the messages of one session into messages with full tables, and joins the parts of a large message.</summary>
 /// <param name="former">The tables that the session's request has described.</param>
 public sealed class AssignmentAssembler(FormerTables? former = null)
 {

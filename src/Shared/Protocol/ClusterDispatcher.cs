@@ -84,7 +84,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
             do
             {
                 var message = assembler.Assemble(found.Messages.Current);
-                tables = tables.After(found.Messages.Current, message);
+                tables = tables.After(message);
                 if (message.Managers is { Count: > 0 } reported)
                 {
                     managers = reported;

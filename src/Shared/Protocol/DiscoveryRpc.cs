@@ -15,10 +15,7 @@ public sealed record NodeContact(string Address)
     public IReadOnlyList<ManagerPeer> Managers { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>
-/// Client and server of the gRPC service by which nodes find managers that have new addresses. A release before 0.15.0 refuses the call as
-/// unknown, and its managers keep their addresses.
-/// </summary>
+/// <summary>Client and server of the gRPC service by which nodes find managers that have new addresses.</summary>
 public static class DiscoveryRpc
 {
     private static readonly JsonCodec<NodeContact> Codec = new(ModelJson.Type<NodeContact>());

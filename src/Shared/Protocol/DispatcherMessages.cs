@@ -14,19 +14,19 @@ public sealed record SessionRequest
     public string Address { get => field ?? ""; init; } = "";
     /// <summary>The address of the node's tunnels, if its operator set one; empty: <see cref="Address"/>.</summary>
     public string DataAddress { get => field ?? ""; init; } = "";
-    /// <summary>The volumes in which the node has had a role until now. Releases before 0.12.0 neither send nor read them.</summary>
+    /// <summary>The volumes in which the node has had a role until now.</summary>
     public IReadOnlyList<VolumeEpoch> VolumeEpochs { get; init => field = value ?? []; } = [];
     /// <summary>See <see cref="Node.BoundAddr"/>.</summary>
     public string? BoundAddress { get; init; }
-    /// <summary>The node's conditions. Releases before 0.11.0 neither send nor read them.</summary>
+    /// <summary>The node's conditions.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
-    /// <summary>The node reads the session through an <see cref="AssignmentAssembler"/>. Releases before 0.11.0 do not.</summary>
+    /// <summary>Every node sets it, because a leader of 0.15.0 would otherwise send whole tables and no volumes.</summary>
     public bool AcceptsDifferences { get; init; }
 
-    /// <summary>Null if the node has no tables. Releases before 0.12.0 neither send nor read it.</summary>
+    /// <summary>Null if the node has no tables.</summary>
     public TableDigest? Tables { get; init; }
 
-    /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
+    /// <summary>Null unless the node takes part in a planned stop.</summary>
     public PlannedStop? Stop { get; init; }
 }
 
@@ -42,7 +42,7 @@ public sealed record ManagerPeer
     /// <summary>The manager's number in Raft; null: not known, or derived from its node's id.</summary>
     public ulong? Member { get; init; }
 
-    /// <summary>A node that has lost the manager looks this name up. Releases before 0.15.0 neither send nor read it.</summary>
+    /// <summary>A node that has lost the manager looks this name up.</summary>
     public string? Hostname { get; init; }
 
     /// <summary>
@@ -70,8 +70,7 @@ public sealed record Assignments : IWritesEmpty
     public bool Complete { get; init; }
     /// <summary>
     /// True: this is the session's first message, or a part of a message that would be too large. The last part is not partial, and the
-    /// first message that is not partial is complete. A part has secrets and configs, and for a node that accepts differences also tasks
-    /// and differences of tables.
+    /// first message that is not partial is complete. A part has secrets, configs, tasks and differences of tables.
     /// </summary>
     public bool Partial { get; init; }
     /// <summary>Secrets that this node's tasks need and that were not sent in this session before. Keep them in memory only.</summary>
@@ -89,19 +88,17 @@ public sealed record Assignments : IWritesEmpty
     public EndpointTable? Endpoints { get; init; }
     /// <summary>The overlay table for reaching tasks on other nodes; null: unchanged.</summary>
     public OverlayTable? Overlay { get; init; }
-    /// <summary>Replaces <see cref="Endpoints"/> for a node that accepts differences. A session begins with empty tables.</summary>
+    /// <summary>Travels in place of <see cref="Endpoints"/>. A session begins with empty tables.</summary>
     public EndpointChanges? EndpointChanges { get; init; }
-    /// <summary>Replaces <see cref="Overlay"/> in the same way.</summary>
+    /// <summary>Travels in place of <see cref="Overlay"/>.</summary>
     public OverlayChanges? OverlayChanges { get; init; }
     /// <summary>
     /// With the first tables: a byte for each bucket of <see cref="SessionRequest.Tables"/>. If it is not 0, the node adds its own entries.
     /// </summary>
     public IReadOnlyList<NetworkBuckets> Kept { get; init => field = value ?? []; } = [];
-    /// <summary>Replaces <see cref="Registry"/> in the same way.</summary>
+    /// <summary>Travels in place of <see cref="Registry"/>.</summary>
     public RegistryChanges? RegistryChanges { get; init; }
-    /// <summary>
-    /// Whether a stop may wait for the node to confirm these endpoints. Null from leaders before release 0.11.0, which wait for all tables.
-    /// </summary>
+    /// <summary>Whether a stop may wait for the node to confirm these endpoints. Null in a message without any.</summary>
     public bool? NeedsConfirmation { get; init; }
     /// <summary>In the session's first message: see <see cref="HeartbeatReply.Spread"/>.</summary>
     [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -121,20 +118,17 @@ public sealed record Assignments : IWritesEmpty
     public string? TrustedRoots { get; init; }
     /// <summary>The floating addresses that the node may hold; null: unchanged, or none in a complete message.</summary>
     public Model.Networking.FloatingConfig? Floating { get; init; }
-    /// <summary>The cluster's registry; null: unchanged. Release 0.1.0 does not read it.</summary>
+    /// <summary>The cluster's registry; null: unchanged.</summary>
     public RegistryTable? Registry { get; init; }
-    /// <summary>All volumes in which the node has a role; null: unchanged. Releases before 0.11.0 do not read them.</summary>
+    /// <summary>All volumes in which the node has a role; null: unchanged.</summary>
     public IReadOnlyList<VolumeAssignment>? Volumes { get; init; }
-    /// <summary>Null: unchanged, or none in a complete message. Releases before 0.11.0 do not read them.</summary>
+    /// <summary>Null: unchanged, or none in a complete message.</summary>
     public ClusterVolumeTable? ClusterVolumes { get; init; }
-    /// <summary>
-    /// Null: unchanged, or in a complete message: the node runs no proxy. Nor does it after a complete table without routes. Releases
-    /// before 0.11.0 do not read it.
-    /// </summary>
+    /// <summary>Null: unchanged, or in a complete message: the node runs no proxy. Nor does it after a table without routes.</summary>
     public ProxyChanges? Proxy { get; init; }
-    /// <summary>Replaces the backends in <see cref="Proxy"/> for a node that accepts differences.</summary>
+    /// <summary>Travels in place of the backends in <see cref="Proxy"/>.</summary>
     public IReadOnlyList<BackendChanges> BackendChanges { get; init => field = value ?? []; } = [];
-    /// <summary>Those that were not sent in this session before. Releases before 0.15.0 do not read them.</summary>
+    /// <summary>Those that were not sent in this session before.</summary>
     public IReadOnlyList<LostEndpoint> LostEndpoints { get; init => field = value ?? []; } = [];
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
@@ -152,7 +146,7 @@ public sealed record TaskAssignment
     /// <summary>The ports on which another task of the service listens or listened, on whichever node, such as <c>80/tcp</c>.</summary>
     public IReadOnlyList<string> OthersListen { get; init => field = value ?? []; } = [];
 
-    /// <summary>The task replaces one that listens, so it gets no traffic until it does. Releases before 0.14.0 do not read it.</summary>
+    /// <summary>The task replaces one that listens, so it gets no traffic until it does.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool MustListen { get; init; }
 
     /// <summary>For a task that has to stop: its service's present grace period, if that differs from the task's own.</summary>
@@ -167,7 +161,7 @@ public sealed record TaskAssignment
     /// <summary>The names that Compose would give the task's container.</summary>
     public IReadOnlyList<string> ContainerNames { get; init => field = value ?? []; } = [];
 
-    /// <summary>The node reports the task's CPU and memory, for autoscaling. Releases before 0.11.0 do not read it.</summary>
+    /// <summary>The node reports the task's CPU and memory, for autoscaling.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsSampled { get; init; }
 
     /// <summary>The metrics that are read in this task; null instead of an empty list.</summary>
@@ -179,10 +173,10 @@ public sealed record TaskAssignment
     /// <summary>The node gives the volumes that the image declares the names that a deploy would have given them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NamesImageVolumes { get; init; }
 
-    /// <summary>The task gives way first when its node lacks memory or disk space. Releases before 0.15.0 do not read it.</summary>
+    /// <summary>The task gives way first when its node lacks memory or disk space.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPreview { get; init; }
 
-    /// <summary>Null unless a route leads to the task. Releases before 0.11.0 do not read it.</summary>
+    /// <summary>Null unless a route leads to the task.</summary>
     public RoutePorts? RoutePorts { get; init; }
 
     private static readonly IReadOnlyDictionary<string, string> NoLabels = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;
@@ -286,21 +280,21 @@ public sealed record HeartbeatRequest : IWritesEmpty
     public NodeDescription? Description { get; init; }
     /// <summary>All of the node's conditions, if they have changed since the node last sent them in this session.</summary>
     public IReadOnlyList<NodeCondition>? Conditions { get; init; }
-    /// <summary>Null unless the node's proxy has sent requests to a canary. Releases before 0.11.0 do not read it.</summary>
+    /// <summary>Null unless the node's proxy has sent requests to a canary.</summary>
     public IReadOnlyList<CanarySample>? Canaries { get; init; }
-    /// <summary>Null unless requests have failed at the node's proxy lately. Releases before 0.13.0 do not read it.</summary>
+    /// <summary>Null unless requests have failed at the node's proxy lately.</summary>
     public IReadOnlyList<Model.Routes.RequestSample>? Requests { get; init; }
-    /// <summary>Null unless the node has tasks or routes of autoscaled services. Releases before 0.11.0 do not read it.</summary>
+    /// <summary>Null unless the node has tasks or routes of autoscaled services.</summary>
     public LoadReport? Load { get; init; }
-    /// <summary>Null if it has not changed since the node last sent it in this session. Releases before 0.14.0 do not read it.</summary>
+    /// <summary>Null if it has not changed since the node last sent it in this session.</summary>
     public CapacityReport? Capacity { get; init; }
     /// <summary>Null unless the node has had <see cref="HeartbeatReply.DiskQuotas"/>, and has measured their stacks.</summary>
     public IReadOnlyList<StackDisk>? StackDisks { get; init; }
 
-    /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
+    /// <summary>Null unless the node takes part in a planned stop.</summary>
     public PlannedStop? Stop { get; init; }
 
-    /// <summary>The caller is a refused clone of the node, and has no session. Releases before 0.14.0 refuse the heartbeat.</summary>
+    /// <summary>The caller is a refused clone of the node, and has no session.</summary>
     public NodeBoot? CloneBoot { get; init; }
 
     /// <summary>An empty list of conditions says that all were cleared.</summary>
@@ -313,19 +307,16 @@ public sealed record HeartbeatReply
     /// <summary>The time until the next heartbeat is due.</summary>
     [JsonAs(typeof(NanosecondsContract))] public TimeSpan Period { get; init; }
 
-    /// <summary>
-    /// No leader gives this node's volumes to a standby before this time has passed since the heartbeat was sent. Null from leaders before
-    /// release 0.11.0, which never do.
-    /// </summary>
+    /// <summary>No leader gives this node's volumes to a standby before this time has passed since the heartbeat was sent.</summary>
     [JsonAs(typeof(NanosecondsContract))] public TimeSpan? VolumeLease { get; init; }
 
-    /// <summary>The leader's clock. Releases before 0.11.0 do not send it.</summary>
+    /// <summary>The leader's clock.</summary>
     public DateTimeOffset? Time { get; init; }
 
-    /// <summary>Null if no planned stop concerns the node, and while a manager is older than release 0.12.0.</summary>
+    /// <summary>Null if no planned stop concerns the node.</summary>
     public StopReply? Stop { get; init; }
 
-    /// <summary>Null if no user has a disk quota. Releases before 0.15.0 do not read them.</summary>
+    /// <summary>Null if no user has a disk quota.</summary>
     public IReadOnlyList<DiskQuota>? DiskQuotas { get; init; }
 
     /// <summary>

@@ -92,7 +92,7 @@ internal sealed class ElectionWatch(ClusterDispatcherOptions options, Action<Man
             }
             catch (Exception failure) when (!LoopWork.EndsProcess(failure))
             {
-                // The manager is away or of an older release, or the call has run out. Without it, the search asks that manager.
+                // The manager is away, or the call has run out. Without it, the search asks that manager.
                 follower.IsCalled = false;
                 if (failure is RpcException { Status: RpcStatus.Unimplemented })
                     await Task.Delay(DispatcherRpc.ElectionCallTimeout, options.Time, follower.Stop).ConfigureAwait(

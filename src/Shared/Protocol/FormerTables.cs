@@ -16,9 +16,7 @@ public sealed record FormerTables(EndpointTable? Endpoints, OverlayTable? Overla
 
     private IReadOnlyList<RemoteEndpoint> Routes => Overlay?.Endpoints ?? [];
 
-    /// <summary>Whole tables, as leaders before release 0.11.0 send them, are not kept: they lack the <see cref="TableOrder"/>.</summary>
-    public FormerTables After(Assignments received, Assignments assembled) =>
-        received is { Endpoints: null, Overlay: null } ? new(assembled.Endpoints ?? Endpoints, assembled.Overlay ?? Overlay) : None;
+    public FormerTables After(Assignments assembled) => new(assembled.Endpoints ?? Endpoints, assembled.Overlay ?? Overlay);
 
     /// <summary>Null if there is nothing to keep.</summary>
     public TableDigest? Digest()

@@ -11,13 +11,9 @@ public enum DataAct
 {
     [JsonStringEnumMemberName("leave")] Leave,
     [JsonStringEnumMemberName("remove")] Remove,
-    [JsonStringEnumMemberName("demote")] Demote,
 
     /// <summary>The deletion of volumes that no container uses.</summary>
     [JsonStringEnumMemberName("prune")] Prune,
-
-    /// <summary>The deletion of the sources of moves before their time. Only nodes before release 0.15.0 ask for it.</summary>
-    [JsonStringEnumMemberName("cleanup")] Cleanup,
 }
 
 /// <summary>An act that a node is about to do, or that is about to be done to it.</summary>
@@ -26,10 +22,7 @@ public sealed record OnlyCopyQuery(DataAct Act)
     /// <summary>For a deletion: the node's volumes that it would delete.</summary>
     public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
 
-    /// <summary>
-    /// For <see cref="DataAct.Prune"/>: an operator names each volume, so only those stay that services would mount now. Managers before
-    /// release 0.14.0 do not read it, and keep more.
-    /// </summary>
+    /// <summary>For <see cref="DataAct.Prune"/>: an operator names each volume, so only those stay that services would mount now.</summary>
     public bool IsByName { get; init; }
 }
 
@@ -41,7 +34,7 @@ public sealed record OnlyCopyList
 }
 
 /// <summary>Judges an act of the calling node by the newest state of the cluster.</summary>
-/// <exception cref="RpcException">There is no leader, or the manager is of a release before 0.12.0.</exception>
+/// <exception cref="RpcException">There is no leader.</exception>
 public delegate Task<OnlyCopyList> OnlyCopiesCall(OnlyCopyQuery query, CancellationToken stop);
 
 /// <summary>Client and server of the gRPC service that a node asks before it drops data.</summary>

@@ -25,16 +25,16 @@ public sealed record OverlayTable
     /// <summary>The numbers of the nodes that this one exchanges packets with. Only these may send into the tunnels.</summary>
     public IReadOnlyList<string> Peers { get; init => field = value ?? []; } = [];
 
-    /// <summary>The paths of the peers whose number is not their data address. Managers before release 0.11.0 know none.</summary>
+    /// <summary>The paths of the peers whose number is not their data address.</summary>
     public IReadOnlyList<PeerPath> Paths { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// Those of the peers whose tunnels the node checks: a few that are ready and answer probes. Managers before release 0.11.0 name none.
+    /// Those of the peers whose tunnels the node checks: a few that are ready and answer probes.
     /// </summary>
     public IReadOnlyList<string> Probed { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// The public keys of the other nodes, if the node has an encrypted network. Managers of release 0.1.0 know none.
+    /// The public keys of the other nodes, if the node has an encrypted network.
     /// </summary>
     public IReadOnlyList<PeerKey> Keys { get; init => field = value ?? []; } = [];
 

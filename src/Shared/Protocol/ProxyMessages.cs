@@ -42,8 +42,8 @@ public sealed record ServiceRoutes
     public IReadOnlyList<HttpRoute> Withheld { get; init => field = value ?? []; } = [];
 
     /// <summary>
-    /// Routes that a proxy of release 0.11.0 must not serve, and ignores here. <see cref="Withheld"/> has their claims too, so that such a
-    /// proxy fails closed. A later proxy ignores those entries.
+    /// The routes in maintenance, and those with <see cref="HttpRoute.NeedsExtendedProxy"/>. A leader of 0.15.0 also puts their claims into
+    /// <see cref="Withheld"/>, where the proxy ignores them.
     /// </summary>
     public IReadOnlyList<HttpRoute> Extended { get; init => field = value ?? []; } = [];
 

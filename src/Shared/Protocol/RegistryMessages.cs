@@ -58,7 +58,7 @@ public abstract record ManifestRequest
 {
     public required string Repository { get; init; }
 
-    /// <summary>The user's name, for the audit trail of an older manager. A worker's word is not taken for it.</summary>
+    /// <summary>The user's name, for the audit trail. A worker's word is not taken for it.</summary>
     public string? By { get; init; }
 
     /// <summary>The secret of the client's token; null for the node's own engine.</summary>

@@ -6,7 +6,7 @@ namespace Orchestrator.Shared.Protocol;
 /// <summary>The request for a <see cref="ServiceImagesReply"/>.</summary>
 public sealed record ServiceImagesQuery
 {
-    /// <summary>The id of a node whose disk is filling, which also gets what may give way. A manager before 0.14.0 lists nothing.</summary>
+    /// <summary>The id of a node whose disk is filling, which also gets what may give way.</summary>
     public string? ShortOfSpace { get; init; }
 }
 
@@ -18,7 +18,7 @@ public sealed record ServiceImagesReply
     /// <summary>The ids of all services. A node deletes the logs of others.</summary>
     public IReadOnlyList<string> Services { get; init => field = value ?? []; } = [];
 
-    /// <summary>False from an older manager, whose reply has no services.</summary>
+    /// <summary>Every manager sets it: a node that does not get it takes the empty list for unknown, and deletes no logs.</summary>
     public bool HasServices { get; init; }
 
     /// <summary>Those of <see cref="Images"/> that only versions before the last release that worked name.</summary>
@@ -29,7 +29,7 @@ public sealed record ServiceImagesReply
 }
 
 /// <summary>Lists the images from the newest state of the cluster.</summary>
-/// <exception cref="RpcException">There is no leader, or the manager is of a release before 0.11.0.</exception>
+/// <exception cref="RpcException">There is no leader.</exception>
 public delegate Task<ServiceImagesReply> ServiceImagesCall(ServiceImagesQuery query, CancellationToken stop);
 
 /// <summary>Client and server of the gRPC service that a node asks before its clean-up.</summary>

@@ -10,7 +10,7 @@ public static class TaskNames
     public const string Prefix = "tasks.";
 
     /// <summary>
-    /// The tasks that do not serve yet. It begins with <see cref="Prefix"/>, so that nodes of older releases do not take them for backends.
+    /// The tasks that do not serve yet. It begins with <see cref="Prefix"/>, so that no node takes them for backends.
     /// </summary>
     public const string StartingPrefix = Prefix + "starting.";
 

@@ -13,9 +13,7 @@ public sealed record VolumeAssignment
     /// <summary>A node is not sent the record again because only its status has changed.</summary>
     public required OwnedVolume Volume { get; init; }
 
-    /// <summary>
-    /// The cluster ports of the record's other nodes, <c>host:port</c> by node id. Before release 0.15.0, only the primary gets any.
-    /// </summary>
+    /// <summary>The cluster ports of the record's other nodes, <c>host:port</c> by node id.</summary>
     public IReadOnlyDictionary<string, string>? Addresses { get; init; }
 
     /// <summary>For the primary of a volume with backups: the secrets that the policy names. They stay in memory.</summary>

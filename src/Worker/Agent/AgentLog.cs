@@ -64,7 +64,7 @@ internal static partial class AgentLog
         21, LogLevel.Warning, "Could not list the host's routes, so the managers may choose subnets that the host already uses: {Reason}")]
     public static partial void RangesNotListed(this ILogger log, string reason);
 
-    [LoggerMessage(50, LogLevel.Warning, "Stopping without {Step}: no leader responds, or a manager is older than release 0.12.0")]
+    [LoggerMessage(50, LogLevel.Warning, "Stopping without {Step}: no leader responds")]
     public static partial void StopsWithoutLeader(this ILogger log, string step);
 
     [LoggerMessage(51, LogLevel.Warning, "Stopped waiting for {Step} after {Seconds} s")]

@@ -86,7 +86,7 @@ internal sealed record AgentOptions
 
     public string Address { get; init; } = "";
 
-    /// <summary>Null: the node is never taken for a clone, as one of an earlier release (most simulations).</summary>
+    /// <summary>Null: the node is never taken for a clone (most simulations).</summary>
     public BootRecord? Boot { get; init; }
 
     /// <summary>The host's conditions, which the agent reports and adds to. Null: it reports none (the simulation).</summary>

@@ -33,7 +33,7 @@ public sealed class BootRecord
     {
         (Node, this.path, this.readAddress) = (node, path, readAddress);
 
-        // Without a valid file the node is taken for what it says, as a node of an earlier release is.
+        // Without a valid file the node is taken for what it says.
         if (File.Exists(path) && File.ReadAllText(path).Split(' ') is [var number, var address]
             && ulong.TryParse(number, CultureInfo.InvariantCulture, out found))
             accepted = address.Trim();

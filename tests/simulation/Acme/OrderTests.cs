@@ -201,20 +201,6 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public void Nothing_is_written_while_a_manager_could_not_read_it()
-    {
-        var lab = new AcmeLab();
-        var old = Sites.Node(1).Description! with { Engine = new() { EngineVersion = "0.10.0" } };
-        lab.Deploy("shop.test");
-        lab.UntilIssued(Minute, "shop.test");
-        lab.Do(new RegisterNode(new("node-1"), old, "") { At = lab.Now });
-        var index = lab.State.Index;
-        lab.RunFor(70 * Day);
-        Assert.Equal(index, lab.State.Index);
-        Assert.Contains("upgrade host-1 first", lab.Overview("shop.test").Problem);
-    }
-
-    [Fact]
     public async Task Keys_are_in_snapshots_and_so_in_backups_but_in_no_event_log_or_overview()
     {
         var lab = With(Shop, "shop.test");

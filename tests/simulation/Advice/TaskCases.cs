@@ -78,11 +78,12 @@ internal static class TaskCases
                 await lab.RunAsync($"node update --availability pause {host.Id}");
             await lab.DeployWebAsync();
         }),
-        Shows(TaskUnplaced, "an older re", lab =>
+        Shows(TaskUnplaced, "no GlusterF", lab =>
         {
-            foreach (var host in lab.Cluster.Hosts.Skip(1))
-                lab.Describe(host.Id.Value, node => node with { Engine = new() { EngineVersion = "0.1.0" } });
-            return lab.DeployWebAsync("", "networks: {default: {enable_ipv6: true}}");
+            foreach (var host in lab.Cluster.Hosts)
+                lab.Describe(host.Id.Value, node => node with { HasGlusterFs = host.Id == lab.Cluster.Hosts[0].Id ? true : null });
+            return lab.DeployWebAsync(
+                "volumes: ['data:/data'], deploy: {mode: global}", "volumes: {data: {x-orch: {data: shared}}}");
         }),
     ];
 

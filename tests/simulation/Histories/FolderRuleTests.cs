@@ -84,47 +84,6 @@ public sealed class FolderRuleTests : IAsyncLifetime
         Assert.Equal("written", await ReadAsync("src/log"));
     }
 
-    [Fact]
-    public async Task An_older_client_gets_the_first_deploy_s_files_beside_a_write_as_conflicts()
-    {
-        await DeployAsync("first", "src/db/rows", "src/lib/code");
-        Assert.Empty(await ReplaceAsync("db/rows"));
-
-        await stack.WriteAsync("web", "src/db/log", "written");
-        Assert.Equal(["db/rows"], await ReplaceAsync("db/rows"));
-        Assert.Equal(["db/rows"], await DeleteAsync("db/rows"));
-        Assert.Empty(await ReplaceAsync("lib/code"));
-    }
-
-    [Fact]
-    public async Task An_older_client_deletes_no_file_of_the_first_deploy_below_a_write()
-    {
-        await DeployAsync("first", "src/old/photo");
-        await stack.WriteAsync("web", "src/upload", "written");
-        Assert.Equal(["old/photo"], await DeleteAsync("old/photo"));
-    }
-
-    [Fact]
-    public async Task An_older_client_changes_the_files_of_a_directory_that_deploys_have_edited()
-    {
-        await DeployAsync("first", Index, "src/other", "src/lib/code", "src/db/rows");
-        await DeployAsync("edited", Index);
-        await stack.WriteAsync("web", "src/log", "written");
-        await stack.WriteAsync("web", "src/db/log", "written");
-        Assert.Empty(await ReplaceAsync("other"));
-        Assert.Empty(await DeleteAsync("lib/code"));
-        Assert.Equal(["db/rows"], await ReplaceAsync("db/rows"));
-    }
-
-    [Fact]
-    public async Task An_older_client_changes_a_tracked_file_beside_a_write()
-    {
-        project = project with { HasGit = true };
-        await DeployAsync("first", Index, "src/other");
-        await stack.WriteAsync("web", "src/log", "written");
-        Assert.Empty(await ReplaceAsync("other"));
-    }
-
     /// <summary>The user copies the project's file into the volume, after the application has changed it there.</summary>
     private async Task SettleAsync()
     {
@@ -142,11 +101,4 @@ public sealed class FolderRuleTests : IAsyncLifetime
     }
 
     private async Task<string> ReadAsync(string path) => (await stack.ObserveAsync("web"))!.Files[path];
-
-    private Task<IReadOnlyList<string>> ReplaceAsync(string name) => AskAsync(name, sent => sent with { Content = new('0', 32) });
-
-    private Task<IReadOnlyList<string>> DeleteAsync(string name) => AskAsync(name, _ => null);
-
-    private Task<IReadOnlyList<string>> AskAsync(string name, Func<FileEntry, FileEntry?> edit) =>
-        stack.ListOlderClientConflictsAsync("app_src", files => new(name, files.ByName()[name], edit(files.ByName()[name])));
 }

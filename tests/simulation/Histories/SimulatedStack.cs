@@ -52,14 +52,6 @@ internal sealed class SimulatedStack(SimulatedCluster cluster, SimulatedDaemon d
         return await TryAsync(line, project.Entrance == Entrance.Commit ? laptop.LocateCheckout(project) : null);
     }
 
-    /// <summary>Asks as a client of release 0.13.0 does before it sends the changes of a folder.</summary>
-    internal async Task<IReadOnlyList<string>> ListOlderClientConflictsAsync(string volume, Func<FileManifest, FileChange> change)
-    {
-        var manifest = await cluster.Images.ReadManifestAsync(leader.State.Volumes[volume].Files!.Image, "app", CancellationToken.None);
-        var reports = await daemon.AskNodesAsync(new() { Volumes = [new(volume) { Changes = [change(manifest)] }] });
-        return Assert.Single(Assert.Single(reports).Volumes).Conflicts;
-    }
-
     public Task<int?> ReadNumberAsync() => Task.FromResult(leader.State.StackHistories.GetValueOrDefault("app")?.NewestNumber);
 
     public async Task<Observation?> ObserveAsync(string service) => (await AwaitContainerAsync(service))?.Observe();

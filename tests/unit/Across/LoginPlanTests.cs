@@ -177,20 +177,6 @@ public sealed class LoginPlanTests
         Assert.Equal(scene.State.RegistryLogins[Id], restored.RegistryLogins[Id]);
     }
 
-    [Fact]
-    public void An_older_node_gets_a_login_only_if_it_fits_every_task_that_may_download()
-    {
-        Create(Login("ann", First));
-        Update(Second, Login("bob", Second));
-        var node = scene.State.Nodes[new("node-1")];
-        node = node with { Description = node.Description! with { Engine = new() { EngineVersion = "0.10.0" } } };
-        var state = scene.State with { Nodes = scene.State.Nodes.SetItem(node.Id, node) };
-
-        Assert.Equal("bob", Users(state, TaskOf(First, TaskState.Running), TaskOf(Second, TaskState.Assigned)));
-        Assert.Equal("", Users(state, TaskOf(First, TaskState.Preparing), TaskOf(Second, TaskState.Assigned)));
-        Assert.Equal("", Users(state, TaskOf("public", TaskState.Preparing), TaskOf(Second, TaskState.Assigned)));
-    }
-
     [Theory]
     [InlineData("previous-spec", "first.example/app:0", 200, "ann")]
     [InlineData("previous-spec", Second, 200, null)]

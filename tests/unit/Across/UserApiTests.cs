@@ -113,20 +113,6 @@ public sealed class UserApiTests
         Assert.Null(scene.State.UserAuthority);
     }
 
-    [Fact]
-    public async Task With_an_older_manager_no_user_is_created_and_none_changes_anything()
-    {
-        var scene = await UserScene.CreateAsync();
-        var old = Scene.NodeOf(2, NodeRole.Manager);
-        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.10.0" } } })
-        {
-            At = scene.Scene.Now,
-        });
-        var created = await scene.SendAsync(null, "POST", "/orch/users/create", "{'Spec':{'Name':'ann'}}");
-        Assert.Contains("upgrade host-2 first", created.Text, StringComparison.Ordinal);
-        await scene.RefusedAsync("POST", "/services/create", UserScene.Service(), "upgrade host-2 first", 400);
-    }
-
     [Theory]
     [InlineData("ci", RegistryAccess.Push, "shop", true)]
     [InlineData("ci", RegistryAccess.Push, "shop/web", true)]

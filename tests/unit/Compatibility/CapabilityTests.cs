@@ -21,7 +21,6 @@ public sealed class CapabilityTests
         var capability = new ClusterCapability("x", new(0, 11, 0), scope);
         Node[] nodes = [MakeNode(2, NodeRole.Worker, "0.1.0"), MakeNode(1, NodeRole.Manager, "0.10.0"), Scene.NodeOf(3, NodeRole.Manager)];
         Assert.Equal(problem, capability.Check(nodes).SingleOrDefault()?.Message);
-        Assert.Equal(problem is null, capability.IsAvailable(nodes));
         Assert.Equal([false, false, true], nodes.Select(capability.IsSupportedBy));
     }
 
@@ -30,12 +29,12 @@ public sealed class CapabilityTests
     {
         Node[] nodes = [new() { Id = new("silent") }, MakeNode(1, NodeRole.Worker, ""), MakeNode(2, NodeRole.Worker, "dev")];
         Assert.DoesNotContain(ClusterCapabilities.All, capability => nodes.Any(capability.IsSupportedBy));
-        Assert.Equal("host-1, host-2, silent", ClusterCapabilities.EncryptedNetworks.ListOutdated(nodes));
     }
 
+    /// <summary>A node of the last release would be taken to have a capability that names it.</summary>
     [Fact]
-    public void This_release_supports_every_capability() =>
-        Assert.DoesNotContain(ClusterCapabilities.All, capability => capability.Release > Version.Parse(Release.Version));
+    public void Every_capability_is_new_in_this_release() =>
+        Assert.All(ClusterCapabilities.All, capability => Assert.Equal(Version.Parse(Release.Version), capability.Release));
 
     /// <summary>Releases have written these numbers into journals, and compute them in the same way.</summary>
     [Theory]
@@ -45,24 +44,15 @@ public sealed class CapabilityTests
     [InlineData("0.12.0", 9)]
     [InlineData("0.13.0", 10)]
     [InlineData("0.14.0", 11)]
+    [InlineData("0.15.0", 12)]
     public void A_release_keeps_its_rules_number(string release, int rules) =>
         Assert.Equal(rules, ApplyRules.GetNumber(Version.Parse(release)));
-
-    /// <summary>Its nodes would be taken to have the new capability, so that has to name the version of this tree.</summary>
-    [Theory]
-    [InlineData("0.10.0", 24)]
-    [InlineData("0.11.0", 55)]
-    [InlineData("0.12.0", 31)]
-    [InlineData("0.13.0", 17)]
-    [InlineData("0.14.0", 29)]
-    public void A_release_gains_no_capability(string release, int count) =>
-        Assert.Equal(count, ClusterCapabilities.All.Count(capability => capability.Release == Version.Parse(release)));
 
     /// <summary>It fails for a capability of the managers whose release has no number in <see cref="ApplyRules"/>.</summary>
     [Fact]
     public void An_entry_has_exactly_the_capabilities_of_the_oldest_manager()
     {
-        foreach (var release in ClusterCapabilities.All.Select(c => c.Release).Append(new(0, 1, 0)).Distinct())
+        foreach (var release in ClusterCapabilities.All.Select(c => c.Release).Append(OldestRelease.Version).Distinct())
         {
             Assert.All(
                 ClusterCapabilities.All.Where(c => c.Scope == CapabilityScope.Managers),
@@ -77,28 +67,6 @@ public sealed class CapabilityTests
     {
         var entry = EntryCodec.Write(default, new DeleteServices([]) { At = Scene.Start, Rules = rules });
         Assert.Contains("make a backup", Assert.Throws<UnreleasedEntryException>(() => new Cluster(1).Apply(7, entry)).Message);
-    }
-
-    [Theory]
-    [InlineData(Release.Version, false)]
-    [InlineData("0.10.0", true)]
-    public void An_older_node_becomes_a_manager_only_beside_one_that_is_as_old(string managers, bool isAdmitted)
-    {
-        var scene = new Scene(1);
-        scene.Do(new JoinNode(MakeNode(2, NodeRole.Manager, managers)) { At = scene.Now });
-        var worker = new JoinNode(MakeNode(3, NodeRole.Worker, "0.10.0")) { At = scene.Now };
-        Assert.Null(Preflight.Check(scene.State, worker));
-        scene.Do(worker);
-
-        Command[] requests =
-        [
-            new JoinNode(MakeNode(4, NodeRole.Manager, "0.10.0")) { At = scene.Now },
-            new UpdateNode(worker.Node.Id, scene.State.Nodes[worker.Node.Id].Version.Index, new() { Role = NodeRole.Manager })
-            {
-                At = scene.Now,
-            },
-        ];
-        Assert.All(requests, request => Assert.Equal(isAdmitted, Preflight.Check(scene.State, request) is null));
     }
 
     private static Node MakeNode(int number, NodeRole role, string release)

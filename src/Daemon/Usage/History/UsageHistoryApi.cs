@@ -81,10 +81,7 @@ internal sealed class UsageHistoryApi(NodeMembership membership, HistoryStore st
             var query = new NodeQuery(range, [.. keys], node.ManagerStatus is null ? [] : ids);
             if (node.Id == manager.Self)
                 return await ReadAsync(query, stop);
-            var response = await client.AskAsync(state, node.Id, HttpMethod.Get, PathOf(query), body: null, stop);
-            return response.Status == StatusCodes.Status404NotFound
-                ? Missing(node, "its version is older than 0.13.0 and keeps none")
-                : response.Read<UsageHistory>();
+            return (await client.AskAsync(state, node.Id, HttpMethod.Get, PathOf(query), body: null, stop)).Read<UsageHistory>();
         }
 
         SubjectHistory Sum(HistorySubject subject) => new(subject.Kind, subject.Name, HistorySumPlan.Sum(

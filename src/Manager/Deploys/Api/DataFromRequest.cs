@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Api;
@@ -58,8 +57,6 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, 
 
     private void Admit(string stack, string source)
     {
-        if (ClusterCapabilities.FilledVolumes.Check(access.State.NodeIndex.Outdated.Values) is [_, ..] outdated)
-            throw ClusterAccess.Refused(new(RefusalKind.Invalid, outdated));
         if (source == stack)
             throw new ApiException(400, $"--data-from names another stack: \"orch volume restore\" restores a volume of {stack} itself");
         if (request.Deployer is { } deployer)
@@ -72,8 +69,8 @@ internal sealed class DataFromRequest(ClusterAccess access, ApiRequest request, 
         foreach (var target in targets.Where(target => target.HasFileBackups))
         {
             var node = plan.ChooseNode(target) ?? throw new ApiException(
-                409, $"--data-from {source}: no node can restore volume {target.Name}. That needs an active node with orch "
-                    + $"{ClusterCapabilities.FilledVolumes.Release} that may run all of its tasks, and has their other volumes");
+                409, $"--data-from {source}: no node can restore volume {target.Name}. That needs an active node "
+                    + "that may run all of its tasks, and has their other volumes");
             usable[target.Source!.Name] = plan.ListUsable(target.Source, await ListAsync(state, target.Source, node));
         }
 

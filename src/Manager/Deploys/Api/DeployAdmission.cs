@@ -8,7 +8,6 @@ using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -94,52 +93,39 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         return (mounts, [.. mounts.Warnings, .. MountRecordPlan.WarnOfOtherStacks(access.State, name, mounts, request.Deployer?.Spec)]);
     }
 
-    /// <summary>Also leaves out what a node of an older release would not understand.</summary>
     private (StackSpec, List<string> Warnings) MergeWithDeployed(StackSpec spec)
     {
         var state = access.State;
         var warnings = spec.Networks.SelectMany(network => HostRanges.Warn(state, network)).ToList();
-        List<Node> nodes = [.. state.NodeIndex.Outdated.Values];
-        var services = spec.Services.Select(s => StackReleases.Keep(s, state.ServiceIndex.Named(s.Name)?.Spec))
-            .Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
+        var services = spec.Services.Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
 
         // Only a client that knows the setting removes it.
         var isProtected = spec.IsProtected ?? (!request.Flag("plan") && LossPlan.IsProtected(state, name));
-        var commit = spec.Commit?.WithSubject(ClusterCapabilities.CommitSubjects.IsAvailable(nodes) ? spec.Commit.Subject : null);
         spec = spec with
         {
-            Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))],
-            Commit = ClusterCapabilities.GitCommits.IsAvailable(nodes) ? commit : null, IsProtected = isProtected ? true : null,
+            Services = [.. services], Commit = spec.Commit?.WithSubject(spec.Commit.Subject), IsProtected = isProtected ? true : null,
         };
         return (ImageReusePlan.Plan(state, name, spec, warnings), warnings);
     }
 
     /// <param name="stated">The spec with the mounts of the file.</param>
-    private DeployStack CreateCommand(StackSpec spec, StackSpec stated)
+    private DeployStack CreateCommand(StackSpec spec, StackSpec stated) => new(
+        name,
+        spec,
+        [.. spec.Networks.Select(_ => new NetworkId(ClusterAccess.NewId()))],
+        [.. spec.Services.Select(_ => new ServiceId(ClusterAccess.NewId()))])
     {
-        var deploy = new DeployStack(
-            name,
-            spec,
-            [.. spec.Networks.Select(_ => new NetworkId(ClusterAccess.NewId()))],
-            [.. spec.Services.Select(_ => new ServiceId(ClusterAccess.NewId()))])
-        {
-            At = access.Now,
-            SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
-            ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
-            ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
-            Registries = Credentials(request, spec), Skipped = request.Queries("skipped"), Disabled = request.Queries("disabled"),
-            Unawaited = VolumeFilesPlan.IsAvailable(access.State) ? request.Queries("skipped") : [],
-            UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, stated, stated.Paths?.ImpliedDependencies ?? []),
-            UserId = request.User?.User.Id, // dry runs check the user's rights too
-        };
-        if (!ClusterCapabilities.Deploys.IsAvailable(access.State.NodeIndex.Outdated.Values))
-            return deploy;
-        return deploy with
-        {
-            HoldsDependents = request.Flag("steps"), IsExclusive = request.Flag("exclusive"),
-            Monitor = WatchApi.ReadDuration(request, "monitor"), Waited = WatchApi.ReadDuration(request, "waited"),
-        };
-    }
+        At = access.Now,
+        SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
+        ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
+        ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
+        Registries = Credentials(request, spec), Skipped = request.Queries("skipped"), Disabled = request.Queries("disabled"),
+        Unawaited = request.Queries("skipped"),
+        UpdatedLast = MountRecordPlan.ListUpdatedLast(access.State, name, stated, stated.Paths?.ImpliedDependencies ?? []),
+        UserId = request.User?.User.Id, // dry runs check the user's rights too
+        HoldsDependents = request.Flag("steps"), IsExclusive = request.Flag("exclusive"),
+        Monitor = WatchApi.ReadDuration(request, "monitor"), Waited = WatchApi.ReadDuration(request, "waited"),
+    };
 
     private async Task<(DeployStack, List<string> Warnings)> ApplyLimitsAsync(DeployStack deploy)
     {
@@ -159,7 +145,7 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
             Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec,
         };
         var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
-        var pinned = GuessedDependencies.Keep(state, await tags.ResolveAsync(deploy, request.Stop));
+        var pinned = await tags.ResolveAsync(deploy, request.Stop);
         return (pinned with { OwnImages = await OwnImages.FindAsync(state, judged, pinned.Spec.Services, pin, request.Stop) }, warnings);
     }
 

@@ -5,7 +5,6 @@ using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
@@ -75,8 +74,7 @@ internal sealed class HistoryApi(ClusterAccess access)
     }
 
     /// <summary>A version may be older than the deployer's constraints.</summary>
-    private IReadOnlyList<string>? ConstraintsOf(ApiRequest request) =>
-        ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values) ? request.Deployer?.Spec.Constraints : null;
+    private static IReadOnlyList<string>? ConstraintsOf(ApiRequest request) => request.Deployer?.Spec.Constraints;
 
     private static int ToNumber(ulong number) => number <= int.MaxValue
         ? (int)number

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 
@@ -21,7 +20,7 @@ internal sealed class LocalNetworkAdoption(IHostNetworks host)
     /// <exception cref="ApiException">A container runs on one of them.</exception>
     internal async Task<StackSpec> AddAsync(ClusterState state, StackSpec spec, List<string> warnings, CancellationToken stop)
     {
-        if (!ComposeNetworks.AreUsedBy(spec) || !ClusterCapabilities.ComposeNetworks.IsAvailable(state.NodeIndex.Outdated.Values))
+        if (!ComposeNetworks.AreUsedBy(spec))
             return spec;
         var missing = spec.Services.SelectMany(service => service.TaskTemplate.Networks, (_, attached) => attached.Target)
             .Except(spec.Networks.Select(network => network.Name), StringComparer.Ordinal)

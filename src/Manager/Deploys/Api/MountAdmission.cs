@@ -5,7 +5,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Manager.Deploys.Api;
@@ -37,18 +36,6 @@ internal sealed class MountAdmission(ClusterAccess access, ApiRequest request, C
         return reports;
     }
 
-    /// <summary>An older node would refuse the question.</summary>
-    private async Task<IReadOnlyList<PathReport>> AskAsync(List<Node> nodes, PathQuery query)
-    {
-        if (access.AskNodes is not { } ask)
-            return [];
-        var capability = ClusterCapabilities.DeviceChecks;
-        var able = nodes.FindAll(capability.IsSupportedBy);
-        var older = new PathReport { Problem = $"that needs orch {capability.Release} on the node" };
-        return
-        [
-            .. able.Zip(await ask(able, query, request.Stop), StackPathAccess.WithNode),
-            .. nodes.Where(node => !capability.IsSupportedBy(node)).Select(node => StackPathAccess.WithNode(node, older)),
-        ];
-    }
+    private async Task<IReadOnlyList<PathReport>> AskAsync(List<Node> nodes, PathQuery query) =>
+        access.AskNodes is { } ask ? [.. nodes.Zip(await ask(nodes, query, request.Stop), StackPathAccess.WithNode)] : [];
 }

@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
@@ -22,7 +21,7 @@ internal static class OwnImages
     internal static async Task<IReadOnlyList<string>?> FindAsync(
         ClusterState state, UserSpec? user, IEnumerable<ServiceSpec> specs, PinImage pin, CancellationToken stop)
     {
-        if (user is null || !ClusterCapabilities.ChangePlans.IsAvailable(state.NodeIndex.Outdated.Values))
+        if (user is null)
             return null;
         var (scope, found) = (new DeployerScope(state, user), new List<string>());
         foreach (var name in specs.Select(spec => ImageNames.For(spec.TaskTemplate)).Distinct(StringComparer.Ordinal))

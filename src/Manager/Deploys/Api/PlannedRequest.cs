@@ -110,7 +110,7 @@ internal sealed class PlannedRequest
             effects = (effects ?? new()) with { Inputs = inputs };
         if (DryRun is not null && command is DeployStack deploy && KeptTextPlan.Plan(Before, DryRun.State, deploy) is { } text)
             effects = (effects ?? new()) with { Text = text };
-        if (DryRun is null || !VolumeFilesPlan.IsAvailable(Before))
+        if (DryRun is null)
             return effects;
         var records = Stack.Length > 0 ? MountRecordPlan.Plan(Before, DryRun.State, Stack, Mounts) : [];
         return records.Count + newlyWritten.Count == 0

@@ -7,7 +7,6 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
@@ -125,34 +124,13 @@ internal sealed class StackApi(ClusterAccess access)
                 : throw new ApiException(404, $"stack {remove.Name} is no preview");
         else if (!state.Deploys.ContainsKey(remove.Name))
             _ = Inspect(state, remove.Name); // 404 without the stack
-        if (ClusterCapabilities.StackRemoval.IsAvailable(state.NodeIndex.Outdated.Values))
-        {
-            var warnings = await StopDependentsAsync(request, remove);
-            var planned = new PlannedRequest(access, request, remove with { At = access.Now });
-            var reply = await planned.ProposeStackAsync();
-            // With "volumes", the client goes on to delete what the notices would call kept.
-            var own = request.Flag("volumes") || remove.RemovesPreview ? reply.Warnings.Except(planned.Plan.Notices) : reply.Warnings;
-            if (remove.RemovesPreview)
-                own = own.Concat(DescribeKept(state, state.Lifetimes[remove.Name]));
-            await request.ReplyAsync(reply with { Warnings = [.. warnings, .. own] });
-            return;
-        }
-
-        // Older managers need an entry for each object. After the dry run, only another client's change can stop those half way.
-        var (outcome, needed) = (CommandApplier.DryRun(state, remove).Outcome, BackupAdmission.CheckRemoval(state, remove).ToList());
-        if (outcome.Refusal is not null || needed.Count > 0)
-            throw ClusterAccess.Refused(outcome.Refusal ?? new(RefusalKind.Invalid, needed));
-        foreach (var change in outcome.Stack!.Changes)
-        {
-            await access.ProposeAsync(change.Kind switch
-            {
-                "service" => new RemoveService(new(change.Id)) { At = access.Now },
-                "secret" => new RemoveSecret(change.Id) { At = access.Now },
-                "config" => new RemoveConfig(change.Id) { At = access.Now },
-                _ => new RemoveNetwork(new(change.Id)) { At = access.Now },
-            }, request);
-        }
-
-        await request.ReplyAsync(outcome.Stack);
+        var warnings = await StopDependentsAsync(request, remove);
+        var planned = new PlannedRequest(access, request, remove with { At = access.Now });
+        var reply = await planned.ProposeStackAsync();
+        // With "volumes", the client goes on to delete what the notices would call kept.
+        var own = request.Flag("volumes") || remove.RemovesPreview ? reply.Warnings.Except(planned.Plan.Notices) : reply.Warnings;
+        if (remove.RemovesPreview)
+            own = own.Concat(DescribeKept(state, state.Lifetimes[remove.Name]));
+        await request.ReplyAsync(reply with { Warnings = [.. warnings, .. own] });
     }
 }

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 
@@ -65,7 +64,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         if (!request.Flag("plan") && planned.Plan.Changes.Count > 0)
             warnings.AddRange(VariablePolicy.Warn(planned.Before, deploy));
         if (!request.Flag("steps") && access.State.StackEnvs.GetValueOrDefault(deploy.Name) is { Env.Count: > 0 })
-            warnings.Add($"WARNING: this client has not read the stored variables of stack {deploy.Name}: deploy with orch 0.12.0 or later");
+            warnings.Add($"WARNING: this client has not read the stored variables of stack {deploy.Name}: use \"orch stack deploy\"");
         warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
         warnings.AddRange(FreezeWarning.List(access.State, deploy.Spec.Services));
         warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
@@ -79,7 +78,7 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         {
             At = deploy.At, Effects = deploy.Effects, RenewsPreview = isPreview, ExpireAfter = deploy.Spec.ExpireAfter,
         };
-        var isOrdered = deploy.Waited is not null && ClusterCapabilities.Releases.IsAvailable(access.State.NodeIndex.Outdated.Values);
+        var isOrdered = deploy.Waited is not null;
         if (isPreview || isOrdered || deploy.Effects?.Text is not null)
             await access.ProposeAsync(repeat, request);
         return reply;

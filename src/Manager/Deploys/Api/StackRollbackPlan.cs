@@ -7,7 +7,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Deploys.Api;
@@ -21,7 +20,7 @@ internal sealed record StackRollbackPlan(RestoreStack Command, IReadOnlyList<str
     /// <exception cref="ApiException">400: there is no such release.</exception>
     internal static StackRollbackPlan Create(ClusterState state, StackHistory recorded, int? asked, DateTimeOffset now, Func<string> newId)
     {
-        recorded = recorded with { KeepsSettings = ClusterCapabilities.ServedReleases.IsAvailable(state.NodeIndex.Outdated.Values) };
+        recorded = recorded with { KeepsSettings = true };
         var values = new KeptValuePlan(state, recorded, newId);
         var last = LastChange.Find(state, recorded);
         var haveValuesFailed = HaveValuesFailed(values.History);
@@ -36,11 +35,10 @@ internal sealed record StackRollbackPlan(RestoreStack Command, IReadOnlyList<str
         var keepsScale = asked is null ? !undoesSettings : !ReleaseContent.IsSame(history, number, history.NewestNumber);
         var command = new RestoreStack(history.Name, number)
         {
-            At = now, KeepsScale = keepsScale && ClusterCapabilities.Releases.IsAvailable(state.NodeIndex.Outdated.Values),
-            KeptValues = keepsValues ? values.For(number) : null,
+            At = now, KeepsScale = keepsScale, KeptValues = keepsValues ? values.For(number) : null,
         };
         var ofValues = keepsValues ? values.DescribeKept(number) : values.DescribeStillStored(number);
-        var ofRoutes = command.KeepsScale && history.KeepsSettings ? DescribeKeptRoutes(state, history, number) : [];
+        var ofRoutes = keepsScale ? DescribeKeptRoutes(state, history, number) : [];
         return new(command, [.. Warn(history, number, isAsked: asked is not null), .. ofValues, .. ofRoutes]);
     }
 

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys.Changes;
@@ -71,10 +70,10 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         .. plan.Notices,
     ];
 
-    /// <summary>Null if there is nothing to record, or a manager could not read it.</summary>
+    /// <summary>Null if there is nothing to record.</summary>
     internal ChangeEffects? ListEffects()
     {
-        if (!IsRecorded || plan.Changes.Count + plan.Losses.Count == 0)
+        if (plan.Changes.Count + plan.Losses.Count == 0)
             return null;
         var events = plan.Losses.Where(loss => !consent.Covers(loss)).Select(ToEvent).ToList();
         return new()
@@ -110,10 +109,8 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         return $"after this change {loss.Message}{(advice is null ? "" : $"; {advice}")}";
     }
 
-    private bool IsRecorded => ClusterCapabilities.ChangePlans.IsAvailable(state.NodeIndex.Outdated.Values);
-
     private DateTimeOffset? KeptUntil(ClusterProblem loss) =>
-        IsRecorded && loss.Type == ProblemTypes.StandbysRemoved && !consent.Covers(loss) ? command.At + CopiesKeptFor : null;
+        loss.Type == ProblemTypes.StandbysRemoved && !consent.Covers(loss) ? command.At + CopiesKeptFor : null;
 
     /// <summary>Each occurrence has a key of its own.</summary>
     private ClusterProblem ToEvent(ClusterProblem loss)

@@ -5,7 +5,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -65,7 +64,7 @@ internal sealed class DataSourcePlan(ClusterState before, ClusterState after, st
         var group = ListConnected(target.Name);
         var present = group.Select(use => FindPresentNode(use.Volume)).FirstOrDefault(node => node is not null);
         var reader = BackupRepository.IsFolder(target.Source!.Policy.Backup!.To) ? target.Source.Primary : (NodeId?)null;
-        var best = before.Nodes.Values.Where(node => NodeFit.TakesVolumes(node) && ClusterCapabilities.FilledVolumes.IsSupportedBy(node))
+        var best = before.Nodes.Values.Where(NodeFit.TakesVolumes)
             .Where(node => (present ?? node.Id) == node.Id && group.TrueForAll(use => NodeFit.Allows(node, use.Service.Spec.TaskTemplate)))
             .OrderBy(node => node.Id == reader ? -1 : before.Tasks.OnNode(node.Id).Count(task => task.IsLive)).FirstOrDefault();
         foreach (var use in best is null ? [] : group)

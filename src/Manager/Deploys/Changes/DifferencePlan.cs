@@ -131,7 +131,7 @@ internal sealed class DifferencePlan(ClusterState before, Applied applied, Comma
         .Except(services.Select(change => change.Name), StringComparer.Ordinal)
         .Select(name => new PlannedChange(StackItem.ServiceKind, name, StackAction.Unchanged) { ReplacesTasks = true });
 
-    /// <summary>A dry run changes no task. Clients of older releases say only that the tasks are replaced.</summary>
+    /// <summary>A dry run changes no task.</summary>
     private IEnumerable<PlannedChange> WithEnded(List<PlannedChange> services)
     {
         var ended = Ended.StartedAgain;

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 
@@ -13,14 +13,14 @@ namespace Orchestrator.Manager.Deploys.Changes;
 /// <param name="after">The state after a dry run, which changes no task.</param>
 internal sealed class EndedServicePlan(ClusterState before, ClusterState after, Command command)
 {
-    private readonly List<Service> services = command is DeployStack deploy && Has(before, ClusterCapabilities.ComposeRestarts)
+    private readonly List<Service> services = command is DeployStack deploy
         ? [.. deploy.Spec.Services.Select(spec => after.ServiceIndex.Named(spec.Name)!)]
         : [];
 
     internal List<string> StartedAgain => field ??=
     [
         .. from service in services
-           where new EndedTasks(after, service).ListStartedAgain(Has(before, ClusterCapabilities.CompletedServices)).Count > 0
+           where new EndedTasks(after, service).ListStartedAgain(ApplyRules.InForce(before)).Count > 0
            select service.Spec.Name,
     ];
 
@@ -44,8 +44,6 @@ internal sealed class EndedServicePlan(ClusterState before, ClusterState after, 
                 + $"orch service restart {ShellQuoting.Quote(name)}. With \"x-orch: {{dialect: swarm}}\", every such stop replaces it";
         }
     }
-
-    private static bool Has(ClusterState state, ClusterCapability capability) => capability.IsAvailable(state.NodeIndex.Managers.Values);
 
     private static string Key(string run) => $"\"x-orch: {{run: {run}}}\"";
 

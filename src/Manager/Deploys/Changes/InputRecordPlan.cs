@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
@@ -17,11 +16,9 @@ internal static partial class InputRecordPlan
     /// <summary>The record keeps no further and no longer names.</summary>
     private const int MaxFiles = 100, MaxNameLength = 255;
 
-    /// <summary>The inputs of the present version, for a client; null while a manager would not keep them.</summary>
-    internal static StackInputs? ReadPresent(ClusterState state, string stack)
+    /// <summary>The inputs of the present version, for a client.</summary>
+    internal static StackInputs ReadPresent(ClusterState state, string stack)
     {
-        if (!IsAvailable(state))
-            return null;
         var (record, digests) = (Read(state, stack), ListDigests(state, stack));
         var items = record.Fields.Count > 0 ? StackHistory.ReadItems(state, stack) : [];
         return new()
@@ -40,7 +37,7 @@ internal static partial class InputRecordPlan
     /// <param name="after">The state after the command's dry run.</param>
     internal static StackInputs? Plan(ClusterState before, ClusterState after, Command command)
     {
-        if (((command as DeployStack)?.Name ?? (command as RestoreStack)?.Name) is not { } stack || !IsAvailable(before))
+        if (((command as DeployStack)?.Name ?? (command as RestoreStack)?.Name) is not { } stack)
             return null;
         var (record, stated, files) = (Read(before, stack), (command as DeployStack)?.Spec.Inputs, ListFiles(before, stack));
         var stored = ListDigests(before, stack);
@@ -84,8 +81,6 @@ internal static partial class InputRecordPlan
 
     [GeneratedRegex(@"[0-9a-f]{7,}|[0-9]+(?:\.[0-9]+)*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex VersionOrCommit();
-
-    private static bool IsAvailable(ClusterState state) => ClusterCapabilities.RecordedInputs.IsAvailable(state.NodeIndex.Outdated.Values);
 
     private static StackInputs Read(ClusterState state, string stack) => state.StackHistories.GetValueOrDefault(stack)?.Inputs ?? new();
 

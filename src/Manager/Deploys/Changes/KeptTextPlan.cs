@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Manager.Deploys.Changes;
@@ -18,7 +17,7 @@ internal static class KeptTextPlan
     /// <param name="after">The state after the deploy's dry run, which has all its steps.</param>
     internal static KeptText? Plan(ClusterState before, ClusterState after, DeployStack deploy)
     {
-        if (deploy.Spec.Inputs?.Text is not { Length: > 0 and <= StackInputs.MaxTextCharacters } content || !IsAvailable(before))
+        if (deploy.Spec.Inputs?.Text is not { Length: > 0 and <= StackInputs.MaxTextCharacters } content)
             return null;
         var text = new KeptText(content, Digest(after, deploy.Name, deploy.Spec.OnFailure, deploy.Spec.IsProtected));
         return text == before.StackHistories.GetValueOrDefault(deploy.Name)?.Text ? null : text;
@@ -27,15 +26,13 @@ internal static class KeptTextPlan
     /// <summary>Completes the inputs of a response.</summary>
     internal static StackInputs AddTo(StackInputs inputs, ClusterState state, string stack)
     {
-        inputs = inputs with { KeepsText = IsAvailable(state) ? true : null };
+        inputs = inputs with { KeepsText = true };
         if (state.StackHistories.GetValueOrDefault(stack)?.Text is not { } text)
             return inputs;
         var last = state.Deploys.GetValueOrDefault(stack);
         var present = Digest(state, stack, last?.OnFailure, last?.IsProtected);
         return inputs with { Text = text.Content, IsTextCurrent = text.StackDigest == present };
     }
-
-    private static bool IsAvailable(ClusterState state) => ClusterCapabilities.KeptTexts.IsAvailable(state.NodeIndex.Outdated.Values);
 
     private static string Digest(ClusterState state, string stack, DeployFailureAction? onFailure, bool? isProtected)
     {

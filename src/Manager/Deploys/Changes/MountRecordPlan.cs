@@ -3,7 +3,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
@@ -26,11 +25,10 @@ internal static class MountRecordPlan
             .Select(record => record with { Users = former.Find(old => old.Key == record.Key)?.Users ?? [] });
         var deployed = resolved?.Spec.Services.Select(spec => spec.Name) ?? [];
         var unread = stored.UnreadImages.Except(deployed).Union(resolved?.UnreadImages ?? []).Intersect(services.Select(one => one.Name));
-        var mayHold = ClusterCapabilities.HeldChanges.IsAvailable(before.NodeIndex.Outdated.Values);
         var next = new StoredMounts(stack)
         {
             Records = MountRecords.Merge([.. stated, .. former], services, StoredMounts.ListVolumes(after, stack))
-                .ConvertAll(record => record with { IsWritten = null, HeldBack = mayHold ? record.HeldBack : null }),
+                .ConvertAll(record => record with { IsWritten = null }),
             UnreadImages = [.. unread.Order(StringComparer.Ordinal)],
         };
         var isSame = next.UnreadImages.SequenceEqual(stored.UnreadImages)
@@ -62,7 +60,7 @@ internal static class MountRecordPlan
     /// </summary>
     internal static List<string> ListUpdatedLast(ClusterState state, string stack, StackSpec spec, IReadOnlyList<string> implied)
     {
-        if (implied.Count == 0 || !VolumeFilesPlan.IsAvailable(state))
+        if (implied.Count == 0)
             return [];
         var withData = StoredMounts.Read(state, stack).Where(record => record.IsWritten != false).SelectMany(record => record.Users)
             .Where(user => !user.ReadOnly).Select(user => user.Service).ToHashSet(StringComparer.Ordinal);

@@ -52,7 +52,7 @@ internal sealed class ServiceDeadline
         var ofTask = task is null ? null : task.Status.Err ?? $"task {task.Id} is {task.Status.State.ToWireName()}";
         var problem = ProblemTypes.ServiceStalled.On(
             ProblemSubject.For(service), ("time", GoDuration.Format(time)),
-            ("error", ReleasedTexts.WaitReasonOf(service.UpdateStatus) ?? ofTask));
+            ("error", service.UpdateStatus?.WaitReason ?? ofTask));
         return problem with { IsConfidential = task is not null && Confidential.IsErrorOf(task) };
     }
 }

@@ -2,8 +2,8 @@ using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -15,9 +15,9 @@ internal static class AutomaticRollbackSteps
         var (before, status) = (draft.Finish(), deploy.Status);
         var update = new UpdateStatus { State = UpdateState.RollbackStarted, Message = "rolled back with its stack" };
         var target = new StackTarget(deploy.Name, deploy.Before, command.ServiceIds, update);
-        if (draft.Has(ClusterCapabilities.Releases))
+        if (draft.Has(ApplyChanges.Releases))
         {
-            var kept = new KeptServicePlan(before, deploy, command) { KnowsFolderVersions = draft.Has(ClusterCapabilities.MountRecords) };
+            var kept = new KeptServicePlan(before, deploy, command) { KnowsFolderVersions = draft.Has(ApplyChanges.MountRecords) };
             if (kept.FindBlocker() is { } blocker)
                 draft.Refuse(RefusalKind.Conflict, blocker);
             target = target with { Items = kept.ListItems(), Specs = new() { Scales = deploy.Before.ToDictionary(item => item.Key) } };
@@ -27,7 +27,7 @@ internal static class AutomaticRollbackSteps
         // The way back may pass over releases that have failed. The settings that came with those stay, unlike the deploy's own.
         var history = StackHistory.Read(before, deploy.Name);
         var last = status.Version - 1 ?? history.NewestNumber;
-        if (draft.Has(ClusterCapabilities.ServedReleases) && last > status.PreviousVersion && history.Has(last))
+        if (draft.Has(ApplyChanges.ServedReleases) && last > status.PreviousVersion && history.Has(last))
             target = target.Keeping([.. history.ItemsAt(last).Values]);
         var changes = RestoreSteps.Restore(draft, target);
         PruneSteps.Defer(draft, before, changes);

@@ -1,10 +1,10 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.State;
@@ -14,7 +14,7 @@ internal static class ChangeSteps
 {
     internal static void Record(Draft draft, ClusterState before, Command command)
     {
-        if (!draft.Has(ClusterCapabilities.ChangePlans))
+        if (!draft.Has(ApplyChanges.ChangePlans))
             return;
         if (!ReferenceEquals(draft.Services, before.Services))
         {
@@ -31,7 +31,7 @@ internal static class ChangeSteps
     /// <summary>A deploy has named these services, so they run with the replicas of the file, and the file asks for their writes.</summary>
     internal static void RecordNamed(Draft draft, IReadOnlyList<ServiceSpec> specs)
     {
-        if (!draft.Has(ClusterCapabilities.ChangePlans) || specs.Count == 0 || StackNames.FromLabels(specs[0].Labels) is not { } stack)
+        if (!draft.Has(ApplyChanges.ChangePlans) || specs.Count == 0 || StackNames.FromLabels(specs[0].Labels) is not { } stack)
             return;
         var named = specs.Select(spec => draft.ServiceIndex.Named(spec.Name)?.Id).OfType<ServiceId>().ToHashSet();
         foreach (var service in draft.ServiceIndex.InStack(stack).ToList())

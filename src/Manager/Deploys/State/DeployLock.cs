@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Deploys.State;
@@ -18,7 +18,7 @@ internal static class DeployLock
         // Clients that wait have no queue. Without this rule, the older of two commits could be deployed last.
         // A request that seems to lie ahead was timed by another clock.
         if (command.At - command.Waited < present?.RequestedAt
-            && !(draft.Has(ClusterCapabilities.Releases) && present!.RequestedAt > command.At))
+            && !(draft.Has(ApplyChanges.Releases) && present!.RequestedAt > command.At))
         {
             draft.Refuse(RefusalKind.Conflict,
                 $"a newer request has overtaken this deploy, so nothing was changed: {DeployText.Describe(present!.Status)}");
@@ -35,7 +35,7 @@ internal static class DeployLock
         if (present?.Status is { State: DeployState.Migrating } status
             && status.Step.Services.Any(service => draft.Tasks.OfService(service.Id).Any(Migrations.MayBeRunning)))
         {
-            Refuse(draft, present, draft.Has(ClusterCapabilities.MigrationRuns)
+            Refuse(draft, present, draft.Has(ApplyChanges.MigrationRuns)
                 ? $"a migration is not stopped half-way; {DeployText.CancelAdvice(status)}"
                 : "a migration is not stopped half-way, except by \"orch service run --cancel\" or \"orch service rm\"");
         }
@@ -60,7 +60,7 @@ internal static class DeployLock
 
     internal static void RefuseHeld(Draft draft, StoredDeploy present)
     {
-        var cancel = draft.Has(ClusterCapabilities.MigrationRuns) ? DeployText.CancelAdvice(present.Status) : null;
+        var cancel = draft.Has(ApplyChanges.MigrationRuns) ? DeployText.CancelAdvice(present.Status) : null;
         Refuse(draft, present, $"try again when it has ended{(cancel is null ? "" : $"; {cancel}")}");
     }
 

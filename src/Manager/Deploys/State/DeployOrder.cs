@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -13,7 +13,7 @@ namespace Orchestrator.Manager.Deploys.State;
 /// <param name="rules">Those by which the deploy is applied.</param>
 internal sealed class DeployOrder(ClusterState before, ClusterState after, DeployStack command, int rules)
 {
-    private readonly bool hasMigrationRuns = ApplyRules.Includes(rules, ClusterCapabilities.MigrationRuns);
+    private readonly bool hasMigrationRuns = ApplyChanges.MigrationRuns.IsIn(rules);
     private readonly HashSet<string> inFile = command.Spec.Services.Select(spec => spec.Name).ToHashSet(StringComparer.Ordinal);
 
     internal List<DeployStep> EarlySteps()

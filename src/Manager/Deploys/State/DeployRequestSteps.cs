@@ -3,9 +3,9 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -18,7 +18,7 @@ internal static class DeployRequestSteps
         LifetimeSteps.Renew(draft, command.Name, command.Spec.ExpireAfter);
         if (draft.Refused is not null)
             return null;
-        if (command.IsDryRun || !draft.Has(ClusterCapabilities.Deploys))
+        if (command.IsDryRun || !draft.Has(ApplyChanges.Deploys))
             return StackSteps.Deploy(draft, command);
         var before = draft.Finish();
         var last = before.Deploys.GetValueOrDefault(command.Name);
@@ -34,7 +34,7 @@ internal static class DeployRequestSteps
         deploy = WithWayBack(draft, before, history, deploy);
 
         // Without a stored history, the services of the early steps would later count as the stack's first version.
-        if (steps.Count > 0 || (draft.Has(ClusterCapabilities.Releases) && history.Revisions.Count > 0))
+        if (steps.Count > 0 || (draft.Has(ApplyChanges.Releases) && history.Revisions.Count > 0))
             draft.Put(StoredKinds.StackHistories, history);
         DeploySteps.Put(draft, DeploySteps.BeginStep(draft, deploy, out var applied));
         return (reply ?? applied) is { } changes ? changes with { DeployId = deploy.Status.Id } : null;
@@ -42,7 +42,7 @@ internal static class DeployRequestSteps
 
     internal static StackReply? BeginRollback(Draft draft, RestoreStack command)
     {
-        if (!draft.Has(ClusterCapabilities.Deploys))
+        if (!draft.Has(ApplyChanges.Deploys))
             return RestoreSteps.Restore(draft, command);
         var last = draft.State.Deploys.GetValueOrDefault(command.Name);
         var before = draft.Finish();
@@ -81,8 +81,8 @@ internal static class DeployRequestSteps
         var unproven = failed is { Before.Count: > 0, Changed.Count: > 0 } ? failed : null;
 
         // The services of a first deploy that has failed must work too before a later one succeeds, although that leaves them alone.
-        var changed = (draft.Has(ClusterCapabilities.ChangePlans) ? failed : unproven)?.Changed ?? [];
-        var worked = draft.Has(ClusterCapabilities.Releases) ? RollbackTarget.FindWayBack(history) ?? 0 : history.NewestNumber;
+        var changed = (draft.Has(ApplyChanges.ChangePlans) ? failed : unproven)?.Changed ?? [];
+        var worked = draft.Has(ApplyChanges.Releases) ? RollbackTarget.FindWayBack(history) ?? 0 : history.NewestNumber;
         var items = worked switch
         {
             0 => [],

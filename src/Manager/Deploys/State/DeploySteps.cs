@@ -4,10 +4,10 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -53,7 +53,7 @@ internal static class DeploySteps
     {
         foreach (var change in draft.State.StackHistories.ChangesSince(before.StackHistories).Where(change => change.After is null))
             draft.Remove(StoredKinds.Deploys, change.Key);
-        if (command is UpdateService && draft.Has(ClusterCapabilities.Releases))
+        if (command is UpdateService && draft.Has(ApplyChanges.Releases))
             FollowScaling(draft, before);
         foreach (var (name, old, deploy) in draft.State.Deploys.ChangesSince(before.Deploys))
         {
@@ -110,7 +110,7 @@ internal static class DeploySteps
     /// <summary>Ends a deploy for another request.</summary>
     internal static StoredDeploy TakeOver(Draft draft, StoredDeploy deploy, string reason)
     {
-        var failure = new DeployFailure(reason) { IsTakenOver = draft.Has(ClusterCapabilities.Releases) };
+        var failure = new DeployFailure(reason) { IsTakenOver = draft.Has(ApplyChanges.Releases) };
         return End(draft, deploy.WithStep(deploy.Status.Step with { Failure = failure }), DeployState.Failed);
     }
 

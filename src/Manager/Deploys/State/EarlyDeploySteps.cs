@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -28,7 +28,7 @@ internal static class EarlyDeploySteps
         });
         if (draft.Refused is not null)
             return deploy;
-        var hasRuns = draft.Has(ClusterCapabilities.MigrationRuns);
+        var hasRuns = draft.Has(ApplyChanges.MigrationRuns);
         if (step.State == DeployState.Preparing)
         {
             var retried = RetrySteps.Retry(draft, before, [.. names.Order(StringComparer.Ordinal)], deploy);

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
@@ -11,12 +12,12 @@ internal sealed class EndedTasks(ClusterState state, Service service)
     /// <summary>A slot has ended with success.</summary>
     internal bool HasCompleted => ListSlots().Any(IsCompleted);
 
-    /// <summary>A second run of a seed may delete data, so a completed slot runs again only by the key or its stack's release.</summary>
-    /// <param name="hasReleaseRules">False while a manager runs 0.14.0, which starts every ended slot.</param>
-    internal List<ServiceTask> ListStartedAgain(bool hasReleaseRules)
+    /// <summary>A second run of a seed may delete data, so a completed slot runs again only if its file asks for that.</summary>
+    /// <param name="rules">Those of the deploy's entry.</param>
+    internal List<ServiceTask> ListStartedAgain(int rules)
     {
-        var reruns = service.Spec.Orch?.RunsAtEveryDeploy ?? ReleaseRule.RerunsCompleted.AppliesTo(service.Spec.Labels);
-        return [.. ListSlots().Where(slot => reruns || !hasReleaseRules || !IsCompleted(slot)).SelectMany(slot => slot)];
+        var reruns = service.Spec.Orch is { RunsAtEveryDeploy: true } || CompletedReruns.Include(rules, service.Spec);
+        return [.. ListSlots().Where(slot => reruns || !IsCompleted(slot)).SelectMany(slot => slot)];
     }
 
     /// <summary>A server that has exited with 0 has only stopped.</summary>

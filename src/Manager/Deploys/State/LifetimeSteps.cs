@@ -2,9 +2,9 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Deploys.State;
@@ -18,7 +18,7 @@ internal static class LifetimeSteps
     internal static void Renew(Draft draft, string stack, TimeSpan? wanted)
     {
         var stored = draft.State.Lifetimes.GetValueOrDefault(stack);
-        if (!draft.Has(ClusterCapabilities.Previews) || (wanted ?? stored?.ExpireAfter) is not { } duration)
+        if (!draft.Has(ApplyChanges.Previews) || (wanted ?? stored?.ExpireAfter) is not { } duration)
             return;
         if (RefuseDeploy(draft.State, stack, wanted) is { } refusal)
         {
@@ -44,7 +44,7 @@ internal static class LifetimeSteps
     /// <summary>The deploy has found nothing to change, and the preview may have been removed since.</summary>
     internal static void Repeat(Draft draft, RepeatDeploy command)
     {
-        if (!command.RenewsPreview || !draft.Has(ClusterCapabilities.Previews))
+        if (!command.RenewsPreview || !draft.Has(ApplyChanges.Previews))
             return;
         if (draft.State.Lifetimes.GetValueOrDefault(command.Stack)?.IsDeployed(draft.State) == true)
             Renew(draft, command.Stack, command.ExpireAfter);
@@ -135,7 +135,7 @@ internal static class LifetimeSteps
     /// <summary>Only the first deploy names the owner, so an admin's deploy takes no preview from its deployer.</summary>
     private static void RecordOwner(Draft draft, ClusterState before, DeployStack deploy)
     {
-        if (!draft.Has(ClusterCapabilities.NameOwners) || draft.State.Lifetimes.GetValueOrDefault(deploy.Name) is not { } lifetime)
+        if (!draft.Has(ApplyChanges.NameOwners) || draft.State.Lifetimes.GetValueOrDefault(deploy.Name) is not { } lifetime)
             return;
         if (!StackLifetime.IsPreview(before, deploy.Name))
             lifetime = lifetime with { Owner = before.Users.GetValueOrDefault(deploy.UserId ?? "")?.User.Spec.Name ?? "" };

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -48,7 +48,7 @@ internal static class MigrationRunSteps
     internal static void Cancel(Draft draft, CancelRun command)
     {
         var service = draft.Services.GetValueOrDefault(command.Id);
-        if (!draft.Has(ClusterCapabilities.MigrationRuns) || service is not { PendingDelete: false, Spec.Mode.IsJob: false }
+        if (!draft.Has(ApplyChanges.MigrationRuns) || service is not { PendingDelete: false, Spec.Mode.IsJob: false }
             || !Migrations.Includes(draft.State, service))
             ScheduleSteps.Cancel(draft, command);
         else if (draft.Tasks.IndexFor(service.Id).Counts.Unfinished == 0)

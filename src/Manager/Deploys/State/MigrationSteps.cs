@@ -2,9 +2,9 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -16,9 +16,9 @@ internal static class MigrationSteps
 {
     internal static void Record(Draft draft, ClusterState before, Command command)
     {
-        if (!draft.Has(ClusterCapabilities.Deploys) || ReferenceEquals(draft.Services, before.Services))
+        if (!draft.Has(ApplyChanges.Deploys) || ReferenceEquals(draft.Services, before.Services))
             return;
-        var hasRuns = draft.Has(ClusterCapabilities.MigrationRuns);
+        var hasRuns = draft.Has(ApplyChanges.MigrationRuns);
         var isOfFile = command is DeployStack or AdvanceDeploy || ChangeSteps.IsFromFile(before, command);
         var runsWithFile = hasRuns && isOfFile;
         foreach (var (_, old, service) in draft.Services.ChangesSince(before.Services))
@@ -115,7 +115,7 @@ internal static class MigrationSteps
             .LastOrDefault()?.Stamp is { Cause: RevisionCause.Rollback, By: null };
 
     /// <summary>The service's version is from before a run that has failed. Its hotfix or restart must not wait for that run.</summary>
-    private static bool IsBehindFailedRun(Draft draft, ClusterState before, Service service) => draft.Has(ClusterCapabilities.MigrationRuns)
+    private static bool IsBehindFailedRun(Draft draft, ClusterState before, Service service) => draft.Has(ApplyChanges.MigrationRuns)
         && (service.Spec.Orch?.DependsOn ?? []).Select(need => before.ServiceIndex.Named(need.Service)).OfType<Service>().Any(migration =>
             migration is { Migration.Hold: MigrationHold.Failed } or { Migration.Hold: null, ScheduleStatus.LastResult.HasFailed: true }
             && !Migrations.IsOfVersion(migration, Migrations.VersionOf(service)));

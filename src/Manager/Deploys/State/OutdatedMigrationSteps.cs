@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.State;
@@ -14,7 +14,7 @@ internal static class OutdatedMigrationSteps
 
     internal static void Record(Draft draft, ClusterState before)
     {
-        if (!draft.Has(ClusterCapabilities.MigrationRuns) || ReferenceEquals(draft.State.Volumes, before.Volumes))
+        if (!draft.Has(ApplyChanges.MigrationRuns) || ReferenceEquals(draft.State.Volumes, before.Volumes))
             return;
         foreach (var (name, old, volume) in draft.State.Volumes.ChangesSince(before.Volumes))
         {

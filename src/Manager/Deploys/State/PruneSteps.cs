@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
@@ -28,7 +28,7 @@ internal static class PruneSteps
         var services = changes.Where(change => change.Kind == StackItem.ServiceKind)
             .ToLookup(change => change.Action, change => draft.Services.GetValueOrDefault(new(change.Id)));
         var started = services[StackAction.Created].Concat(services[StackAction.Updated]).ToList();
-        if (!draft.Has(ClusterCapabilities.Releases) || draft.Refused is not null || started.Count == 0)
+        if (!draft.Has(ApplyChanges.Releases) || draft.Refused is not null || started.Count == 0)
             return;
         var data = started.SelectMany(WrittenData.BySpec).ToHashSet(StringComparer.Ordinal);
         foreach (var service in services[StackAction.Removed].OfType<Service>())

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -14,7 +14,7 @@ internal static class RetrySteps
     internal static List<DeployedService> Retry(Draft draft, ClusterState before, IReadOnlyList<string> names, StoredDeploy deploy)
     {
         var retried = new List<DeployedService>();
-        foreach (var service in draft.Has(ClusterCapabilities.Releases) ? names.Select(draft.ServiceIndex.Named).OfType<Service>() : [])
+        foreach (var service in draft.Has(ApplyChanges.Releases) ? names.Select(draft.ServiceIndex.Named).OfType<Service>() : [])
         {
             if (service.Migration?.Hold == MigrationHold.Failed)
                 MigrationRunSteps.Begin(draft, before, service);
@@ -37,13 +37,13 @@ internal static class RetrySteps
     /// </summary>
     private static void StartEnded(Draft draft, IReadOnlyList<string> names, StoredDeploy deploy)
     {
-        if (!draft.Has(ClusterCapabilities.ComposeRestarts))
+        if (!draft.Has(ApplyChanges.ComposeRestarts))
             return;
         var state = draft.Finish();
         foreach (var service in names.Select(state.ServiceIndex.Named).OfType<Service>())
         {
             // An earlier step of this deploy may have run it.
-            var ended = new EndedTasks(state, service).ListStartedAgain(draft.Has(ClusterCapabilities.CompletedServices));
+            var ended = new EndedTasks(state, service).ListStartedAgain(draft.Rules);
             if (ended.Count > 0 && ended.TrueForAll(task => task.Version.Index < deploy.Status.Id))
                 StartAgain(draft, service, ended);
         }

@@ -3,9 +3,9 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -55,7 +55,7 @@ internal static class StackHistorySteps
         history?.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause ? open : null;
 
     /// <summary>The history with the verdicts that the next version must not lose.</summary>
-    internal static StackHistory Judge(Draft draft, ClusterState before, string stack) => draft.Has(ClusterCapabilities.Releases)
+    internal static StackHistory Judge(Draft draft, ClusterState before, string stack) => draft.Has(ApplyChanges.Releases)
         ? VersionVerdicts.Judge(before, StackHistory.Read(before, stack), draft.State.Deploys.GetValueOrDefault(stack))
         : StackHistory.Read(before, stack);
 
@@ -76,7 +76,7 @@ internal static class StackHistorySteps
     /// </summary>
     internal static List<StackItem> WithoutFailedMigrations(Draft draft, ClusterState state, StackHistory history, List<StackItem> items)
     {
-        return draft.Has(ClusterCapabilities.ProvenMigrations) ? [.. items.Select(Replace).OfType<StackItem>()] : items;
+        return draft.Has(ApplyChanges.ProvenMigrations) ? [.. items.Select(Replace).OfType<StackItem>()] : items;
 
         StackItem? Replace(StackItem item)
         {
@@ -123,10 +123,10 @@ internal static class StackHistorySteps
 
     private static StackHistory Append(Draft draft, StackHistory history, StackRevision revision)
     {
-        if (!draft.Has(ClusterCapabilities.Releases))
+        if (!draft.Has(ApplyChanges.Releases))
             return (history with { Revisions = [.. history.Revisions, revision] }).Trim(_ => []);
         revision = revision with { Stamp = revision.Stamp with { Verdict = VersionVerdict.Unfinished, FailedBy = null } };
-        history = history with { KeepsSettings = draft.Has(ClusterCapabilities.ServedReleases) };
+        history = history with { KeepsSettings = draft.Has(ApplyChanges.ServedReleases) };
         return (history with { Revisions = [.. history.Revisions, revision] }).Trim(RollbackTarget.ListKept);
     }
 

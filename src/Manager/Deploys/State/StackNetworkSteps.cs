@@ -2,8 +2,8 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
@@ -17,7 +17,7 @@ internal static class StackNetworkSteps
 
     internal static StackChange Put(Draft draft, DeployStack command, NetworkCreateRequest wanted, NetworkId id)
     {
-        var isCompose = draft.Has(ClusterCapabilities.ComposeNetworks) && ComposeNetworks.AreUsedBy(command.Spec);
+        var isCompose = draft.Has(ApplyChanges.ComposeNetworks) && ComposeNetworks.AreUsedBy(command.Spec);
         if (isCompose)
             wanted = WithDialect(wanted);
         if (draft.NetworkNamed(wanted.Name) is not { } existing)
@@ -42,7 +42,7 @@ internal static class StackNetworkSteps
     {
         foreach (var network in draft.Networks.Values.Where(network => StackSteps.InStack(network.Labels, stack)))
         {
-            var mayStay = draft.Has(ClusterCapabilities.ComposeNetworks) && ComposeNetworks.Contains(before, network);
+            var mayStay = draft.Has(ApplyChanges.ComposeNetworks) && ComposeNetworks.Contains(before, network);
             if (mayStay && ComposeNetworks.ListServices(draft.State, network).Any())
                 continue;
             NetworkSteps.Remove(draft, new(network.Id) { At = draft.At });

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -24,12 +24,12 @@ internal static class StackPayloads
         }
 
         // An early step of this deploy may have created the payload with the wanted id.
-        var hasRepeatedId = existing.Id == wanted.Id && !draft.Has(ClusterCapabilities.Deploys);
+        var hasRepeatedId = existing.Id == wanted.Id && !draft.Has(ApplyChanges.Deploys);
         if (hasRepeatedId || existing.Version == draft.Version)
             draft.Refuse(RefusalKind.Invalid, $"{noun} {name} is named twice in stack {stack}", where);
         else if (!StackSteps.InStack(existing.Content.Labels, stack))
             draft.Refuse(RefusalKind.Conflict, $"{noun} {name} exists and is not part of stack {stack}", where);
-        else if (draft.Has(ClusterCapabilities.PayloadVersions))
+        else if (draft.Has(ApplyChanges.PayloadVersions))
             return RetiredPayloadSteps.Put(draft, existing, wanted);
         else if (PayloadSteps.OtherData(existing.Content, wanted.Content))
             draft.Refuse(RefusalKind.Invalid, Changed(noun, name, "data"), where, "Data");
@@ -53,7 +53,7 @@ internal static class StackPayloads
         ];
         foreach (var payload in gone)
         {
-            if (draft.Has(ClusterCapabilities.PayloadVersions))
+            if (draft.Has(ApplyChanges.PayloadVersions))
                 RetiredPayloadSteps.Retire(draft, payload);
             else
                 draft.Remove(payload);
@@ -66,7 +66,7 @@ internal static class StackPayloads
     {
         if (PayloadSteps.Users(draft, payload).Count > 0 || ClusterVolumeSteps.UsersOf(draft, payload).Count > 0)
             return true;
-        if (payload is not Secret || !draft.Has(ClusterCapabilities.BackupChecks))
+        if (payload is not Secret || !draft.Has(ApplyChanges.BackupChecks))
             return false;
         var name = payload.Content.Name;
         return BackupSecretUsers.List(draft.State, name).Concat(ProxySecrets.ListUsers(draft.State, name)).Any();

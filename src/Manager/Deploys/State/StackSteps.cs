@@ -1,10 +1,10 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -110,13 +110,13 @@ internal static class StackSteps
             draft.Refuse(RefusalKind.Invalid, $"service {wanted.Name} is named twice in stack {command.Name}", where);
         else if (!InStack(existing.Spec.Labels, command.Name))
             draft.Refuse(RefusalKind.Conflict, $"service {wanted.Name} exists and is not part of stack {command.Name}", where);
-        if (draft.Has(ClusterCapabilities.EquivalentSpecs))
+        if (draft.Has(ApplyChanges.EquivalentSpecs))
             stored = SpecEquivalence.Complete(stored, existing.Spec);
 
         // A drain distinguishes the stated order stop-first from the default one.
-        var isSameOrder = !draft.Has(ClusterCapabilities.ExplicitUpdateOrder)
+        var isSameOrder = !draft.Has(ApplyChanges.ExplicitUpdateOrder)
             || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
-        var isSame = draft.Has(ClusterCapabilities.EquivalentSpecs)
+        var isSame = draft.Has(ApplyChanges.EquivalentSpecs)
             ? isSameOrder && SpecEquivalence.IsSame(existing.Spec, stored)
             : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec);
         if (!isSame)

@@ -3,7 +3,6 @@ using System.Globalization;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;
@@ -71,10 +70,7 @@ internal static class AutoscalePlan
             : new SetAutoscaleStatus(service.Id, service.SpecVersion.Index, replicas, replicas == context.Replicas ? null : reason, problem)
             {
                 At = now,
-                BusySlots = replicas > 0 && replicas < context.Replicas
-                    && ClusterCapabilities.IdleReplicas.IsAvailable(context.State.NodeIndex.Managers.Values)
-                    ? BusySlotPlan.Plan(context)
-                    : null,
+                BusySlots = replicas > 0 && replicas < context.Replicas ? BusySlotPlan.Plan(context) : null,
             };
         var peakEnds = peaks[0].Until + context.Cooldown;
         var next = new AutoscaleHistory(peaks, finding, since) { TextSince = textSince };

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Protocol;
@@ -84,8 +83,7 @@ internal sealed class AutoscaleQueue
             commands.Add(command);
         }
 
-        // An older manager that has joined since could not read the entry.
-        return ClusterCapabilities.Autoscaling.IsAvailable(state.NodeIndex.Managers.Values) ? commands.ToImmutable() : [];
+        return commands.ToImmutable();
     }
 
     private void Follow(ClusterState state, DateTimeOffset now)

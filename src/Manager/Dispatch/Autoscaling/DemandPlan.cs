@@ -1,7 +1,6 @@
 using System.Globalization;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;
@@ -67,7 +66,7 @@ internal static class DemandPlan
 
     /// <summary>
     /// A task that warms up counts with no more than the mean of the others: its start raises nothing, but the load that it has taken from
-    /// them is not lost. A task on an older node counts with that mean. A task without a sample may have any load.
+    /// them is not lost. A task without a sample may have any load.
     /// A task that is no longer ready may be overloaded although its samples are low, so the count does not fall for it.
     /// </summary>
     private static Demand OfTasks(
@@ -76,7 +75,7 @@ internal static class DemandPlan
         if (tasks.Warm.Count == 0)
             return new(0, context.Replicas, "") { Problem = tasks.Problem };
         var mean = tasks.Warm.Average(task => value(task.Load!));
-        var known = mean * (tasks.Warm.Count + tasks.OnOlderNodes);
+        var known = mean * tasks.Warm.Count;
         var low = known + tasks.Warming.Sum(task => task.Load is null ? 0 : Math.Min(value(task.Load), mean));
         var hidden = tasks.NotReady.Sum(load => Math.Max(0, target - value(load)));
         var high = (known + hidden + (mean * tasks.Warming.Count)) / target;
@@ -100,7 +99,7 @@ internal static class DemandPlan
         var limit = context.Service.Spec.TaskTemplate.Resources?.Limits?.NanoCpus is > 0 and var nanos ? nanos / NanosPerMilli : OneCpu;
         var isSaturated = mean >= Math.Clamp(target * AutoscalePlan.Tolerance, limit * Saturation, limit * Full)
             && mean >= target * Full && mean <= limit * AutoscalePlan.Tolerance;
-        var replicas = (counted + tasks.OnOlderNodes) * (added.Count > 0 ? 4 : 2);
+        var replicas = counted * (added.Count > 0 ? 4 : 2);
         return isSaturated ? new(replicas, replicas, "the tasks use all the CPU that they can get") { Problem = tasks.Problem } : null;
     }
 
@@ -121,7 +120,6 @@ internal static class DemandPlan
     /// </summary>
     private sealed class ServingTasks
     {
-        private Node? olderNode;
         private Node? silentNode;
 
         /// <summary>Each has a sample.</summary>
@@ -132,15 +130,10 @@ internal static class DemandPlan
         /// <summary>The samples of the tasks in <see cref="Warm"/> that fail their readiness check.</summary>
         internal List<TaskLoad> NotReady { get; } = [];
 
-        internal int OnOlderNodes { get; private set; }
-
         internal int Silent { get; private set; }
 
         internal string? Problem => silentNode is not null
             ? $"CPU and memory are not known: node {silentNode.Description?.Hostname} sends no samples"
-            : olderNode is not null && Warm.Count + Warming.Count == 0
-                ? $"CPU and memory are not known: all tasks run on nodes older than {ClusterCapabilities.LoadSamples.Release}, "
-                    + $"such as {olderNode.Description?.Hostname}"
             : null;
 
         internal static ServingTasks Read(AutoscaleContext context)
@@ -152,9 +145,7 @@ internal static class DemandPlan
                 if (task is not { Status.State: TaskState.Running, IsLive: true } || nodes.Down.ContainsKey(task.NodeId))
                     continue;
                 var load = context.Loads.Find(task);
-                if (nodes.Outdated.TryGetValue(task.NodeId, out var node) && !ClusterCapabilities.LoadSamples.IsSupportedBy(node))
-                    (tasks.OnOlderNodes, tasks.olderNode) = (tasks.OnOlderNodes + 1, node);
-                else if (task.RunningSince > warmBefore)
+                if (task.RunningSince > warmBefore)
                     tasks.Warming.Add((task.RunningSince, load));
                 else if (load is not null)
                     tasks.AddWarm(task, load);

@@ -2,7 +2,6 @@ using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;
@@ -15,8 +14,7 @@ internal static class MetricPlan
 
     /// <summary>The first task that serves, so the choice lasts. It is never one of another stack, whoever wrote the spec.</summary>
     internal static ServiceTask? FindTask(ClusterState state, Service service, AutoscaleMetric metric) =>
-        ListServing(state, FindSource(state, service, metric)).FirstOrDefault(task =>
-            !state.NodeIndex.Outdated.TryGetValue(task.NodeId, out var node) || ClusterCapabilities.AutoscaleSignals.IsSupportedBy(node));
+        ListServing(state, FindSource(state, service, metric)).FirstOrDefault();
 
     /// <summary>Without a number, the count neither rises nor falls by the metric.</summary>
     internal static Demand Plan(AutoscaleContext context, AutoscaleMetric metric)
@@ -43,9 +41,7 @@ internal static class MetricPlan
             return $"node {context.State.Nodes.GetValueOrDefault(task.NodeId)?.Description?.Hostname} sends no samples";
         if (FindSource(context.State, context.Service, metric) is not { } source)
             return StackPeers.DescribeMissing(context.Service.Spec, metric.Service!);
-        return ListServing(context.State, source).Any()
-            ? $"all tasks of service {source.Spec.Name} run on nodes older than {ClusterCapabilities.AutoscaleSignals.Release}"
-            : $"service {source.Spec.Name} has no running task";
+        return $"service {source.Spec.Name} has no running task";
     }
 
     private static Service? FindSource(ClusterState state, Service service, AutoscaleMetric metric) =>

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Capacity;
@@ -40,8 +39,7 @@ internal sealed class MeasurementLoop(LeaderContext leader)
             known = state.Nodes;
             foreach (var (node, report) in Take().Where(entry => state.Nodes.ContainsKey(entry.Key)))
                 table.Add(state, node, report);
-            var isStored = ClusterCapabilities.Measurements.IsAvailable(state.NodeIndex.Outdated.Values);
-            return isStored ? table.Plan(state, now) : Decision.Nothing;
+            return table.Plan(state, now);
         }, stop);
     }
 

@@ -39,7 +39,7 @@ internal sealed class NodeDirectory
         node.Location = location;
         Members.Set(node.Id.Value, location.State is null ? null : node);
         BehindNat.Set(node.Id.Value, location.IsBehindNat ? node : null);
-        ring = location is { IsConnected: true, SupportsProbes: true } ? ring.Add(node.Id) : ring.Remove(node.Id);
+        ring = location.IsConnected ? ring.Add(node.Id) : ring.Remove(node.Id);
         MarkNeighbours(node);
     }
 

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
@@ -8,7 +7,7 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// <summary>The properties of a node that other nodes' tables depend on. The default stands for a node that is not a member.</summary>
 /// <param name="Address">The node's number; null if it has no tunnels.</param>
 /// <param name="Key">Its public key for encrypted tunnels; null if it cannot encrypt.</param>
-internal readonly record struct NodeLocation(NodeState? State, string? Address, string? Key, bool SupportsProbes)
+internal readonly record struct NodeLocation(NodeState? State, string? Address, string? Key)
 {
     /// <summary>Null if the node's number is its data address.</summary>
     internal PeerPath? Path { get; init; }
@@ -26,9 +25,7 @@ internal readonly record struct NodeLocation(NodeState? State, string? Address, 
 
     internal static NodeLocation From(Node? node) => node is null
         ? default
-        : new NodeLocation(
-            node.Status.State, TunnelAddress.From(node), EncryptedNetworks.KeyOf(node),
-            ClusterCapabilities.TunnelProbes.IsSupportedBy(node))
+        : new NodeLocation(node.Status.State, TunnelAddress.From(node), EncryptedNetworks.KeyOf(node))
         {
             Path = TunnelAddress.PathOf(node),
             IsSilent = node.Status is { State: NodeState.Down, SilentSince: not null },

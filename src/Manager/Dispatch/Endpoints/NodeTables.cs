@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 
@@ -16,10 +15,6 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
     private readonly Dictionary<NetworkId, NetworkRows> rows = [];
     private readonly Dictionary<BackendPool, BackendSubset> subsets = [];
     private readonly Dictionary<NetworkId, NetworkBuckets> kept = [];
-    private readonly bool getsPortsOnOneAddress = Supports(map, node, ClusterCapabilities.PortsOnOneAddress);
-    private readonly bool getsFormerTargets = Supports(map, node, ClusterCapabilities.TargetsByVersion);
-
-    private readonly bool getsIpv6 = Supports(map, node, ClusterCapabilities.Ipv6);
     private RouteScope scope = new(null, []);
     private PeerPlan peers = PeerPlan.None;
 
@@ -38,7 +33,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
     /// <param name="pools">The pools in which the node's subset may have changed.</param>
     internal (EndpointChanges? Endpoints, OverlayChanges? Overlay) Update(FeedParts parts, IEnumerable<BackendPool> pools)
     {
-        var (edits, former, isFirst) = (new TableEdits(getsIpv6), scope, header is null);
+        var (edits, former, isFirst) = (new TableEdits(), scope, header is null);
         if (parts.HasFlag(FeedParts.Networks))
         {
             List<Network> used = [.. node.Networks.Keys.Order().Select(map.FindNetwork).OfType<Network>()];
@@ -53,16 +48,13 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
         var hasNewRoutes = false;
         foreach (var pool in pools)
             hasNewRoutes |= CompareSubset(pool, former, edits);
-        if (isFirst && getsIpv6 && digest is not null && digest.Address == scope.Address)
+        if (isFirst && digest is not null && digest.Address == scope.Address)
             KeepPortRoutes(digest, edits);
         var nextPeers = (parts & (FeedParts.Peers | FeedParts.Networks)) != FeedParts.None || (hasNewRoutes && map.Nodes.IsLarge)
             ? PeerPlan.Plan(map, node, Networks)
             : peers;
         return (isFirst || edits.HasEndpointChanges ? edits.ToChanges(map.State.Index) : null, CompareOverlay(nextPeers, edits));
     }
-
-    private static bool Supports(EndpointMap map, NodeEntry node, ClusterCapability capability) =>
-        map.State.Nodes.GetValueOrDefault(node.Id) is not { } stored || capability.IsSupportedBy(stored);
 
     private bool Uses(NetworkId id) => node.Networks.ContainsKey(id) && map.FindNetwork(id) is not null;
 
@@ -110,7 +102,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
     private (IEnumerable<EndpointRow> Names, IEnumerable<EndpointRow> Locations) Missing(NetworkId id, NetworkRows all)
     {
         // A null in one node's request must not end the loop that serves all nodes.
-        if (header is not null || !getsIpv6 || digest?.Networks.FirstOrDefault(network => network?.NetworkId == id) is not { } held)
+        if (header is not null || digest?.Networks.FirstOrDefault(network => network?.NetworkId == id) is not { } held)
             return (all.Names.Keys, all.Locations.Keys);
         var network = map.FindEndpoints(id)!;
         var names = network.NameBuckets.Compare(held.Names);
@@ -158,19 +150,16 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
         return lost.Count + gained.Count > 0;
     }
 
-    /// <summary>A node that knows only one target for a port gets the present one, with all backends.</summary>
-    private void CompareBackends(BackendPool pool, BackendSubset? before, BackendSubset? now, TableEdits edits)
+    private static void CompareBackends(BackendPool pool, BackendSubset? before, BackendSubset? now, TableEdits edits)
     {
-        var ports = pool.Ports.Where(
-            port => port.HostIp is null || (NetworkFamilies.IsV6(port.HostIp) ? getsIpv6 : getsPortsOnOneAddress));
-        if (!getsFormerTargets || (now ?? before)?.Versions is null)
+        if ((now ?? before)?.Versions is null)
         {
-            var present = ports.Where(port => port.UntilVersion is null).Select(port => port with { SinceVersion = null });
+            var present = pool.Ports.Where(port => port.UntilVersion is null).Select(port => port with { SinceVersion = null });
             edits.CompareBackends(present, pool.Address, before, now);
             return;
         }
 
-        foreach (var same in ports.GroupBy(port => (port.SinceVersion, port.UntilVersion)))
+        foreach (var same in pool.Ports.GroupBy(port => (port.SinceVersion, port.UntilVersion)))
             edits.CompareBackends(same, null, before?.For(same.First()), now?.For(same.First()));
     }
 

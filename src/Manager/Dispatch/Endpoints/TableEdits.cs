@@ -5,8 +5,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
 /// <summary>Collects the differences in one node's names, backends and routes, and puts them into the form of the protocol.</summary>
-/// <param name="withIpv6">False for a node of an earlier release. It has no network with IPv6, but would get such backends.</param>
-internal sealed class TableEdits(bool withIpv6)
+internal sealed class TableEdits
 {
     private readonly Entries removed = new();
     private readonly Entries added = new();
@@ -24,11 +23,7 @@ internal sealed class TableEdits(bool withIpv6)
         new() { Removed = removed.IsEmpty ? null : removed.ToTable(version), Added = added.ToTable(version) };
 
     /// <param name="sign">1 to add the route, -1 to take it out.</param>
-    internal void CountRoute(RemoteEndpoint route, int sign)
-    {
-        if (withIpv6 || !NetworkFamilies.IsV6(route.Address))
-            routes[route] = routes.GetValueOrDefault(route) + sign;
-    }
+    internal void CountRoute(RemoteEndpoint route, int sign) => routes[route] = routes.GetValueOrDefault(route) + sign;
 
     /// <summary>The added routes of each network, in no order.</summary>
     internal Dictionary<NetworkId, List<RemoteEndpoint>> GroupAddedRoutes()
@@ -85,8 +80,6 @@ internal sealed class TableEdits(bool withIpv6)
     internal void CompareBackends(IEnumerable<PublishedEndpoint> ports, VirtualEndpoint? address, BackendSubset? before, BackendSubset? now)
     {
         var (less, more) = now is null ? ([], []) : now.CompareBackends(before?.Backends ?? []);
-        if (!withIpv6)
-            (less, more) = (WithoutIpv6(less), WithoutIpv6(more));
         if (now is null || less.Count > 0)
             removed.Add(ports, address, less);
         if (before is null || more.Count > 0)
@@ -102,8 +95,6 @@ internal sealed class TableEdits(bool withIpv6)
         entries.Sort(order);
         return entries;
     }
-
-    private static List<string> WithoutIpv6(IReadOnlyList<string> addresses) => [.. addresses.Where(a => !NetworkFamilies.IsV6(a))];
 
     private sealed class Entries
     {

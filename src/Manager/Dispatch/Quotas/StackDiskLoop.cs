@@ -3,7 +3,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Quotas;
@@ -35,9 +34,9 @@ internal sealed class StackDiskLoop(LeaderContext leader)
     {
         arrived.Clear(); // they are from an earlier term
         var storedAt = default(long?);
-        return loop.RunAsync((state, now) =>
+        return loop.RunAsync((_, now) =>
         {
-            if (arrived.IsEmpty || !ClusterCapabilities.Quotas.IsAvailable(state.NodeIndex.Outdated.Values))
+            if (arrived.IsEmpty)
                 return Decision.Nothing;
             if (storedAt is { } last && MinInterval - leader.Time.GetElapsedTime(last) is var wait && wait > TimeSpan.Zero)
                 return new([], now + wait);

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Protocol;
@@ -56,13 +55,12 @@ internal sealed class RequestMonitor(LeaderContext leader)
 
     private static IEnumerable<Command> Judge(ClusterState state, Dictionary<ServiceId, RequestWindow> windows, DateTimeOffset now)
     {
-        var isStored = ClusterCapabilities.RequestFailures.IsAvailable(state.NodeIndex.Outdated.Values);
         foreach (var (id, window) in windows.OrderBy(entry => entry.Key).ToList())
         {
             var service = state.Services.GetValueOrDefault(id);
             var isJudged = service is not null && IsMeantToServe(state, service);
             var found = isJudged ? window.Judge(service!.FailingRequests, now) : null;
-            if (isStored && found != service?.FailingRequests)
+            if (found != service?.FailingRequests)
                 yield return new SetFailingRequests(id, found) { At = now };
             else if (!isJudged || window.IsEmpty(now))
                 windows.Remove(id);

@@ -19,7 +19,7 @@ public enum MessageKind : byte
     /// </summary>
     AppendReply = 6,
 
-    /// <summary>(LogIndex, LogTerm) is the last entry that the follower has acknowledged. Releases before 0.14.0 name none.</summary>
+    /// <summary>(LogIndex, LogTerm) is the last entry that the follower has acknowledged.</summary>
     Heartbeat = 7,
 
     /// <summary>(LogIndex, LogTerm) is the follower's last entry. Rejected: it lacks the heartbeat's entry, whose index is Hint.</summary>
@@ -57,7 +57,7 @@ public sealed record Message
     internal ulong LogIndex { get; init; }
     internal ulong LogTerm { get; init; }
 
-    /// <summary>In a reply: the follower's commit index if that entry is of this term, else zero, as before 0.15.0.</summary>
+    /// <summary>In a reply: the follower's commit index if that entry is of this term, else zero.</summary>
     internal ulong Commit { get; init; }
     internal bool Reject { get; init; }
 
@@ -71,9 +71,7 @@ public sealed record Message
     /// <summary>The leader asked for this campaign, so voters answer it although they still hear from that leader.</summary>
     internal bool Transfer { get; init; }
 
-    /// <summary>
-    /// The append only carries the commit index, so the leader needs a reply only if it is rejected. Releases before 0.10.0 always reply.
-    /// </summary>
+    /// <summary>The append only carries the commit index, so the leader needs a reply only if it is rejected.</summary>
     internal bool Notice { get; init; }
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Raft.Node;
 /// <summary>The Raft state that a manager restores from its journal at start, and from which its Raft loop runs.</summary>
 /// <param name="Core">The voter, as its journal has it.</param>
 /// <param name="SnapshotBytes">The size of the snapshot after which its log begins.</param>
-internal sealed record RestoredVoter(RaftCore Core, long SnapshotBytes);
+internal sealed record RestoredVoter(RaftCore Core, long SnapshotBytes, bool HasHistory);
 
 /// <summary>The state of one voter's loop: gives messages to the core, and does what its <see cref="Ready"/> asks for.</summary>
 internal sealed class RaftLoop
@@ -43,6 +43,8 @@ internal sealed class RaftLoop
         this.background = background;
         work = new("raft", dependencies.Time, dependencies.Log);
         schedule = new(options, core.Log.Snapshot.Index, voter.SnapshotBytes);
+        if (voter.HasHistory && dependencies.Machine.NeedsSnapshot)
+            schedule.Require(core.Log.Last);
         journal = new(dependencies.Journal, dependencies.Network, background);
         machine = new(dependencies, callers, schedule, background, core.Log.Snapshot.Index);
         snapshots = new(core, options, dependencies, schedule, background);

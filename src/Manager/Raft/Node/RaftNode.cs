@@ -78,7 +78,7 @@ internal sealed class RaftNode(RaftNodeOptions options, RaftDependencies outside
             if (!inbox.TrySend(new NodeMessage.FromNetwork(e)))
                 Interlocked.Increment(ref dropped); // Raft repeats it
         });
-        return new(core, snapshotBytes);
+        return new(core, snapshotBytes, HasHistory: stored.Snapshot.Index > 0 || stored.Entries.Count > 0);
     }
 
     /// <summary>

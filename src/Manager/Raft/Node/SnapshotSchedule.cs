@@ -23,6 +23,7 @@ internal sealed class SnapshotSchedule(RaftNodeOptions options, ulong last, long
     private long bytes = bytes;
     private long bytesSince;
     private bool underWay;
+    private ulong? required;
 
     /// <summary>
     /// The bytes of entries that are kept before a snapshot. A follower that lacks more than a snapshot's size gets the snapshot sooner.
@@ -35,14 +36,19 @@ internal sealed class SnapshotSchedule(RaftNodeOptions options, ulong last, long
     /// <remarks>An entry that fits no message counts as a full log: a follower can get it only as part of a snapshot.</remarks>
     internal void Grew(int entryBytes) => bytesSince += entryBytes > RaftMethods.MaxMessageBytes ? options.MaxLogBytes : entryBytes;
 
+    /// <summary>Makes a snapshot due as soon as this entry has been applied, so that no later start replays the entries up to it.</summary>
+    internal void Require(ulong index) => required = index;
+
     /// <summary>Returns true when a snapshot is due, which then counts as begun.</summary>
     /// <param name="interval">The entries between snapshots that the state asks for.</param>
     internal bool TryBegin(ulong applied, ulong? interval = null)
     {
-        if (underWay || bytesSince < Math.Min(bytes, options.MaxLogBytes)
-            || (applied - last < (options.SnapshotEntries ?? interval ?? UsualEntries) && bytesSince < DueBytes))
+        var isRequired = applied >= required && applied > last;
+        var outweighsSnapshot = bytesSince >= Math.Min(bytes, options.MaxLogBytes);
+        var isLong = applied - last >= (options.SnapshotEntries ?? interval ?? UsualEntries) || bytesSince >= DueBytes;
+        if (underWay || !(isRequired || (outweighsSnapshot && isLong)))
             return false;
-        (underWay, last, bytesSince) = (true, applied, 0);
+        (underWay, last, bytesSince, required) = (true, applied, 0, null);
         return true;
     }
 

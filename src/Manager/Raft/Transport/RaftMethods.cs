@@ -9,6 +9,9 @@ internal static class RaftMethods
     /// <summary>The header with the sending manager's own address, <c>host:port</c>.</summary>
     internal const string AddressHeader = "orch-address";
 
+    /// <summary>The header with the sending manager's release.</summary>
+    internal const string ReleaseHeader = "orch-release";
+
     /// <summary>The same in every release: <see cref="Node.OversizedEntries"/> relies on it.</summary>
     internal const int MaxMessageBytes = 64 << 20;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Raft.Core;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Raft.Transport;
@@ -32,6 +33,9 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
     /// Throws if the certificate belongs to another manager.
     /// </summary>
     internal Action<PeerId, RpcServerCall>? Heard { get; init; }
+
+    /// <summary>Whether a message that has arrived is dropped. Raft takes it for lost.</summary>
+    internal Func<Message, bool> IsIgnored { get; init; } = static _ => false;
 
     /// <summary>Messages that were dropped because a peer's queue was full or its address not known.</summary>
     internal long Dropped
@@ -124,9 +128,11 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
         }
     }
 
-    private RpcCallOptions Introduction() => Address() is { Length: > 0 } address
-        ? new() { Metadata = RpcMetadata.Empty.With(RaftMethods.AddressHeader, address) }
-        : RpcCallOptions.Default;
+    private RpcCallOptions Introduction()
+    {
+        var headers = RpcMetadata.Empty.With(RaftMethods.ReleaseHeader, Release.Version);
+        return new() { Metadata = Address() is { Length: > 0 } address ? headers.With(RaftMethods.AddressHeader, address) : headers };
+    }
 
     private void TakeDown(PeerId peer, bool gently)
     {
@@ -155,6 +161,7 @@ public sealed class RpcPeerNetwork(Func<PeerId, RpcChannelOptions?> channelOptio
     {
         if (receive is not { } deliver)
             throw new RpcException(RpcStatus.Unavailable, "this manager is starting");
-        deliver(new PeerEvent.Received(message));
+        if (!IsIgnored(message))
+            deliver(new PeerEvent.Received(message));
     }
 }

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -24,7 +24,7 @@ internal static class AlertSteps
 
         foreach (var planned in command.Firing)
         {
-            var alert = draft.Has(ClusterCapabilities.ProblemCodes)
+            var alert = draft.Has(ApplyChanges.ProblemCodes)
                 ? planned
                 : planned with { Code = null, Advice = null, Command = null, IsConfidential = false, IsEvent = false };
             var stored = draft.State.Alerts.GetValueOrDefault(alert.Key);
@@ -81,7 +81,7 @@ internal static class AlertSteps
     /// </summary>
     internal static SwarmSpec ChangeReceivers(Draft draft, SwarmSpec wanted, SwarmSpec old)
     {
-        if (wanted.Notifications is not { } config || !draft.Has(ClusterCapabilities.Notifications))
+        if (wanted.Notifications is not { } config || !draft.Has(ApplyChanges.Notifications))
             return wanted with { Notifications = old.Notifications };
         var (before, after) = (ReceiverIds(old.Notifications), ReceiverIds(config));
         foreach (var stored in draft.State.Notifications.Values)

@@ -5,18 +5,24 @@ namespace Orchestrator.Manager.State.Apply;
 
 /// <summary>
 /// The rules number of a log entry: it names the oldest release among the managers when the leader wrote the entry. Every later release
-/// applies the entry with the capabilities of that one. So managers of different releases agree on each outcome, and a replay repeats it.
+/// applies the entry as that one did. So managers of different releases agree on each outcome, and a replay repeats it.
 /// </summary>
 /// <remarks>
 /// A change to what Apply makes of an entry, including a corrected exception, needs a <see cref="ClusterCapability"/>, and the code asks
-/// <see cref="Draft.Has"/> which behaviour to use. An entry without a number has the rules of release 0.1.0. Its managers stopped at an
+/// the <see cref="Draft"/> which behaviour to use. An entry without a number has the rules of release 0.1.0. Its managers stopped at an
 /// entry that threw, so none of them has another outcome for it.
 /// </remarks>
 internal static class ApplyRules
 {
     /// <summary>The releases that changed Apply, in order, with their numbers. Versions that were never released used 1 to 6.</summary>
     private static readonly (Version Release, int Number)[] Releases =
-        [(new(0, 10, 0), 7), (new(0, 11, 0), 8), (new(0, 12, 0), 9), (new(0, 13, 0), 10), (new(0, 14, 0), 11), (new(0, 15, 0), 12)];
+    [
+        (new(0, 10, 0), 7), (new(0, 11, 0), 8), (new(0, 12, 0), 9), (new(0, 13, 0), 10), (new(0, 14, 0), 11), (new(0, 15, 0), 12),
+        (new(0, 16, 0), 13),
+    ];
+
+    /// <summary>The oldest rules that this release writes. Older ones are only replayed.</summary>
+    private static readonly int Oldest = GetNumber(OldestRelease.Version);
 
     /// <summary>The newest rules that this release knows.</summary>
     internal static int Newest => Releases[^1].Number;
@@ -29,17 +35,16 @@ internal static class ApplyRules
         ? rules >= GetNumber(capability.Release)
         : throw new ArgumentException($"Apply cannot depend on {capability.Name}: its scope is not the managers", nameof(capability));
 
-    /// <summary>The newest rules that all managers know.</summary>
+    /// <summary>
+    /// The newest rules that all managers know. The state still names an older release than <see cref="OldestRelease"/> for a manager that
+    /// was stopped for its upgrade, until that one registers.
+    /// </summary>
     internal static int InForce(ClusterState state)
     {
         var common = Newest;
         foreach (var node in state.NodeIndex.Managers.Values)
-        {
-            if (common > 0)
-                common = Math.Min(common, GetNumber(ClusterCapability.GetRelease(node)));
-        }
-
-        return common;
+            common = Math.Min(common, GetNumber(ClusterCapability.GetRelease(node)));
+        return Math.Max(common, Oldest);
     }
 
     /// <summary>
@@ -51,12 +56,11 @@ internal static class ApplyRules
         var common = InForce(state);
         foreach (var status in statuses)
         {
-            if (common > 0 && state.Nodes.TryGetValue(status.Node, out var node) && ClusterCapability.CountsAsManager(node)
-                && Version.TryParse(status.Release, out var release))
+            if (state.NodeIndex.Managers.ContainsKey(status.Node) && Version.TryParse(status.Release, out var release))
                 common = Math.Min(common, GetNumber(release));
         }
 
-        return common;
+        return Math.Max(common, Oldest);
     }
 
     /// <summary>The newest rules that a release knows.</summary>

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -15,9 +15,9 @@ internal static class AuditPlan
 
     internal static ClusterState Record(ClusterState state, Command command, IEnumerable<ObjectChange> changes)
     {
-        if (command.By is not { Length: > 0 } by || !ApplyRules.Includes(command.Rules, ClusterCapabilities.AuditTrail))
+        if (command.By is not { Length: > 0 } by || !ApplyChanges.AuditTrail.IsIn(command.Rules))
             return state;
-        var isCurrent = ApplyRules.Includes(command.Rules, ClusterCapabilities.CallAudit);
+        var isCurrent = ApplyChanges.CallAudit.IsIn(command.Rules);
         var verb = command switch
         {
             RunJob => "run",
@@ -32,7 +32,7 @@ internal static class AuditPlan
             actions = [.. actions.GroupBy(one => $"{one.Type} {one.Action}", StringComparer.Ordinal).SelectMany(same => Merge([.. same]))];
         if (isCurrent && Describe(command) is { } own)
             actions.Add(own);
-        if (command is DeployStack { Fills: [var fill, ..] } && ApplyRules.Includes(command.Rules, ClusterCapabilities.NameOwners))
+        if (command is DeployStack { Fills: [var fill, ..] } && ApplyChanges.NameOwners.IsIn(command.Rules))
             actions.Add(new("stack", "data-from", fill.SourceStack, fill.SourceStack));
         var (trail, address) = (state.Audit, isCurrent ? command.ClientAddress : null);
         foreach (var (type, action, id, name) in actions)

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
 
@@ -28,7 +28,7 @@ internal static class AutoscaleSteps
     /// <summary>The status of a service that is about to be stored, perhaps with another spec.</summary>
     internal static AutoscaleStatus? Follow(Draft draft, Service service)
     {
-        if (!draft.Has(ClusterCapabilities.Autoscaling) || AutoscaleOptions.Effective(service.Spec) is not { } config)
+        if (!draft.Has(ApplyChanges.Autoscaling) || AutoscaleOptions.Effective(service.Spec) is not { } config)
             return null;
         if (service.AutoscaleStatus is not { } status)
             return new() { Replicas = ReplicaCount.After(draft.Services.GetValueOrDefault(service.Id), service.Spec) };
@@ -47,7 +47,7 @@ internal static class AutoscaleSteps
         var isIdle = stored is null ? config is { Min: 0 }
             : (stored.AutoscaleStatus is not null || config is not null)
                 && (ReplicaCount.For(stored) == 0 || draft.Tasks.IndexFor(next.Id).Counts.Live == 0);
-        if (!isIdle || next.UpdatesPaused || !draft.Has(ClusterCapabilities.IdleReplicas))
+        if (!isIdle || next.UpdatesPaused || !draft.Has(ApplyChanges.IdleReplicas))
             return next;
         var replicas = Math.Max(1, ReplicaCount.After(stored, next.Spec));
         return next with

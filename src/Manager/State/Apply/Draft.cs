@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -84,12 +84,15 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
         Refused = kind == RefusalKind.Denied ? kind : Refused ?? kind;
         problems.Add(new(where, message)
         {
-            Member = Has(ClusterCapabilities.ProblemMembers) ? member : null, Item = Has(ClusterCapabilities.ChangePlans) ? item : null,
+            Member = Has(ApplyChanges.ProblemMembers) ? member : null, Item = Has(ApplyChanges.ChangePlans) ? item : null,
         });
     }
 
     /// <summary>Whether the entry is applied with the capability: every manager supported it when the leader wrote the entry.</summary>
-    internal bool Has(ClusterCapability capability) => ApplyRules.Includes(command.Rules, capability);
+    internal bool Has(ApplyChange change) => change.IsIn(command.Rules);
+
+    /// <summary>The entry's number of <see cref="ApplyRules"/>.</summary>
+    internal int Rules => command.Rules;
 
     internal void Put<TKey, TValue>(StoredKind<TKey, TValue> kind, TValue value) where TKey : IComparable<TKey> where TValue : class =>
         Edit(kind, kind.Key(value), value);
@@ -195,7 +198,7 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     /// <summary>The changes of the kinds that are watched.</summary>
     internal IEnumerable<ObjectChange> Changes() => changes.Net();
 
-    private ObjectVersion Kept(ObjectVersion version) => Has(ClusterCapabilities.StableVersions) ? version : Version;
+    private ObjectVersion Kept(ObjectVersion version) => Has(ApplyChanges.StableVersions) ? version : Version;
 
     private void Edit(ServiceTask? before, ServiceTask? after)
     {

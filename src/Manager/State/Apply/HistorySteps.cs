@@ -1,9 +1,9 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -18,12 +18,12 @@ internal static class HistorySteps
         {
             if (service is null)
                 draft.Remove(StoredKinds.ServiceHistories, id);
-            else if (draft.Has(ClusterCapabilities.History) && old?.SpecVersion != service.SpecVersion)
+            else if (draft.Has(ApplyChanges.History) && old?.SpecVersion != service.SpecVersion)
                 draft.Put(StoredKinds.ServiceHistories,
                     Next(draft, old is null ? null : ServiceHistory.Read(before, old), service, command, CommitOf(before, command)));
         }
 
-        if (!draft.Has(ClusterCapabilities.History))
+        if (!draft.Has(ApplyChanges.History))
             return;
         foreach (var change in draft.Logins.ChangesSince(before.RegistryLogins))
             UpdateLogin(draft, change.Key);

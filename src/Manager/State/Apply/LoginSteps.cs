@@ -1,6 +1,6 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -27,7 +27,7 @@ internal static class LoginSteps
     /// <param name="service">The service before its update.</param>
     internal static void Update(Draft draft, Service service, ServiceSpec next, bool isRollback = false)
     {
-        if (!draft.Has(ClusterCapabilities.PreviousLogins) || !draft.Logins.TryGetValue(service.Id, out var login)
+        if (!draft.Has(ApplyChanges.PreviousLogins) || !draft.Logins.TryGetValue(service.Id, out var login)
             || UpdateSteps.Continues(draft, service, next))
             return;
         var fitting = login.For(service, next.TaskTemplate) ?? RegistryLogin.FromHistory(draft.State, service.Id, next.TaskTemplate);
@@ -39,7 +39,7 @@ internal static class LoginSteps
     /// <param name="service">The service before its rollback.</param>
     internal static void RollBack(Draft draft, Service service)
     {
-        if (!draft.Has(ClusterCapabilities.PreviousLogins) || !draft.Logins.TryGetValue(service.Id, out var login))
+        if (!draft.Has(ApplyChanges.PreviousLogins) || !draft.Logins.TryGetValue(service.Id, out var login))
             return;
         draft.Put(StoredKinds.RegistryLogins, (login.Previous ?? login.Current(service)) with { Previous = login.Current(service) });
         var revisions = draft.State.ServiceHistories.GetValueOrDefault(service.Id)?.Revisions ?? [];

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -14,7 +14,7 @@ internal static class NetworkSteps
     {
         if (draft.NetworkNamed(spec.Name) is not null)
             draft.Refuse(RefusalKind.Conflict, $"network with name {spec.Name} already exists", where);
-        var ingress = spec.Ingress && draft.Has(ClusterCapabilities.CustomIngress);
+        var ingress = spec.Ingress && draft.Has(ApplyChanges.CustomIngress);
         if (ingress && draft.Networks.Values.FirstOrDefault(n => n.Ingress) is { } present)
             draft.Refuse(RefusalKind.Conflict, $"Ingress network ({present.Name}) is already present", where);
         foreach (var given in Subnets(spec.Ipam))
@@ -27,7 +27,7 @@ internal static class NetworkSteps
 
         if (draft.Refused is not null)
             return;
-        var hasIpv6 = spec.EnableIpv6 == true && draft.Has(ClusterCapabilities.Ipv6Allocation);
+        var hasIpv6 = spec.EnableIpv6 == true && draft.Has(ApplyChanges.Ipv6Allocation);
         draft.Put(new Network
         {
             Id = id,
@@ -39,7 +39,7 @@ internal static class NetworkSteps
             Internal = spec.Internal,
             Attachable = spec.Attachable,
             Ingress = ingress,
-            ConfigFrom = spec.ConfigFrom is { Network.Length: > 0 } && draft.Has(ClusterCapabilities.ConfigFrom) ? spec.ConfigFrom : null,
+            ConfigFrom = spec.ConfigFrom is { Network.Length: > 0 } && draft.Has(ApplyChanges.ConfigFrom) ? spec.ConfigFrom : null,
             Ipam = spec.Ipam ?? new(),
             Options = spec.Options,
             Labels = spec.Labels,
@@ -54,7 +54,7 @@ internal static class NetworkSteps
             return;
         }
 
-        if (network.Ingress && !draft.Has(ClusterCapabilities.CustomIngress))
+        if (network.Ingress && !draft.Has(ApplyChanges.CustomIngress))
             draft.Refuse(RefusalKind.Conflict, "network ingress carries the cluster's published ports and can't be removed");
         else if (network.Ingress)
             RefuseWhilePublished(draft, network);
@@ -73,7 +73,7 @@ internal static class NetworkSteps
 
     /// <summary>No list of a stack's tasks has the container of a one-off command.</summary>
     private static string Describe(Draft draft, Attachment attachment) =>
-        draft.Has(ClusterCapabilities.Releases) && attachment.Container.Name.Split(".run.") is [var service, _]
+        draft.Has(ApplyChanges.Releases) && attachment.Container.Name.Split(".run.") is [var service, _]
             ? $"{attachment.Describe(draft.Nodes)}, a command of \"orch service run {service}\": end that command first"
             : attachment.Describe(draft.Nodes);
 
@@ -97,9 +97,9 @@ internal static class NetworkSteps
     private static void RefuseWhilePublished(Draft draft, Network ingress)
     {
         // Clients match Docker's words, which lack the name. Released managers store the refusal with it.
-        var subject = draft.Has(ClusterCapabilities.IngressRefusals) ? "ingress network" : $"ingress network {ingress.Name}";
+        var subject = draft.Has(ApplyChanges.IngressRefusals) ? "ingress network" : $"ingress network {ingress.Name}";
         foreach (var service in draft.Services.Values.Where(
-            s => !s.PendingDelete && (MeshAddress.HasMeshPort(s) || (draft.Has(ClusterCapabilities.Routes)
+            s => !s.PendingDelete && (MeshAddress.HasMeshPort(s) || (draft.Has(ApplyChanges.Routes)
                 && s.Spec.TaskTemplate.Networks.Count == 0 && draft.State.RouteIndex.Forwards(s.Id)))))
             draft.Refuse(RefusalKind.Conflict, $"{subject} cannot be removed because service {service.Spec.Name} depends on it");
     }

@@ -1,10 +1,10 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -69,7 +69,7 @@ internal static class NodeSteps
     }
 
     private static NodeVolumes? KnownVolumes(Draft draft, NodeVolumes? volumes) =>
-        volumes is null || draft.Has(ClusterCapabilities.DeviceInventory) ? volumes : volumes with { Devices = [] };
+        volumes is null || draft.Has(ApplyChanges.DeviceInventory) ? volumes : volumes with { Devices = [] };
 
     internal static void Register(Draft draft, RegisterNode command)
     {
@@ -82,27 +82,27 @@ internal static class NodeSteps
             var description = command.Description with
             {
                 TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo,
-                Volumes = draft.Has(ClusterCapabilities.VolumeInventory) ? KnownVolumes(draft, command.Description.Volumes) : null,
-                TunnelMtu = draft.Has(ClusterCapabilities.PathMtus) ? command.Description.TunnelMtu : null,
-                HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
-                Boot = draft.Has(ClusterCapabilities.NodeBoots) ? command.Description.Boot : null,
-                HasGlusterFs = draft.Has(ClusterCapabilities.SharedFolders) ? command.Description.HasGlusterFs : null,
-                CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
-                UsedRanges = draft.Has(ClusterCapabilities.ComposeNetworks)
+                Volumes = draft.Has(ApplyChanges.VolumeInventory) ? KnownVolumes(draft, command.Description.Volumes) : null,
+                TunnelMtu = draft.Has(ApplyChanges.PathMtus) ? command.Description.TunnelMtu : null,
+                HeapLimitBytes = draft.Has(ApplyChanges.HeapLimits) ? command.Description.HeapLimitBytes : null,
+                Boot = draft.Has(ApplyChanges.NodeBoots) ? command.Description.Boot : null,
+                HasGlusterFs = draft.Has(ApplyChanges.SharedFolders) ? command.Description.HasGlusterFs : null,
+                CsiInfo = draft.Has(ApplyChanges.ClusterVolumes) ? command.Description.CsiInfo : [],
+                UsedRanges = draft.Has(ApplyChanges.ComposeNetworks)
                     ? command.Description.UsedRanges
                     : [.. command.Description.UsedRanges.Select(WithoutNetwork)],
             };
             (node, description) = WireGuardSteps.Register(draft, node, description);
-            var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
-            var hasNumbers = draft.Has(ClusterCapabilities.NodeNumbers);
+            var conditions = draft.Has(ApplyChanges.NodeConditions) ? command.Conditions : [];
+            var hasNumbers = draft.Has(ApplyChanges.NodeNumbers);
             var status = new NodeStatus { State = NodeState.Ready, Addr = address, Conditions = conditions };
-            if (draft.Has(ClusterCapabilities.FailedDisks))
+            if (draft.Has(ApplyChanges.FailedDisks))
                 status = WithFailedDisks(status);
             var next = node with
             {
                 BoundAddr = hasNumbers ? command.BoundAddress : null,
                 Description = description,
-                Status = draft.Has(ClusterCapabilities.PlannedStops) ? WithStop(status, node.Status, command.Stop, draft.At) : status,
+                Status = draft.Has(ApplyChanges.PlannedStops) ? WithStop(status, node.Status, command.Stop, draft.At) : status,
                 ClusterAddr = port < 0 ? node.ClusterAddr : command.Address,
                 DataPathAddr = string.IsNullOrEmpty(command.DataAddress) ? null : command.DataAddress,
             };
@@ -214,7 +214,7 @@ internal static class NodeSteps
     {
         if (draft.Nodes.TryGetValue(command.Id, out var node) && node.Status.State != command.State)
         {
-            var since = draft.Has(ClusterCapabilities.NodeLossTimeout) ? command.SilentSince : null;
+            var since = draft.Has(ApplyChanges.NodeLossTimeout) ? command.SilentSince : null;
             var message = node.Status.ShutdownAt is null ? command.Message : "the node has shut down";
             draft.Record(node with { Status = node.Status with { State = command.State, Message = message, SilentSince = since } });
         }

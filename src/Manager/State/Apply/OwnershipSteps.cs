@@ -1,12 +1,12 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Shared.Model.Users;
@@ -22,7 +22,7 @@ internal static class OwnershipSteps
     /// <param name="before">The state before the entry.</param>
     internal static void Record(Draft draft, ClusterState before, Command command)
     {
-        if (!draft.Has(ClusterCapabilities.Ownership))
+        if (!draft.Has(ApplyChanges.Ownership))
             return;
         KeepRegistryFolder(draft, before, command);
         RankContainerNames(draft, before);
@@ -71,7 +71,7 @@ internal static class OwnershipSteps
     /// </summary>
     internal static ClusterState Migrate(ClusterState state, ulong index, Command command)
     {
-        var isInForce = ApplyRules.Includes(command.Rules, ClusterCapabilities.Ownership);
+        var isInForce = ApplyChanges.Ownership.IsIn(command.Rules);
         if (isInForce == state.HasOwners || state.Swarm is null)
             return state;
         if (!isInForce)
@@ -139,7 +139,7 @@ internal static class OwnershipSteps
         var record = new Ownership(Ownership.Image, repository, stack);
         Put(draft, record);
         var known = draft.State.Owners[record.Key].Digests ?? [];
-        if (draft.Has(ClusterCapabilities.ChangePlans) && ImageNames.For(spec.TaskTemplate).Split('@') is [_, var digest]
+        if (draft.Has(ApplyChanges.ChangePlans) && ImageNames.For(spec.TaskTemplate).Split('@') is [_, var digest]
             && !known.Contains(digest, StringComparer.Ordinal))
             draft.Put(StoredKinds.Owners, record with { Digests = [.. known.TakeLast(Ownership.MaxDigests - 1), digest] });
     }
@@ -152,7 +152,7 @@ internal static class OwnershipSteps
             RemoveService remove when before.Services.GetValueOrDefault(remove.Id) is { } old => StackNames.FromLabels(old.Spec.Labels),
             _ => null,
         };
-        if (stack is null || !draft.Has(ClusterCapabilities.StackPatterns) || StackLifetime.IsPreview(before, stack))
+        if (stack is null || !draft.Has(ApplyChanges.StackPatterns) || StackLifetime.IsPreview(before, stack))
             return;
         if (StackNames.HasServices(before, stack) && PatternRights.ListRepositories(before, stack).Any())
             Put(draft, new(Ownership.RegistryFolder, stack, stack));
@@ -160,7 +160,7 @@ internal static class OwnershipSteps
 
     private static void RankContainerNames(Draft draft, ClusterState before)
     {
-        if (!draft.Has(ClusterCapabilities.NameOwners))
+        if (!draft.Has(ApplyChanges.NameOwners))
             return;
         foreach (var (_, old, service) in draft.Services.ChangesSince(before.Services))
         {

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -147,7 +147,7 @@ internal static class RegistrySteps
 
     private static bool IsTooOld(Draft draft)
     {
-        if (draft.Has(ClusterCapabilities.Registry))
+        if (draft.Has(ApplyChanges.Registry))
             return false;
         draft.Refuse(RefusalKind.Invalid, NeedsRelease);
         return true;

@@ -2,9 +2,9 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Deploys.State.Versions;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -71,7 +71,7 @@ internal static class RestoreSteps
                 Scales = command.KeepsScale ? history.ItemsAt(worked ?? history.NewestNumber) : null, Constraints = command.Constraints,
             },
         };
-        if (command.KeepsScale && draft.Has(ClusterCapabilities.ServedReleases))
+        if (command.KeepsScale && draft.Has(ApplyChanges.ServedReleases))
             target = target.Keeping(StackHistory.ReadItems(draft.Finish(), command.Name));
         return new() { Changes = Restore(draft, target) };
     }
@@ -105,7 +105,7 @@ internal static class RestoreSteps
     {
         var present = StackItem.From(draft.State, service);
         List<StackItem> today = [present], earlier = [present with { Service = revision }];
-        return draft.Has(ClusterCapabilities.ServedReleases) && !ReleaseContent.DifferOnlyInSettings(earlier, today)
+        return draft.Has(ApplyChanges.ServedReleases) && !ReleaseContent.DifferOnlyInSettings(earlier, today)
             ? new(today, earlier)
             : null;
     }

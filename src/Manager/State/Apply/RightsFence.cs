@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Quotas;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -23,7 +23,7 @@ internal static class RightsFence
         : command.Verdict is { } verdict && verdict.Index >= state.PolicyIndex ? verdict.Refusal
         : Outdated;
 
-    internal static bool IsInForce(int rules) => ApplyRules.Includes(rules, ClusterCapabilities.RightsVerdicts);
+    internal static bool IsInForce(int rules) => ApplyChanges.RightsVerdicts.IsIn(rules);
 
     /// <summary>Older rules clear the index, because the snapshots of the managers that apply them lack it.</summary>
     internal static Applied Advance(ClusterState before, Command command, Applied applied)

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -15,7 +15,7 @@ internal static class RouteSteps
     /// <param name="before">The state before the entry.</param>
     internal static void RefuseConflicts(Draft draft, ClusterState before, Command command)
     {
-        if (draft.State.RouteIndex.IsEmpty || !draft.Has(ClusterCapabilities.Routes) || command is not (CreateService or UpdateService
+        if (draft.State.RouteIndex.IsEmpty || !draft.Has(ApplyChanges.Routes) || command is not (CreateService or UpdateService
             or RestoreService or DeployStack or RestoreStack or AdvanceDeploy or UpdateSwarm or SetRegistry or ReplacePayload))
             return;
         foreach (var conflict in RouteChecks.Find(before, draft.State))
@@ -26,7 +26,7 @@ internal static class RouteSteps
     }
 
     /// <summary>Stock clients and older managers post the swarm's settings back without those of the proxies and of ACME.</summary>
-    internal static SwarmSpec KeepSettings(Draft draft, SwarmSpec wanted, SwarmSpec old) => draft.Has(ClusterCapabilities.Routes)
+    internal static SwarmSpec KeepSettings(Draft draft, SwarmSpec wanted, SwarmSpec old) => draft.Has(ApplyChanges.Routes)
         ? wanted with
         {
             Proxy = wanted.Proxy is { } proxy ? Keep(draft, proxy, old.Proxy ?? new()) : old.Proxy,
@@ -72,7 +72,7 @@ internal static class RouteSteps
         var (index, name) = (draft.State.RouteIndex, stored.Content.Name);
         if (draft.State.Configs.ContainsKey(stored.Id))
             return index.UsingConfig(name).Select(service => service.Name);
-        return draft.Has(ClusterCapabilities.Routes) && draft.Secrets.ContainsKey(stored.Id)
+        return draft.Has(ApplyChanges.Routes) && draft.Secrets.ContainsKey(stored.Id)
             ? index.UsingSecret(name).Select(service => service.Name)
             : [];
     }
@@ -81,7 +81,7 @@ internal static class RouteSteps
     private static ProxyConfig Keep(Draft draft, ProxyConfig wanted, ProxyConfig old) => wanted with
     {
         Traefik = wanted.Traefik ?? old.Traefik
-            ?? (wanted.TraefikLabels && !old.TraefikLabels && draft.Has(ClusterCapabilities.TraefikOptions) ? new() : null),
+            ?? (wanted.TraefikLabels && !old.TraefikLabels && draft.Has(ApplyChanges.TraefikOptions) ? new() : null),
         DefaultCertificate = Keep(wanted.DefaultCertificate, old.DefaultCertificate),
         AccessLog = (wanted.AccessLog ?? old.AccessLog) == true ? true : null,
         Dashboard = Keep(wanted.Dashboard, old.Dashboard),

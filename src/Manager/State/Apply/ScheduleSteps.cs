@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Settings;
 
@@ -136,7 +136,7 @@ internal static class ScheduleSteps
             < ServiceIndex.SlotsOf(job);
 
     private static JobSchedule? ScheduleOf(Draft draft, ServiceSpec spec) =>
-        spec.Mode.IsJob && draft.Has(ClusterCapabilities.Schedules) ? ScheduleOptions.Effective(spec) : null;
+        spec.Mode.IsJob && draft.Has(ApplyChanges.Schedules) ? ScheduleOptions.Effective(spec) : null;
 
     /// <summary>The run that the job's deploy has started becomes its first. The leader records the result, also if that is old.</summary>
     private static ScheduleStatus Adopt(Service service) => service.JobStatus is not { } job ? new() : new()

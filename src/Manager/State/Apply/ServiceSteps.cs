@@ -1,11 +1,11 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -60,7 +60,7 @@ internal static class ServiceSteps
 
         // A client that does not know orch's extensions sends a spec without them.
         var spec = SpecReferences.Resolve(draft, KeepOwn(command.Spec, service.Spec), "");
-        if (draft.Has(ClusterCapabilities.EquivalentSpecs))
+        if (draft.Has(ApplyChanges.EquivalentSpecs))
             spec = SpecEquivalence.KeepPlatforms(spec, service.Spec);
         RefuseChangedIdentity(draft, service, spec, "");
         RefuseTakenPorts(draft, service.Id, spec, "");
@@ -123,7 +123,7 @@ internal static class ServiceSteps
     internal static void RollBack(Draft draft, RollBackService command)
     {
         if (Current(draft, command.Id, command.SpecVersion) is { PreviousSpec: { } previous } service
-            && !(draft.Has(ClusterCapabilities.Routes) && RouteChecks.FindRollbackProblem(draft.State, service) is not null))
+            && !(draft.Has(ApplyChanges.Routes) && RouteChecks.FindRollbackProblem(draft.State, service) is not null))
         {
             draft.Put(service with
             {
@@ -194,9 +194,9 @@ internal static class ServiceSteps
         var template = known.OfType<TaskSpec>().Distinct(ReferenceEqualityComparer.Instance).Cast<TaskSpec>()
             .FirstOrDefault(t => StateJson.Same(t, spec.TaskTemplate, StateJson.TaskSpec)) ?? spec.TaskTemplate;
         var isKept = ReferenceEquals(template, service.Spec.TaskTemplate)
-            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecEquivalence.HasSameTasks(draft, service.Spec, spec))
+            || (draft.Has(ApplyChanges.EquivalentSpecs) && SpecEquivalence.HasSameTasks(draft, service.Spec, spec))
             || (spec.Mode.IsJob && SpecEquivalence.HasSameWork(draft, service.Spec, spec));
-        if (draft.Has(ClusterCapabilities.EquivalentSpecs))
+        if (draft.Has(ApplyChanges.EquivalentSpecs))
         {
             GiveTemplate(draft, service.Id, spec with { TaskTemplate = template });
             if (SpecEquivalence.HasSamePorts(service.Spec, spec))
@@ -222,11 +222,11 @@ internal static class ServiceSteps
         draft.Put(isKept && SpecEquivalence.HasSamePorts(service.Spec, spec) ? next : AutoscaleSteps.StartOnce(draft, service, next));
     }
 
-    private static bool MayShareVolumes(Draft draft, ServiceSpec spec) => draft.Has(ClusterCapabilities.SharedVolumes)
+    private static bool MayShareVolumes(Draft draft, ServiceSpec spec) => draft.Has(ApplyChanges.SharedVolumes)
         && draft.State.Swarm?.Spec.Orchestration.VolumeData == VolumeDataMode.Follow && ReplicaSharing.Shareable(spec).Any();
 
     private static IReadOnlyList<FormerPort>? FormerPorts(Draft draft, Service service, ServiceSpec next) =>
-        draft.Has(ClusterCapabilities.FormerPorts)
+        draft.Has(ApplyChanges.FormerPorts)
             ? FormerTargets.After(service, next, draft.Version.Index, draft.Tasks.OfService(service.Id))
             : null;
 

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -30,13 +31,13 @@ internal static class SpecEquivalence
 
     /// <summary>The same by the rules of the draft's entry. In older ones, the settings of volumes are part of a task.</summary>
     internal static bool HasSameTasks(Draft draft, ServiceSpec a, ServiceSpec b) =>
-        !draft.Has(ClusterCapabilities.VolumeSettings) ? IsSame(a.Mode, a.TaskTemplate, b.TaskTemplate)
-        : HasSameTasks(a, b) && (draft.Has(ClusterCapabilities.BoundedFailover)
+        !draft.Has(ApplyChanges.VolumeSettings) ? IsSame(a.Mode, a.TaskTemplate, b.TaskTemplate)
+        : HasSameTasks(a, b) && (draft.Has(ApplyChanges.BoundedFailover)
             || VolumeMounts.FailoverSettings(a.TaskTemplate).ToHashSet().SetEquals(VolumeMounts.FailoverSettings(b.TaskTemplate)));
 
     /// <summary>The tasks differ at most in the versions of their secrets and configs. Such a change starts no run of a job.</summary>
     internal static bool HasSameWork(Draft draft, ServiceSpec a, ServiceSpec b) =>
-        draft.Has(ClusterCapabilities.JobControl) && HasSameTasks(draft, WithoutVersions(a), WithoutVersions(b));
+        draft.Has(ApplyChanges.JobControl) && HasSameTasks(draft, WithoutVersions(a), WithoutVersions(b));
 
     private static ServiceSpec WithoutVersions(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec is not { } container ? spec : spec with
     {

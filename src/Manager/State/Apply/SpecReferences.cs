@@ -1,5 +1,5 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -52,7 +52,7 @@ internal static class SpecReferences
             TaskTemplate = spec.TaskTemplate with
             {
                 Networks = networks,
-                ImageDigest = draft.Has(ClusterCapabilities.ImageDigests) ? spec.TaskTemplate.ImageDigest : null,
+                ImageDigest = draft.Has(ApplyChanges.ImageDigests) ? spec.TaskTemplate.ImageDigest : null,
                 ContainerSpec = spec.TaskTemplate.ContainerSpec is { } container
                     ? PayloadSteps.Resolve(draft, WithoutEmpty(container), where)
                     : null,
@@ -82,7 +82,7 @@ internal static class SpecReferences
 
     /// <summary>Managers of release 0.1.0 do not accept the network <c>bridge</c> for a service.</summary>
     private static Network? Predefined(Draft draft, string name) =>
-        name == PredefinedNetworks.Bridge && !draft.Has(ClusterCapabilities.BridgeServices) ? null : PredefinedNetworks.Find(name);
+        name == PredefinedNetworks.Bridge && !draft.Has(ApplyChanges.BridgeServices) ? null : PredefinedNetworks.Find(name);
 
     /// <summary>The routing mesh needs a network with a tunnel, and a port in host mode one that its host reaches.</summary>
     private static void RefuseUnreached(Draft draft, ServiceSpec spec, List<NetworkAttachmentConfig> networks, string where)

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -43,13 +43,13 @@ internal static class StackEnvSteps
     {
         if (draft.State.StackEnvs.GetValueOrDefault(stack) is { Env.Count: > 0 } stored)
             return stored.IsUnused;
-        return draft.Has(ClusterCapabilities.Previews) && !draft.ServiceIndex.InStack(stack).Any() ? true : null;
+        return draft.Has(ApplyChanges.Previews) && !draft.ServiceIndex.InStack(stack).Any() ? true : null;
     }
 
     /// <summary>A removal has an author too: the file then takes a default in place of an admin's value.</summary>
     private static SortedDictionary<string, string>? ListAuthors(Draft draft, ChangeStackEnv command)
     {
-        if (!draft.Has(ClusterCapabilities.ChangePlans))
+        if (!draft.Has(ApplyChanges.ChangePlans))
             return null;
         var stored = draft.State.StackEnvs.GetValueOrDefault(command.Stack)?.Authors?.ToDictionary() ?? [];
         var authors = new SortedDictionary<string, string>(stored, StringComparer.Ordinal);

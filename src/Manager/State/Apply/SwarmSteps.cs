@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -21,7 +21,7 @@ internal static class SwarmSteps
             return;
         }
 
-        var spec = draft.Has(ClusterCapabilities.TraefikOptions) ? RouteSteps.KeepSettings(draft, command.Swarm.Spec, new())
+        var spec = draft.Has(ApplyChanges.TraefikOptions) ? RouteSteps.KeepSettings(draft, command.Swarm.Spec, new())
             : command.Swarm.Spec;
         draft.Put(WireGuardSteps.Init(draft, command.Swarm with { Spec = spec }) with { CreatedAt = draft.At });
         draft.Put(command.FirstNode with { CreatedAt = draft.At });
@@ -43,19 +43,19 @@ internal static class SwarmSteps
 
         // Stock clients and older managers post the settings back without the member.
         var (old, wanted) = (swarm.Spec.Orchestration, command.Spec.Orchestration);
-        wanted = wanted with { Rebalance = draft.Has(ClusterCapabilities.Rebalancing) ? wanted.Rebalance ?? old.Rebalance : old.Rebalance };
-        wanted = wanted with { ChecksImages = draft.Has(ClusterCapabilities.ImageChecks) ? wanted.ChecksImages ?? old.ChecksImages : null };
-        var volumeData = draft.Has(ClusterCapabilities.OwnedVolumes) ? wanted.VolumeData ?? old.VolumeData : old.VolumeData;
+        wanted = wanted with { Rebalance = draft.Has(ApplyChanges.Rebalancing) ? wanted.Rebalance ?? old.Rebalance : old.Rebalance };
+        wanted = wanted with { ChecksImages = draft.Has(ApplyChanges.ImageChecks) ? wanted.ChecksImages ?? old.ChecksImages : null };
+        var volumeData = draft.Has(ApplyChanges.OwnedVolumes) ? wanted.VolumeData ?? old.VolumeData : old.VolumeData;
         command = command with { Spec = command.Spec with { Orchestration = wanted with { VolumeData = volumeData } } };
         command = command with { Spec = RouteSteps.KeepSettings(draft, command.Spec, swarm.Spec) };
         command = command with { Spec = WireGuardSteps.KeepSettings(draft, command.Spec, swarm.Spec) };
         command = command with { Spec = AlertSteps.ChangeReceivers(draft, command.Spec, swarm.Spec) };
-        var floating = draft.Has(ClusterCapabilities.FloatingAddresses) ? command.Spec.Floating ?? swarm.Spec.Floating : null;
+        var floating = draft.Has(ApplyChanges.FloatingAddresses) ? command.Spec.Floating ?? swarm.Spec.Floating : null;
         command = command with { Spec = command.Spec with { Floating = floating is { Addresses.Count: > 0 } ? floating : null } };
         if (swarm.Version.Index != command.Version)
             draft.Refuse(
                 RefusalKind.OutOfSequence, $"update out of sequence: the swarm is at version {swarm.Version.Index}, not {command.Version}");
-        else if (!draft.Has(ClusterCapabilities.NodeLossTimeout) && command.Spec is { Dispatcher: { NodeLostAfter: not null } dispatcher })
+        else if (!draft.Has(ApplyChanges.NodeLossTimeout) && command.Spec is { Dispatcher: { NodeLostAfter: not null } dispatcher })
             draft.Put(swarm with { Spec = command.Spec with { Dispatcher = dispatcher with { NodeLostAfter = null } } });
         else
             draft.Put(swarm with { Spec = command.Spec });

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -51,7 +51,7 @@ internal static class TaskSteps
                 HostPorts = model?.HostPorts ?? HostPorts(service.Spec),
                 Status = new() { Timestamp = draft.At, State = TaskState.New, Message = "created" },
             };
-            if (draft.Has(ClusterCapabilities.ReplicaIdentity) && SlotHostnames.IsKept(service, task))
+            if (draft.Has(ApplyChanges.ReplicaIdentity) && SlotHostnames.IsKept(service, task))
             {
                 earlier ??= draft.Tasks;
                 task = task with { SlotHostname = SlotHostnames.Choose(service, task, earlier.InSlot(service.Id, SlotId.For(task))) };
@@ -107,7 +107,7 @@ internal static class TaskSteps
     {
         foreach (var plan in command.Tasks)
         {
-            var cause = draft.Has(ClusterCapabilities.ProblemCodes) ? plan.Cause : null;
+            var cause = draft.Has(ApplyChanges.ProblemCodes) ? plan.Cause : null;
             if (draft.FindTask(plan.Id) is { } task && MayExplain(task))
                 draft.Put(task, task with { Status = task.Status with { Timestamp = draft.At, Err = plan.Error, Cause = cause } });
         }
@@ -120,9 +120,9 @@ internal static class TaskSteps
     internal static void Delete(Draft draft, DeleteTasks command)
     {
         var gone = command.Ids.Distinct().Select(draft.FindTask).OfType<ServiceTask>().Where(t => t.IsGone).ToList();
-        if (draft.Has(ClusterCapabilities.VolumeLocations))
+        if (draft.Has(ApplyChanges.VolumeLocations))
             RememberVolumes(draft, gone);
-        if (draft.Has(ClusterCapabilities.ReplicaIdentity))
+        if (draft.Has(ApplyChanges.ReplicaIdentity))
             RememberHostnames(draft, gone);
         foreach (var task in gone)
             draft.Remove(task);
@@ -190,19 +190,19 @@ internal static class TaskSteps
     /// <summary>Keeps what a report does not repeat, and drops what a manager of an older release would drop.</summary>
     private static ServiceTaskStatus Merge(Draft draft, ServiceTaskStatus stored, ServiceTaskStatus reported)
     {
-        var hasNetworkStatus = draft.Has(ClusterCapabilities.TaskNetworkStatus);
+        var hasNetworkStatus = draft.Has(ApplyChanges.TaskNetworkStatus);
         return reported with
         {
             ContainerStatus = reported.ContainerStatus ?? stored.ContainerStatus,
             Listens = !hasNetworkStatus ? [] : reported.Listens.Count > 0 ? reported.Listens : stored.Listens,
-            Cause = draft.Has(ClusterCapabilities.ProblemCodes) ? reported.Cause : null,
+            Cause = draft.Has(ApplyChanges.ProblemCodes) ? reported.Cause : null,
             RangeTaken = reported.RangeTaken && hasNetworkStatus,
-            AwaitsListener = reported.AwaitsListener && draft.Has(ClusterCapabilities.ListenerStatus),
-            NotReady = reported.NotReady && draft.Has(ClusterCapabilities.ReadinessChecks),
-            CleanStart = draft.Has(ClusterCapabilities.ReplicaIdentity) ? reported.CleanStart ?? stored.CleanStart : null,
-            OomKills = draft.Has(ClusterCapabilities.OomKills) ? Math.Max(reported.OomKills, stored.OomKills) : 0,
-            PortMismatch = draft.Has(ClusterCapabilities.PortMismatches) ? reported.PortMismatch : null,
-            RanFor = draft.Has(ClusterCapabilities.SingleClockDurations) ? RanFor(stored, reported) : default,
+            AwaitsListener = reported.AwaitsListener && draft.Has(ApplyChanges.ListenerStatus),
+            NotReady = reported.NotReady && draft.Has(ApplyChanges.ReadinessChecks),
+            CleanStart = draft.Has(ApplyChanges.ReplicaIdentity) ? reported.CleanStart ?? stored.CleanStart : null,
+            OomKills = draft.Has(ApplyChanges.OomKills) ? Math.Max(reported.OomKills, stored.OomKills) : 0,
+            PortMismatch = draft.Has(ApplyChanges.PortMismatches) ? reported.PortMismatch : null,
+            RanFor = draft.Has(ApplyChanges.SingleClockDurations) ? RanFor(stored, reported) : default,
         };
     }
 

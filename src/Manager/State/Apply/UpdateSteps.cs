@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -22,7 +22,7 @@ internal static class UpdateSteps
             return;
         }
 
-        if (service.Spec.Mode.IsJob && command.Action != UpdateAction.Promote && draft.Has(ClusterCapabilities.JobControl))
+        if (service.Spec.Mode.IsJob && command.Action != UpdateAction.Promote && draft.Has(ApplyChanges.JobControl))
         {
             ScheduleSteps.Control(draft, service, command.Action);
             return;
@@ -59,7 +59,7 @@ internal static class UpdateSteps
     /// it rolls back.
     /// </summary>
     internal static bool Continues(Draft draft, Service service, ServiceSpec spec) =>
-        draft.Has(ClusterCapabilities.ResumableUpdates) && service.UpdateStatus is { IsCompleted: false }
+        draft.Has(ApplyChanges.ResumableUpdates) && service.UpdateStatus is { IsCompleted: false }
         && SpecEquivalence.HasSameTasks(draft, service.Spec, spec) && SpecEquivalence.HasSamePorts(service.Spec, spec);
 
     /// <summary>
@@ -68,7 +68,7 @@ internal static class UpdateSteps
     /// </summary>
     internal static bool OvertakesUnproven(Draft draft, Service service, ServiceSpec spec)
     {
-        if (!draft.Has(ClusterCapabilities.ResumableUpdates)
+        if (!draft.Has(ApplyChanges.ResumableUpdates)
             || service is not { PreviousSpec: { } previous, UpdateStatus: { State: UpdateState.Updating or UpdateState.Paused } status })
             return false;
         var (template, templates) = (service.Spec.TaskTemplate, draft.Tasks.IndexFor(service.Id).Templates);
@@ -99,7 +99,7 @@ internal static class UpdateSteps
     internal static UpdateStatus ManualRollback(Draft draft) => new()
     {
         State = UpdateState.RollbackStarted,
-        StartedAt = draft.Has(ClusterCapabilities.SingleClockDurations) ? null : draft.At,
+        StartedAt = draft.Has(ApplyChanges.SingleClockDurations) ? null : draft.At,
         Message = "manually requested rollback",
     };
 

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -16,7 +16,7 @@ internal static class WireGuardSteps
     /// <summary>Stock clients post the settings back without the member.</summary>
     internal static SwarmSpec KeepSettings(Draft draft, SwarmSpec wanted, SwarmSpec before) => wanted with
     {
-        WireGuard = draft.Has(ClusterCapabilities.WireGuardRecords) ? wanted.WireGuard ?? before.WireGuard : before.WireGuard,
+        WireGuard = draft.Has(ApplyChanges.WireGuardRecords) ? wanted.WireGuard ?? before.WireGuard : before.WireGuard,
     };
 
     internal static void Advance(Draft draft, AdvanceWireGuard command)
@@ -28,7 +28,7 @@ internal static class WireGuardSteps
     /// <summary>Gives a node that has reported its part in the encryption its address inside WireGuard.</summary>
     internal static (Node Node, NodeDescription Description) Register(Draft draft, Node node, NodeDescription description)
     {
-        if (!draft.Has(ClusterCapabilities.WireGuardRecords))
+        if (!draft.Has(ApplyChanges.WireGuardRecords))
             return (node, description with { WireGuard = null, IsBehindNat = null });
         var isDue = description.WireGuard is not null && node.WireGuardAddr is null;
         return (isDue ? node with { WireGuardAddr = WireGuardNodes.FreeAddress(draft.Nodes.Values) } : node, description);

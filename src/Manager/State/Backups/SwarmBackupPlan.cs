@@ -5,7 +5,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Backups;
@@ -49,10 +48,9 @@ public static class SwarmBackupPlan
     public static bool HasSnapshots(ClusterState state) =>
         state.Swarm is { Spec.Backup: { } policy } swarm && swarm.BackupRepository == BackupRepository.Digest(policy.To);
 
-    /// <summary>The leader's entry after which <see cref="HasSnapshots"/> holds; null if it is not needed, or not possible yet.</summary>
+    /// <summary>The leader's entry after which <see cref="HasSnapshots"/> holds; null if it is not needed.</summary>
     public static Command? Record(ClusterState state, DateTimeOffset now) =>
         state.Swarm?.Spec.Backup is { } policy && !HasSnapshots(state)
-        && ApplyRules.Includes(ApplyRules.InForce(state), ClusterCapabilities.BackupChecks)
             ? new RecordSwarmBackup(BackupRepository.Digest(policy.To)) { At = now }
             : null;
 

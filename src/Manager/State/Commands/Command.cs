@@ -134,7 +134,7 @@ public abstract record Command
 
     /// <summary>
     /// The client whose request it is: a user of the manager's host, such as <c>root</c>, or the subject of a certificate, such as
-    /// <c>CN=alice</c>. Null: the cluster's own work. Release 0.1.0 does not read it.
+    /// <c>CN=alice</c>. Null: the cluster's own work.
     /// </summary>
     public string? By { get; init; }
 
@@ -284,15 +284,13 @@ internal sealed record DeployStack(
     /// <summary>Registry credentials, by the name of the service whose image needs them.</summary>
     public IReadOnlyDictionary<string, RegistryAuth> Registries { get; init => field = value ?? NoRegistries; } = NoRegistries;
 
-    /// <summary>
-    /// Services keep their specs until the jobs that they await have completed. Clients of older releases expect the new specs at once.
-    /// </summary>
+    /// <summary>Services keep their specs until the jobs that they await have completed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HoldsDependents { get; init; }
 
     /// <summary>The command is refused while another deploy updates the stack. Otherwise it takes over from that deploy.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsExclusive { get; init; }
 
-    /// <summary>The time since the client has begun the deploy, with its builds. A released client counts only its waits.</summary>
+    /// <summary>The time since the client has begun the deploy, with its builds.</summary>
     public TimeSpan? Waited { get; init; }
 
     /// <summary>Replaces the monitor period of every service for the deploy's state.</summary>

@@ -181,7 +181,6 @@ internal sealed record RegisterNode(NodeId Id, NodeDescription Description, stri
 
     public PlannedStop? Stop { get; init; }
 
-    /// <summary>A member and not a command of its own, because managers of older releases ignore members that they do not know.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }
 

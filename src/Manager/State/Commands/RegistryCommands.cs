@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Commands;
 
-// Commands about the cluster's registry. Release 0.1.0 does not know them, so they need ClusterCapabilities.Registry.
+// Commands about the cluster's registry.
 
 /// <summary>Switches the registry on, changes its settings, or switches it off.</summary>
 /// <param name="Spec">Null: off. The repositories stay.</param>

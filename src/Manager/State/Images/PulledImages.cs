@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
 
@@ -9,12 +8,9 @@ namespace Orchestrator.Manager.State.Images;
 /// <summary>The images from registries of which the cluster keeps copies. A node has such an image only for its own architecture.</summary>
 internal static class PulledImages
 {
-    internal static bool AreKept(ClusterState state) =>
-        ApplyRules.Includes(ApplyRules.InForce(state), ClusterCapabilities.PulledImageCopies);
-
     /// <summary>A name without a digest is left out, because nothing could verify a worker's copy of it.</summary>
-    internal static bool Contains(ClusterState state, ReplicatedImage image) =>
-        !image.IsLocal && image.Name.Contains('@', StringComparison.Ordinal) && !PathMounts.IsImageName(image.Name) && AreKept(state);
+    internal static bool Contains(ReplicatedImage image) =>
+        !image.IsLocal && image.Name.Contains('@', StringComparison.Ordinal) && !PathMounts.IsImageName(image.Name);
 
     internal static string ArchitectureOf(Node node) => HostPlatform.ImageArchitecture(node.Description?.Platform.Architecture ?? "");
 

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Networking;
 
@@ -10,10 +9,8 @@ namespace Orchestrator.Manager.State.Networking;
 /// </summary>
 internal static class MeshAddress
 {
-    /// <summary>While a manager could not replace a task that lacks an address, every task without a network gets one.</summary>
-    internal static bool IsNeeded(ClusterState state, ServiceTask task) => task.Spec.Networks.Count == 0
-        && ((state.Services.TryGetValue(task.ServiceId, out var service) && IsPublished(state, service))
-            || !ClusterCapabilities.IngressOnDemand.IsAvailable(state.NodeIndex.Managers.Values));
+    internal static bool IsNeeded(ClusterState state, ServiceTask task) =>
+        task.Spec.Networks.Count == 0 && state.Services.TryGetValue(task.ServiceId, out var service) && IsPublished(state, service);
 
     /// <summary>
     /// The service had no published port or route when the task was attached, and has one now. A task cannot get an address later, so it

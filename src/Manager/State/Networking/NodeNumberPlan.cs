@@ -1,12 +1,10 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Networking;
 
-/// <summary>
-/// Gives a number to a node that cannot use its data address as one. Every other node does use it, because older nodes know no other.
-/// </summary>
+/// <summary>Gives a number to a node that cannot use its data address as one.</summary>
 internal static class NodeNumberPlan
 {
     /// <summary>240.0.0.0/8 is reserved (RFC 1112), so no client and no host has such an address.</summary>
@@ -19,7 +17,7 @@ internal static class NodeNumberPlan
     /// <param name="index">The log entry's index. The search begins there, so that the number of a removed node stays unused.</param>
     internal static string? Choose(ClusterState state, Node stored, Node node, ulong index)
     {
-        if (TunnelAddress.DataAddress(node) is not { } address || !ClusterCapabilities.NodeNumbers.IsSupportedBy(node)
+        if (TunnelAddress.DataAddress(node) is not { } address || !ApplyChanges.NodeNumbers.IsKnownTo(node)
             || !(address.IsV6 || node.BoundAddr is not null || IsShared(state, stored, node, address)))
             return null;
         if (stored.Number is { } kept)
@@ -28,11 +26,6 @@ internal static class NodeNumberPlan
             index++;
         return At(index).ToString();
     }
-
-    /// <summary>Whether the node has only IPv6 and has registered while the managers could give no numbers.</summary>
-    internal static bool IsMissing(Node node) =>
-        node.Number is null && (node.DataPathAddr ?? node.Status.Addr)?.Contains(':', StringComparison.Ordinal) == true
-        && TunnelAddress.DataAddress(node) is { IsV6: true } && ClusterCapabilities.NodeNumbers.IsSupportedBy(node);
 
     private static InetAddress At(ulong index) => InetAddress.FromV4(First + (uint)(index % Count));
 

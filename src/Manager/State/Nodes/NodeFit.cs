@@ -1,5 +1,5 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Scheduling;
 
@@ -22,7 +22,7 @@ internal static class NodeFit
 
     /// <summary>Whether the node is up, takes new tasks, and can receive a volume.</summary>
     internal static bool TakesVolumes(Node node) =>
-        node is { TakesTasks: true, DiskFailedAt: null } && ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
+        node is { TakesTasks: true, DiskFailedAt: null } && ApplyChanges.VolumeRoles.IsKnownTo(node);
 
     private static bool Same(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 }

@@ -24,11 +24,10 @@ public static class TakeoverRules
         var worker = state.Nodes.Count == 2 ? state.Nodes.Values.FirstOrDefault(node => !ClusterCapability.CountsAsManager(node)) : null;
         if (worker is null || IsPrepared(worker))
             return null;
-        var upgrade = ClusterCapabilities.Takeovers.IsSupportedBy(worker) ? "" : "upgrade it, and ";
-        return $"{NameOf(worker)} cannot take over if the manager is lost. To allow \"orch swarm takeover\" there, {upgrade}give it a copy "
+        return $"{NameOf(worker)} cannot take over if the manager is lost. To allow \"orch swarm takeover\" there, give it a copy "
             + $"of the cluster's state and secrets: {TakeoverLabel.Command(NameOf(worker))}";
     }
 
     private static bool IsPrepared(Node node) => node.Spec.Labels.GetValueOrDefault(TakeoverLabel.Key) == TakeoverLabel.Value
-        && !ClusterCapability.CountsAsManager(node) && ClusterCapabilities.Takeovers.IsSupportedBy(node);
+        && !ClusterCapability.CountsAsManager(node);
 }

@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Streams;
@@ -16,28 +15,17 @@ internal static class BackupAdmission
 {
     internal static IReadOnlyList<Problem> Check(ClusterState state, Command command)
     {
-        var outdated = state.NodeIndex.Outdated.Values;
         var problems = command switch
         {
             UpdateSwarm update => CheckSettings(state, update.Spec),
             RemoveSecret or RemoveStack => CheckRemoval(state, command),
-
-            // With newer rules, a prune passes over such a secret.
-            DeployStack { Spec.Prune: true } or RestoreStack when !ClusterCapabilities.BackupChecks.IsAvailable(outdated) =>
-                CheckRemoval(state, command),
-            BackUpVolume { Set: not null } => ClusterCapabilities.BackupSets.Check(outdated),
-            VerifyVolume or BackUpVolume { IsInit: not null } => ClusterCapabilities.BackupChecks.Check(outdated),
-            RestoreVolume restore when restore.Parts().Any(part => part.SourceVolume is not null) =>
-                ClusterCapabilities.RestoreOfOther.Check(outdated),
-            RestoreVolume { With: not null } => ClusterCapabilities.BackupChecks.Check(outdated, "With"),
             _ => [],
         };
-        var fills = command is DeployStack { Fills: not null } ? ClusterCapabilities.FilledVolumes.Check(outdated) : [];
-        return [.. problems, .. fills, .. CheckSharing(state, command)];
+        return [.. problems, .. CheckSharing(state, command)];
     }
 
     /// <summary>The secrets that the command removes, and that backups or the cluster's settings still need after it.</summary>
-    internal static IEnumerable<Problem> CheckRemoval(ClusterState state, Command command)
+    private static IEnumerable<Problem> CheckRemoval(ClusterState state, Command command)
     {
         var after = CommandApplier.DryRun(state, command).State;
         return from change in after.Secrets.ChangesSince(state.Secrets)
@@ -52,9 +40,6 @@ internal static class BackupAdmission
     {
         if (spec.Backup is not { } policy || (state.Swarm?.Spec.Backup is { } old && ModelJson.Digest(old) == ModelJson.Digest(policy)))
             yield break;
-        var capability = policy.IsExtended ? ClusterCapabilities.ExtendedBackups : ClusterCapabilities.SwarmBackups;
-        foreach (var problem in capability.Check(state.NodeIndex.Outdated.Values, "Backup"))
-            yield return problem;
         if (state.SecretData(policy.Password) is not { } password)
             yield return new("Backup.password", "there is no secret of that name");
         else if (PasswordFile.Read(password).Length < BackupSecret.MinPassphraseLength)

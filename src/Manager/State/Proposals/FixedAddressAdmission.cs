@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 
@@ -61,7 +60,7 @@ internal static class FixedAddressAdmission
                 continue;
             var network = after.Networks.GetValueOrDefault(new(attachment.Target)) ?? PredefinedNetworks.Find(attachment.Target)!;
             var isNew = !stored.Any(n => n.Target == attachment.Target && KeptAddresses.Fixed(n, family) == text);
-            var reason = OfService(before, service.Spec) ?? (!isNew ? null
+            var reason = OfService(service.Spec) ?? (!isNew ? null
                 : InetAddress.Parse(text) is { } address && address.Family == family
                     ? OfAddress(after, service.Id, network, address, removed)
                     : $"it is not an {NetworkFamilies.Name(family)} address");
@@ -71,13 +70,13 @@ internal static class FixedAddressAdmission
         }
     }
 
-    private static string? OfService(ClusterState state, ServiceSpec spec) => spec switch
+    private static string? OfService(ServiceSpec spec) => spec switch
     {
         { Mode.Replicated: null } => "it needs a replicated service with one replica",
         { Mode.Replicated.Replicas: > 1 and var replicas } =>
             $"{replicas} replicas cannot share one address. With \"x-orch: {{addresses: stable}}\" each keeps one of its own",
         _ when KeptAddresses.FindStartFirst(spec) is not null => "the order start-first would run two tasks with one address",
-        _ => ClusterCapabilities.SlotAddresses.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..] ? outdated.Message : null,
+        _ => null,
     };
 
     private static string? OfAddress(

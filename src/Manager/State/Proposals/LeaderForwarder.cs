@@ -40,6 +40,9 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
     /// <summary>Whether this manager and those that it reaches are a majority.</summary>
     internal Func<bool> ReachesMajority { get; init; } = static () => false;
 
+    /// <summary>The reason why a leader gets no command of this manager; null if it does.</summary>
+    internal Func<PeerId, string?> RefuseLeader { get; init; } = static _ => null;
+
     /// <summary>Follows changes of the leader until cancelled.</summary>
     internal async Task RunAsync(CancellationToken stop)
     {
@@ -72,6 +75,8 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
             sent = true;
             if (leader == self)
                 return await cluster.ProposeHereAsync(command, attempt);
+            if (RefuseLeader(leader) is { } reason)
+                return new(cluster.Current.Index, new(RefusalKind.Conflict, [new("", reason)]));
             var outcome = await link.ProposeAsync(leader, command, attempt);
             await cluster.WaitForIndexAsync(outcome.Index, attempt);
             return outcome;

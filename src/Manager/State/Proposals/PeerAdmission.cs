@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;
@@ -22,8 +21,7 @@ internal sealed class PeerAdmission(ClusterState state, IReadOnlyList<ServiceSpe
             yield return new(where, StackPeers.DescribeMissing(spec, key)) { Item = key };
         if (ServiceAffinity.Find(spec.TaskTemplate) is not { } rules)
             yield break;
-        var unavailable = ClusterCapabilities.Affinity.Check(state.NodeIndex.Outdated.Values, ServiceAffinity.Path);
-        foreach (var problem in unavailable.Concat(CheckCompanions()))
+        foreach (var problem in CheckCompanions())
             yield return problem;
         foreach (var key in rules.With.Where(key => Find(key) is { Mode.IsJob: true }))
             yield return new(With, $"{key} is a job, whose tasks end: name a service that keeps running") { Item = key };

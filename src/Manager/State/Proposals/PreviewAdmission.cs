@@ -47,7 +47,7 @@ internal static class PreviewAdmission
     /// <summary>For a refused command: the likely cause, if a client that knows no previews has sent production's specs.</summary>
     internal static IReadOnlyList<Problem> Explain(ClusterState state, Command command) =>
         command is DeployStack { Spec.ExpireAfter: null } deploy && StackLifetime.IsPreview(state, deploy.Name)
-            ? [new("", $"stack {deploy.Name} is a preview: deploy it with orch 0.14.0 or later, which adapts the file")]
+            ? [new("", $"stack {deploy.Name} is a preview: deploy it with \"orch stack deploy\", which adapts the file")]
             : [];
 
     private static bool IsOfPreview(ClusterState state, DeployStack deploy) =>

@@ -4,44 +4,14 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Proposals;
 
-/// <summary>Refuses settings of the proxies and of ACME that some nodes would ignore, or whose secrets cannot be used.</summary>
+/// <summary>Refuses settings of the proxies and of ACME whose secrets cannot be used.</summary>
 internal static class ProxySettingChecks
 {
     private const string Missing = "there is no secret of that name";
-
-    internal static IEnumerable<Problem> CheckCapabilities(ClusterState state, SwarmSpec spec)
-    {
-        var (old, outdated) = (state.Swarm?.Spec, state.NodeIndex.Outdated.Values);
-        return
-        [
-            .. When(old?.Proxy is null && spec.Proxy is not null, ClusterCapabilities.Routes, "Proxy"),
-            .. When(old?.Acme is null && spec.Acme is not null, ClusterCapabilities.Routes, "Acme"),
-            .. When(spec.Proxy?.Dashboard is not null, ClusterCapabilities.HostedDashboard, "Proxy.Dashboard"),
-            .. When(
-                AddressText.TryRead(spec.Proxy?.Dashboard, out _) && spec.Proxy.Dashboard != old?.Proxy?.Dashboard,
-                ClusterCapabilities.DashboardAtAddress, "Proxy.Dashboard"),
-            .. When(spec.Floating is { Addresses.Count: > 0 }, ClusterCapabilities.FloatingAddresses, "Floating"),
-            .. When(
-                spec.Acme is { DnsProvider: AcmeConfig.Rfc2136 } or { DnsImage.Length: > 0 } or { DnsRecords.Length: > 0 },
-                ClusterCapabilities.DnsRecords, "Acme"),
-            .. When(spec.Proxy?.Traefik is not null, ClusterCapabilities.TraefikOptions, "Proxy.Traefik"),
-            .. When(
-                (spec.Proxy?.AccessLog == true && old?.Proxy?.AccessLog != true)
-                || (spec.Proxy?.DefaultCertificate is { Length: > 0 } && old?.Proxy?.DefaultCertificate is null),
-                ClusterCapabilities.ProxyFiles, "Proxy"),
-            .. When(
-                spec.Acme is { DnsProvider.Length: > 0 } or { DnsEnv.Length: > 0 } or { EabKeyId.Length: > 0 },
-                ClusterCapabilities.DnsProviders, "Acme"),
-        ];
-
-        IReadOnlyList<Problem> When(bool isUsed, ClusterCapability capability, string where) => isUsed ? capability.Check(outdated, where)
-            : [];
-    }
 
     /// <summary>Only the problems that the command adds count, so that an old one blocks no other update.</summary>
     internal static IEnumerable<Problem> CheckSecrets(ClusterState state, Command command)

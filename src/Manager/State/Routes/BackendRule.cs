@@ -30,7 +30,7 @@ internal sealed class BackendRule
     internal int? CanaryWeight { get; }
 
     /// <summary>Null unless a route leads to the service's tasks.</summary>
-    /// <param name="othersListen">The ports for a task that has reported none, as one on an older node may not.</param>
+    /// <param name="othersListen">The ports for a task that has reported none.</param>
     internal static BackendRule? For(ClusterState state, ServiceId id, IReadOnlyList<string> othersListen) =>
         state.RouteIndex.ByService.GetValueOrDefault(id)?.Ports is { } ports && state.Services.TryGetValue(id, out var service)
             ? new(state, service, ports, othersListen)

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.State.Routes;
@@ -10,8 +9,8 @@ internal static class ProxyNodes
     /// <summary>Passes over all nodes. Those that are down are included: a proxy serves without its daemon.</summary>
     internal static IEnumerable<Node> List(ClusterState state) => state.Nodes.Values.Where(node => Includes(state, node));
 
-    internal static bool Includes(ClusterState state, Node? node) => !state.RouteIndex.IsEmpty && node is not null
-        && HasLabel(state.RouteIndex.Config, node) && ClusterCapabilities.Proxies.IsSupportedBy(node);
+    internal static bool Includes(ClusterState state, Node? node) =>
+        !state.RouteIndex.IsEmpty && node is not null && HasLabel(state.RouteIndex.Config, node);
 
     /// <summary>Labels of the engine do not count: a node sets those itself, and a proxy gets the keys of all certificates.</summary>
     internal static bool HasLabel(ProxyConfig config, Node node) => config.NodeLabel?.Split('=', 2) switch

@@ -26,10 +26,6 @@ internal static class ServedRoutes
             var isWithheld = served is { BasicAuth.Users.Count: 0 } or { ForwardAuth.Service: "" };
             var isExtended = isInMaintenance || route.NeedsExtendedProxy();
             (isWithheld ? withheld : isExtended ? extended : routes).Add(served);
-
-            // An older proxy ignores conditions, so it would withhold all requests of the path.
-            if (!isWithheld && isExtended && (isInMaintenance || route.Conditions.Count == 0 || IsProtected(route)))
-                withheld.Add(EffectiveRoutes.Withhold(route));
         }
 
         var pages = service.PageNames.Select(state.ConfigNamed).OfType<Config>()

@@ -43,13 +43,10 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     private BTreeMap<int, int> TunnelMtus { get; init; } = BTreeMap<int, int>.Empty;
 
     /// <summary>
-    /// The MTU of the narrowest path between the nodes; null if no node reports one, or one would not follow it. Nodes that are down count
-    /// too, so that a reboot changes no network.
+    /// The MTU of the narrowest path between the nodes; null if no node reports one. Nodes that are down count too, so that a reboot
+    /// changes no network.
     /// </summary>
-    internal int? NarrowestMtu => TunnelMtus.TryGetCeiling(NetworkMtu.MinOfPath, out var narrowest)
-        && Outdated.Values.All(ClusterCapabilities.PathMtus.IsSupportedBy)
-            ? narrowest.Key
-            : null;
+    internal int? NarrowestMtu => TunnelMtus.TryGetCeiling(NetworkMtu.MinOfPath, out var narrowest) ? narrowest.Key : null;
 
     /// <summary>The hosts' own addresses, each as a subnet, and the ranges that the hosts use themselves.</summary>
     internal SubnetSet UsedRanges { get; private init; } = SubnetSet.Empty;

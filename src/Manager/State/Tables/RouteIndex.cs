@@ -1,7 +1,7 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
@@ -119,26 +119,15 @@ internal sealed record RouteIndex
         return (this with { Config = config, Middlewares = middlewares }).WithDashboard().WithAll(services);
     }
 
-    /// <summary>A manager that is joining has not reported its release yet. It reads the present log, so it is not an older one.</summary>
     internal RouteIndex With(NodeIndex nodes, BTreeMap<ServiceId, Service> services)
     {
-        var support = nodes.Outdated.Count == 0 ? TraefikSupport.Full : FindSupport(nodes);
+        var support = nodes.Outdated.Count == 0 ? TraefikSupport.Full : TraefikReplay.FindSupport(nodes);
         var backends = DashboardRoute.ListBackends(nodes.Managers.Values);
         var index = backends.SequenceEqual(DashboardBackends) ? this : (this with { DashboardBackends = backends }).WithDashboard();
         return support == Support ? index : (index with { Support = support }).WithAll(services);
     }
 
     private RouteIndex WithDashboard() => With(DashboardRoute.Id, DashboardRoute.Build(Config.Dashboard, DashboardBackends));
-
-    private static TraefikSupport FindSupport(NodeIndex nodes)
-    {
-        if (AnyLacks(nodes.Managers.Values, ClusterCapabilities.TraefikOptions))
-            return TraefikSupport.Basic;
-        return AnyLacks(nodes.Outdated.Values, ClusterCapabilities.RoutePages) ? TraefikSupport.Extended : TraefikSupport.Full;
-
-        static bool AnyLacks(IEnumerable<Node> all, ClusterCapability capability) =>
-            all.Any(node => node.Description is not null && !capability.IsSupportedBy(node));
-    }
 
     private static bool HasSameNames(EntryChange<ServiceId, Service> change) =>
         change is { Before: { } before, After: { } after } && AuthServerNames.HaveSameNames(before, after);

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Networking;
@@ -37,7 +36,7 @@ internal static class OneShotRule
         var hasFullHistory = (task.EarlierFailures?.Count ?? 0) < slot.Count;
         var hadItsPeers = ServiceDependencies.List(state, service)
             .All(peer => ServiceDependencies.FindReadyTime(state, peer) <= (task.RunningSince ?? task.UpdatedAt));
-        return !isJudged && isOfDeploy && hasFullHistory && hadItsPeers && ArePortsObserved(state, task);
+        return !isJudged && isOfDeploy && hasFullHistory && hadItsPeers && ArePortsObserved(task);
     }
 
     /// <summary>Reads the decision of <see cref="GivesUp"/> from the slot, so that later changes of the peers do not alter it.</summary>
@@ -54,8 +53,6 @@ internal static class OneShotRule
         { State: TaskState.Complete }
         or { Cause: nameof(ProblemTypes.TaskExited), OomKills: 0, ContainerStatus.ExitCode: < FirstSignalCode or > LastSignalCode };
 
-    private static bool ArePortsObserved(ClusterState state, ServiceTask task) =>
-        task.Spec.Networks.Any(network => PredefinedNetworks.Find(network.Target) is null)
-        && state.Nodes.TryGetValue(task.NodeId, out var node) && ClusterCapabilities.ComposeRestarts.IsSupportedBy(node)
-        && ClusterCapabilities.ComposeRestarts.IsAvailable(state.NodeIndex.Managers.Values);
+    private static bool ArePortsObserved(ServiceTask task) =>
+        task.Spec.Networks.Any(network => PredefinedNetworks.Find(network.Target) is null);
 }

@@ -12,10 +12,8 @@ namespace Orchestrator.Manager.State.Users;
 /// </summary>
 internal static class UserRegistryTokens
 {
-    /// <param name="knowsExpiry">False for an older node. It would accept a token for ever, so it gets none that expires.</param>
-    internal static IEnumerable<RegistryToken> List(ClusterState state, bool knowsExpiry = true) =>
+    internal static IEnumerable<RegistryToken> List(ClusterState state) =>
         from stored in state.Users.Values
-        where knowsExpiry || stored.User.Spec.ExpiresAt is null
         from hash in Hashes(state, stored)
         from right in Rights(state, stored.User.Spec)
         select right with { Id = stored.User.CallerName, Hash = hash, ExpiresAt = stored.User.Spec.ExpiresAt };

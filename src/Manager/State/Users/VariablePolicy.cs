@@ -40,7 +40,7 @@ internal static class VariablePolicy
         where user.Role != UserRole.Admin
         select user with { Role = UserRole.Deployer, Stacks = [.. user.Stacks.Union([deploy.Name])], Constraints = null };
 
-    /// <summary>For a client of an older release, which does not say what the variables affect.</summary>
+    /// <summary>For a caller of the API that does not say what the variables affect.</summary>
     internal static IEnumerable<string> Warn(ClusterState state, DeployStack deploy) =>
         from author in state.StackEnvs.GetValueOrDefault(deploy.Name)?.Authors ?? FrozenDictionary<string, string>.Empty
         where state.UserNamed(author.Value)?.User.Id != (deploy.UserId ?? "")

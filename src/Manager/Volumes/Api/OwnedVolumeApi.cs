@@ -7,7 +7,6 @@ using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
@@ -39,7 +38,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     {
         Volume = volume switch
         {
-            // Clients of release 0.11.0 wait for a restore while the record has a reset.
+            // Clients wait for a restore while the record has a reset.
             { Reset: null, Restore: { IsDownloading: true } restore } => volume with { Reset = restore.ToReset() },
             { IsBeingFilled: true, Restore: { } fill } => volume with { Restore = fill with { From = new() { To = "", Password = "" } } },
             _ => volume,
@@ -113,7 +112,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     {
         var (state, name) = (access.State, request.Argument("name"));
         var command = new BackUpVolume(name) { At = access.Now, IsInit = request.Flag("init") ? true : null };
-        if (request.Query("set") is not { Length: > 0 } set || !ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values))
+        if (request.Query("set") is not { Length: > 0 } set)
             return ChangeAsync(request, command);
         var others = set.Split(',').Distinct(StringComparer.Ordinal).Where(other => other != name && state.Volumes.ContainsKey(other)
             && (request.Deployer is not { } user || BackupRights.RefuseChange(state, user.Spec, other) is null)).ToList();

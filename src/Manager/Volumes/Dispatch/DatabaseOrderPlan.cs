@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 
@@ -24,7 +23,7 @@ internal sealed class DatabaseOrderPlan(ClusterState state)
             return null;
         var stack = Stacks[volume.Stack!].Where(CanJoinBackupSet).ToList();
         var earlier = stack.Where(other => IsDump(other) || Precedes(other.Primary)).Select(Describe).OfType<DatabaseBackup>().ToList();
-        return earlier.Count > 0 && ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values) ? earlier : null;
+        return earlier.Count > 0 ? earlier : null;
 
         // A node's databases share the freeze of its files, so two nodes that have both would wait for each other.
         bool Precedes(NodeId node)
@@ -57,6 +56,5 @@ internal sealed class DatabaseOrderPlan(ClusterState state)
 
     private static bool IsDump(OwnedVolume volume) => volume.Policy.Backup?.Dump is not null;
 
-    private bool CanJoinBackupSet(OwnedVolume volume) =>
-        volume.IsActive && volume.PrimaryIfUp(state) is { } node && ClusterCapabilities.BackupSets.IsSupportedBy(node);
+    private bool CanJoinBackupSet(OwnedVolume volume) => volume.IsActive && volume.PrimaryIfUp(state) is not null;
 }

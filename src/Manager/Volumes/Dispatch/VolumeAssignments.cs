@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 
@@ -49,16 +48,9 @@ internal static class VolumeAssignments
             .Where(change => DatabaseOrderPlan.Describe(change.Before) != DatabaseOrderPlan.Describe(change.After)
                 || !IsSameForNodes(change.Before, change.After))
             .SelectMany(change => new[] { change.Before, change.After });
-        var nodes = after.Nodes.ChangesSince(before.Nodes).Where(change => Condition(change.Before) != Condition(change.After)).ToList();
-        var onNodes = IsAvailable(before) != IsAvailable(after)
-            ? after.Volumes.Values
-            : nodes.SelectMany(change => after.VolumeIndex.OnNode(change.Key)).Select(name => after.Volumes[name]);
+        var onNodes = after.Nodes.ChangesSince(before.Nodes).Where(change => change.Before?.Status.State != change.After?.Status.State)
+            .SelectMany(change => after.VolumeIndex.OnNode(change.Key)).Select(name => after.Volumes[name]);
         return edited.Concat(onNodes).SelectMany(new DatabaseOrderPlan(after).ListFollowers);
-
-        static (NodeState?, bool) Condition(Node? node) =>
-            (node?.Status.State, node is not null && ClusterCapabilities.BackupSets.IsSupportedBy(node));
-
-        static bool IsAvailable(ClusterState state) => ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values);
     }
 
     /// <summary>Of the status, nodes need only the active epoch: the source of a move is kept for a time after it.</summary>

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -22,45 +21,11 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
         .. from report in reports
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
-           let known = VolumeIncidents.AreStored(state) ? report : report with { StoppedNodes = null }
-           let limited = VolumeReports.Limit(volume, ForAllManagers(state, WithoutUnstored(state, known)))
+           let limited = VolumeReports.Limit(volume, report)
            where VolumeReports.Merge(state, volume, node, limited) is not { } merged
                || !StateJson.Same(volume, merged, StateJson.OwnedVolume)
            select new NodeVolumeReport(node, limited),
     ];
-
-    /// <summary>A manager of release 0.13.0 or 0.14.0 would drop these members.</summary>
-    private static VolumeReport WithoutUnstored(ClusterState state, VolumeReport report)
-    {
-        if (report.Status is not { } status)
-            return report;
-        if (!VolumeFilesPlan.IsAvailable(state))
-            status = status with { IsWritten = null };
-        if (!ClusterCapabilities.NodeBoots.IsAvailable(state.NodeIndex.Managers.Values))
-            status = status with { WentBack = false };
-        if (!ClusterCapabilities.FailoverOutcomes.IsAvailable(state.NodeIndex.Outdated.Values))
-            status = status with { Fingerprint = null };
-        if (!ClusterCapabilities.Measurements.IsAvailable(state.NodeIndex.Outdated.Values))
-            status = status with { Standbys = [.. status.Standbys.Select(standby => standby with { Needs = null })] };
-        if (!ClusterCapabilities.BackupSets.IsAvailable(state.NodeIndex.Outdated.Values))
-            status = status with { HasDatabase = false, Backup = status.Backup is { } backup ? backup with { TakenSet = null } : null };
-        return report with { Status = status };
-    }
-
-    /// <summary>Leaves out the members that a manager of release 0.11.0 would drop.</summary>
-    private static VolumeReport ForAllManagers(ClusterState state, VolumeReport report) =>
-        report.Status is not { } status || ClusterCapabilities.BackupChecks.IsAvailable(state.NodeIndex.Managers.Values) ? report
-        : report with
-        {
-            Status = status with
-            {
-                TakenOverAt = null, Damage = null, Verification = null,
-                Backup = status.Backup is not { } backup ? null : backup with
-                {
-                    Repository = null, Node = null, MissingSnapshot = null, Waiting = null, RetentionError = null, RepositoryError = null,
-                },
-            },
-        };
 
     internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);
 
@@ -69,9 +34,8 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
     {
         var state = cluster.Current;
         var due = request.VolumeEpochs.DistinctBy(known => known.Name, StringComparer.Ordinal)
-            .Select(known => VolumeIncidents.AreStored(state) ? known : known with { StoppedNodes = [] })
             .Where(known => EpochAdoption.Merge(state, request.NodeId, known) is not null).ToList();
-        if (due.Count > 0 && FailoverRules.AreStored(state)
+        if (due.Count > 0
             && await cluster.ProposeAsync(new AdoptVolumeEpochs(request.NodeId, due) { At = cluster.Clock.Now(time) }, stop)
                 is { Refusal: { } refusal })
             throw new RpcException(RpcStatus.Internal, $"the epochs of the node's volumes could not be applied: {refusal.Message}");

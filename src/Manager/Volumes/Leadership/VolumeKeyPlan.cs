@@ -13,10 +13,6 @@ internal static class VolumeKeyPlan
 {
     private static readonly ResourceKey Volumes = new(Resource.Volumes);
 
-    /// <summary>The last manager was upgraded, so the tasks that run get their records.</summary>
-    internal static bool ConcernsEverything(ClusterState before, ClusterState after) =>
-        !ReferenceEquals(before.Nodes, after.Nodes) && VolumeClaims.AreAvailable(before) != VolumeClaims.AreAvailable(after);
-
     internal static void AddTask(List<WorkKey> keys, ServiceTask task)
     {
         AddSharedFolders(keys, task.Spec);
@@ -57,9 +53,7 @@ internal static class VolumeKeyPlan
         AddFiles(keys, before, after);
 
         // Managers seldom change, so this pass over the volumes needs no index.
-        if (!ReferenceEquals(before.Nodes, after.Nodes) && (before.NodeIndex.Managers.Count != after.NodeIndex.Managers.Count
-            || FailoverRules.AreStored(before) != FailoverRules.AreStored(after)
-            || VolumeFilesPlan.IsAvailable(before) != VolumeFilesPlan.IsAvailable(after)))
+        if (!ReferenceEquals(before.Nodes, after.Nodes) && before.NodeIndex.Managers.Count != after.NodeIndex.Managers.Count)
         {
             foreach (var volume in after.Volumes.Values)
                 AddVolume(keys, volume);

@@ -14,8 +14,6 @@ internal sealed class VolumeStage(WorkQueue queue, DateTimeOffset now, IdSource 
     internal void Serve(WorkKey key)
     {
         var state = queue.State;
-        if (!VolumeClaims.AreAvailable(state))
-            return;
         VolumeDecision decision;
         if (key is VolumeUserKey { User: var user })
         {

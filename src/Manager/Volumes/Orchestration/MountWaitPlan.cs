@@ -33,7 +33,7 @@ internal static class MountWaitPlan
             var volume = state.Volumes[mounted.Name];
             if (!task.OccupiesNode)
                 return new();
-            if ((task.NodeId == volume.Primary || volume.PinsTasks(state)) && !volume.IsMountableOn(state, task.NodeId))
+            if ((task.NodeId == volume.Primary || volume.PinsTasks(state)) && !volume.IsMountableOn(task.NodeId))
                 wait = (wait ?? new()) with { Reason = wait?.Reason ?? VolumeReasons.Explain(state, volume) };
 
             // The reason for a failing move names the old copies of other volumes on its target.

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Scheduling;
@@ -33,10 +32,9 @@ internal static class ExternalVolumeFit
             ? HasDevice(state.Nodes.GetValueOrDefault(volume.Primary), name)
             : state.NodeIndex.WithDeviceVolumes.Values.Any(node => HasDevice(node, name) && NodeFit.Allows(node, task.Spec));
 
-    /// <summary>A folder of that name may have the data of earlier tasks. An older node does not report its devices.</summary>
+    /// <summary>A folder of that name may have the data of earlier tasks.</summary>
     private static bool WouldCreate(Node node, string name) =>
-        !HasDevice(node, name) && node.Description?.Volumes?.Plain.Any(plain => plain?.Name == name) != true
-        && ClusterCapabilities.DeviceInventory.IsSupportedBy(node);
+        !HasDevice(node, name) && node.Description?.Volumes?.Plain.Any(plain => plain?.Name == name) != true;
 
     private static bool HasDevice(Node? node, string name) => node?.Description?.Volumes?.Devices.Contains(name) == true;
 }

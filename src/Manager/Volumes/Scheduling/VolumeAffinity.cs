@@ -107,7 +107,7 @@ internal static class VolumeAffinity
             first.TargetNode,
             moving is null ? new(VolumeReasons.ExplainStay(state, first)) : VolumeReasons.Explain(state, moving)!,
             IsBlocked: task.DesiredState == TaskState.Running
-                && !volumes.TrueForAll(volume => volume.IsMountableOn(state, first.TargetNode)));
+                && !volumes.TrueForAll(volume => volume.IsMountableOn(first.TargetNode)));
     }
 
     private static VolumePin? Prefer(

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Manager.Volumes.State.VolumeReasons;
@@ -27,11 +26,8 @@ internal static class BackupProblems
     private static ClusterProblem? FindFailure(ClusterState state, OwnedVolume volume, VolumeBackupPolicy policy, BackupStatus status)
     {
         var (subject, node) = (Subject(volume), ("node", (object?)Hostname(state, volume.Primary)));
-        var needed = policy.IsExtended ? ClusterCapabilities.ExtendedBackups : ClusterCapabilities.VolumeRoles;
         if (FindMissingSecret(state, policy) is { } missing)
             return BackupSecretMissing.On(subject, ("reason", missing));
-        if (state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } primary && !needed.IsSupportedBy(primary))
-            return BackupUnsupported.On(subject, node, ("release", needed.Release), ("settings", !volume.IsOnOlderNode(state)));
         return status switch
         {
             { MissingSnapshot: { } snapshot } => BackupRepositoryMissing.On(subject, node, ("snapshot", snapshot), ("from", status.Node)),

@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
@@ -19,13 +19,10 @@ internal static class FailoverRules
     /// <summary>A daemon's restart takes less, together with the first leases after it.</summary>
     private static readonly TimeSpan MaxSuspension = TimeSpan.FromMinutes(1);
 
-    internal static bool AreStored(ClusterState state) =>
-        state.NodeIndex.Outdated.Count == 0 || ClusterCapabilities.BoundedFailover.IsAvailable(state.NodeIndex.Managers.Values);
-
     /// <summary>The standbys that are ready and have a complete copy, the newest first.</summary>
     internal static IEnumerable<Node> Candidates(ClusterState state, OwnedVolume volume) => volume.Standbys
         .Select(state.Nodes.GetValueOrDefault).OfType<Node>()
-        .Where(node => node.Status.State == NodeState.Ready && ClusterCapabilities.VolumeRoles.IsSupportedBy(node)
+        .Where(node => node.Status.State == NodeState.Ready && ApplyChanges.VolumeRoles.IsKnownTo(node)
             && volume.CopyOn(node.Id) is not null)
         .OrderByDescending(node => (volume.CopyOn(node.Id)!.Epoch, volume.CopyOn(node.Id)!.Sequence));
 
@@ -53,7 +50,7 @@ internal static class FailoverRules
             return $"node {name}, which has the copy, cannot get the image {ImageNames.Shorten(image)}";
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
             return $"node {name} has no copy of volume {missing.Name} yet, which its tasks use too";
-        if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.SnapshotTime).Count() > 1 && ShareSnapshots(state, unit[0], standby))
+        if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.SnapshotTime).Count() > 1)
             return $"the copies of {string.Join(" and ", unit.Select(volume => volume.Name))} on node {name} are from different times";
         var wentBack = unit.Exists(volume => volume.Status.WentBack);
         return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, wentBack, now))
@@ -95,9 +92,8 @@ internal static class FailoverRules
             return null;
         if (volume.HasLostData || now - since < MaxSuspension)
             return null;
-        var advice = state.NodeIndex.Outdated.ContainsKey(volume.Primary) ? "upgrade that node" : "check its connection to the managers";
         return $"node {VolumeReasons.Hostname(state, volume.Primary)} is up, but has not resumed the failover that it suspended at "
-            + $"{ProblemType.Time(since)}: {advice}";
+            + $"{ProblemType.Time(since)}: check its connection to the managers";
     }
 
     /// <summary>The image of a writer of which the standby has failed to get every version. A reader may wait for its image.</summary>
@@ -141,9 +137,4 @@ internal static class FailoverRules
                 + FormattableString.Invariant($"which is older than failover.max_age ({maxAge.TotalSeconds:0}s) allows")
             : null;
     }
-
-    /// <summary>With a node of release 0.11.0, each volume has its own instant.</summary>
-    private static bool ShareSnapshots(ClusterState state, OwnedVolume volume, Node standby) =>
-        AreStored(state) && ClusterCapabilities.BoundedFailover.IsSupportedBy(standby)
-        && (state.Nodes.GetValueOrDefault(volume.Primary) is not { } primary || ClusterCapabilities.BoundedFailover.IsSupportedBy(primary));
 }

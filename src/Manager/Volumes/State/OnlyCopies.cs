@@ -3,7 +3,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 
@@ -23,18 +22,11 @@ public static class OnlyCopies
             // The host keeps its disk, so only the data that services would go on without counts.
             DataAct.Leave => following.WithDataOrPath().Where(volume => IsNeededOn(state, volume, node))
                 .Select(volume => volume.NodePath ?? volume.Name),
-            DataAct.Demote => [],
             DataAct.Prune when query.IsByName => MountedVolumeNames.ListUses(state, node, query.Volumes).Select(use => use.Volume),
             DataAct.Prune => MountedVolumeNames.Select(state, node, query.Volumes),
-            DataAct.Cleanup => query.Volumes.Except(records.SelectMany(volume => Superseded(state, volume, node)), StringComparer.Ordinal),
             _ => throw new UnreachableException(),
         };
-        var images = query.Act switch
-        {
-            DataAct.Leave or DataAct.Remove => ImageHolders.OnlyOn(state, node),
-            DataAct.Demote => LostToOlderNodes(state, node),
-            _ => [],
-        };
+        var images = query.Act == DataAct.Prune ? [] : ImageHolders.OnlyOn(state, node);
         var named = images.Select(image => ImageNames.FindStack(state, image) is { } stack ? OnlyCopyText.FilesPrefix + stack : image)
             .Distinct(StringComparer.Ordinal);
         return new() { Volumes = [.. volumes.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)], Images = [.. named] };
@@ -43,7 +35,7 @@ public static class OnlyCopies
     /// <summary>The volumes that a replacement of the task on another node would find empty, even after a move of its owned ones.</summary>
     internal static IReadOnlyList<string> LeftBehindBy(ClusterState state, ServiceTask task)
     {
-        var movable = TaskVolumes.Used(state, task).Where(volume => volume.Primary == task.NodeId && !volume.IsOnOlderNode(state));
+        var movable = TaskVolumes.Used(state, task).Where(volume => volume.Primary == task.NodeId);
         var sources = SlotVolumes.For(task).Where(m => movable.Any(volume => volume.Name == m.Name)).Select(m => m.Mount.Source!);
         var named = LocalVolumes.Names(task.Spec).Except(sources, StringComparer.Ordinal);
         return HasAnonymousVolume(state, task) ? [.. named, "anonymous"] : [.. named];
@@ -63,23 +55,6 @@ public static class OnlyCopies
         volume.Primary == node && volume.Services.Any(id => state.Services.GetValueOrDefault(id) is { PendingDelete: false })
         && !volume.Standbys.Any(standby =>
             volume.CopyOn(standby) is not null && state.Nodes.GetValueOrDefault(standby) is { } other && NodeFit.TakesVolumes(other));
-
-    /// <summary>Nodes of releases before 0.12.0 download images only from managers.</summary>
-    private static IEnumerable<string> LostToOlderNodes(ClusterState state, NodeId manager) =>
-        state.NodeIndex.Outdated.Values.All(ClusterCapabilities.ImageReplicas.IsSupportedBy)
-            ? []
-            : from image in state.Images.Values
-              where image.IsLocal && image.Holders.Contains(manager)
-                  && !ImageHolders.Ready(state, image).Any(holder => holder.Id != manager && holder.Spec.Role == NodeRole.Manager)
-              select image.Name;
-
-    /// <summary>For nodes before release 0.15.0: the sources of moves whose writes a primary has that is not shown as down.</summary>
-    private static IEnumerable<string> Superseded(ClusterState state, OwnedVolume volume, NodeId node) =>
-        volume.HasLivePrimary(state)
-        && volume is { Reset: null, Status.Error: null, Origin.Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover }
-            ? volume.FormerCopies.Where(copy => copy.Node == node && copy.Kind == FormerCopyKind.Source).Select(copy => copy.KeptAs)
-                .OfType<string>()
-            : [];
 
     private static bool HasAnonymousVolume(ClusterState state, ServiceTask task) =>
         VolumeMounts.All(task.Spec).Any(mount => mount is { Source: null or "", ReadOnly: false } && VolumeDrivers.PluginOf(mount) is null

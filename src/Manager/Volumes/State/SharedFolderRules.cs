@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -41,8 +40,6 @@ internal static class SharedFolderRules
         !SharedFolders.AreMountedBy(task.Spec) || SharedFolders.Names(task.Spec).All(name => IsReadyFor(state, task, name));
 
     /// <summary>No task stops for a reset. The server does, and the primary has to confirm that before another node begins.</summary>
-    /// <remarks>An older release has no server, and confirms nothing.</remarks>
-    internal static bool MayServeWrites(OwnedVolume volume, Node primary) =>
-        volume is { Share: not null, IsActive: true, Reset: not null, Status.IsServerStopped: false }
-        && ClusterCapabilities.SharedFolders.IsSupportedBy(primary);
+    internal static bool MayServeWrites(OwnedVolume volume) =>
+        volume is { Share: not null, IsActive: true, Reset: not null, Status.IsServerStopped: false };
 }

@@ -31,7 +31,7 @@ internal static class TaskVolumes
     /// <summary>The task's node has its volumes, with the files of its version.</summary>
     internal static bool AreInPlace(ClusterState state, ServiceTask task) => Used(state, task).All(volume =>
     {
-        if (volume.PinsTasks(state) && !volume.IsMountableOn(state, task.NodeId))
+        if (volume.PinsTasks(state) && !volume.IsMountableOn(task.NodeId))
             return false;
         return volume.Primary != task.NodeId || !VolumeFilesPlan.Holds(state, volume, task);
     }) && SharedFolderRules.AreReadyFor(state, task);
@@ -50,7 +50,7 @@ internal static class TaskVolumes
     internal static string? FindExclusivePath(ClusterState state, Service service)
     {
         var group = PlacementGroup.FindPinned(service.Spec.TaskTemplate);
-        if (group is not { HasSharedPaths: false } || !VolumeFilesPlan.IsAvailable(state))
+        if (group is not { HasSharedPaths: false })
             return null;
         if (state.Volumes.GetValueOrDefault(group.Name) is not { } pin)
             return null;

@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Manager.Volumes.State.VolumeRequestSteps;
 
@@ -20,7 +20,7 @@ internal static class VolumeBackupSteps
         {
             named.AddRange((command.With ?? []).Select(name => draft.State.Volumes.GetValueOrDefault(name ?? "")).OfType<OwnedVolume>()
                 .Where(other => other.Policy.Backup is { } policy && FindProblem(draft, other, policy) is null));
-            var all = draft.Has(ClusterCapabilities.BackupChecks)
+            var all = draft.Has(ApplyChanges.BackupChecks)
                 ? named.SelectMany(one => new VolumeGroup(draft.State, one).Volumes)
                     .Where(one => one.Policy.Backup is not null && one.IsActive)
                 : named;
@@ -42,7 +42,7 @@ internal static class VolumeBackupSteps
     {
         if (Find(draft, command) is not { } volume || !IsReady(draft, volume, "verified"))
             return;
-        var problem = !ClusterCapabilities.BackupChecks.IsSupportedBy(draft.Nodes[volume.Primary])
+        var problem = !ApplyChanges.BackupChecks.IsKnownTo(draft.Nodes[volume.Primary])
             ? $"node {VolumeReasons.Hostname(draft.State, volume.Primary)} runs a release before 0.12.0: upgrade it first"
             : volume.Status.Backup is null or { Snapshot: null, MissingSnapshot: null } ? "it has no backup yet"
             : null;
@@ -72,9 +72,9 @@ internal static class VolumeBackupSteps
         if (draft.Refused is not null)
             return;
         var hasDisk = node is not null || volume?.IsOnFailedDisk(draft.State) == false;
-        var downloader = volume is not null && hasDisk && draft.Has(ClusterCapabilities.BackupChecks)
+        var downloader = volume is not null && hasDisk && draft.Has(ApplyChanges.BackupChecks)
             && parts.TrueForAll(part => draft.State.Volumes[part.Name] is { Reset: null } one && one.HasLivePrimary(draft.State))
-            && ClusterCapabilities.BackupChecks.IsSupportedBy(draft.Nodes[node ?? volume.Primary])
+            && ApplyChanges.BackupChecks.IsKnownTo(draft.Nodes[node ?? volume.Primary])
             ? node ?? volume.Primary
             : (NodeId?)null;
         foreach (var part in parts)
@@ -109,7 +109,7 @@ internal static class VolumeBackupSteps
     }
 
     private static bool HasOneOnEachNode(Draft draft, (ServiceId Service, bool IsClaim) use) =>
-        !SlotVolumes.IsSingle(draft.Services[use.Service]) && !(use.IsClaim && draft.Has(ClusterCapabilities.SharedVolumes));
+        !SlotVolumes.IsSingle(draft.Services[use.Service]) && !(use.IsClaim && draft.Has(ApplyChanges.SharedVolumes));
 
     /// <summary>The client names the node that has read a repository in a folder, so its user may not have chosen it.</summary>
     private static string? CheckTarget(Draft draft, OwnedVolume? volume, NodeId node)

@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -34,16 +33,13 @@ internal enum VolumeClaim
 /// <summary>Decides which slots use a volume. The scheduler, the slots' plans and the volumes' plans have to agree on that.</summary>
 internal static class VolumeClaims
 {
-    internal static bool AreAvailable(ClusterState state) =>
-        state.NodeIndex.Outdated.Count == 0 || ClusterCapabilities.OwnedVolumes.IsAvailable(state.NodeIndex.Managers.Values);
-
     internal static bool IsClaimed(ClusterState state, string key) => state.ServiceIndex.References.Mounting(key).Any(use => use.IsClaim);
 
     /// <summary>
     /// Whether the service's spec mounts it as a plain volume, and some service claims it. A single reader makes no record, but goes to
     /// the data of one that exists.
     /// </summary>
-    internal static bool IsClaimed(ClusterState state, Service service, SlotVolume mounted) => !service.PendingDelete && AreAvailable(state)
+    internal static bool IsClaimed(ClusterState state, Service service, SlotVolume mounted) => !service.PendingDelete
         && VolumeMounts.All(service.Spec.TaskTemplate).Any(mount => mount.Source == mounted.Mount.Source && !mount.IsSharedFolder)
         && (IsClaimed(state, VolumeMounts.Key(service.Id.Value, mounted.Mount))
             || (SlotVolumes.IsSingle(service) && state.Volumes.ContainsKey(mounted.Mount.Source!)));

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -79,11 +79,12 @@ internal static class VolumeEdits
             VolumeOriginKind.Rejoin => EndHistory(state, next),
             _ => Retire(EndHistory(state, next), volume.Primary, FormerCopyKind.Diverged),
         };
-        if (origin.Kind is not (VolumeOriginKind.Existing or VolumeOriginKind.Rejoin) && VolumeIncidents.AreStored(state))
+        if (origin.Kind is not (VolumeOriginKind.Existing or VolumeOriginKind.Rejoin)
+            && ApplyChanges.VolumeIncidents.IsKnownToManagers(state))
             next = WithLastTaskStart(state, next, volume.FormerCopies);
         next = WithoutStandby(continues ? KeepReplica(next, primary) : next, primary);
         var namesFormer = origin is { Kind: VolumeOriginKind.Failover, Copy: null } && primary != volume.Primary
-            && ClusterCapabilities.FailoverOutcomes.IsAvailable(state.NodeIndex.Outdated.Values);
+            && ApplyChanges.FailoverOutcomes.IsKnownToManagers(state);
         return next with
         {
             Epoch = volume.Epoch + 1, Primary = primary,

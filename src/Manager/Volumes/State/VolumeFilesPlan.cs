@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
@@ -71,8 +70,6 @@ internal sealed class VolumeFilesPlan
     private IEnumerable<ServiceTask> Tasks =>
         volume.Tasks(state).Concat(SharedFolderRules.ListTasks(state, volume.Name, volume.Share?.Services ?? []));
 
-    internal static bool IsAvailable(ClusterState state) => ClusterCapabilities.MountRecords.IsAvailable(state.NodeIndex.Outdated.Values);
-
     /// <summary>Whether a task has to wait with its start, and the old task of its slot with its stop.</summary>
     internal static bool Holds(ClusterState state, OwnedVolume volume, ServiceTask task)
     {
@@ -93,10 +90,6 @@ internal sealed class VolumeFilesPlan
     internal VolumeFiles? Next()
     {
         if (uses.Count == 0 || !volume.IsUsed)
-            return null;
-        var isOnOlderNode = state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } node
-            && !ClusterCapabilities.MountRecords.IsSupportedBy(node);
-        if (isOnOlderNode || !IsAvailable(state))
             return null;
         var last = volume.Files;
         var image = last is null || IsWantedDue() ? Wanted ?? uses[^1].Image : last.Image;

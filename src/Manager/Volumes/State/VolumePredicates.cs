@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -77,14 +76,9 @@ internal static class VolumePredicates
         internal bool HasFailedOverFrom(NodeId node) => volume.Origin.Kind == VolumeOriginKind.Failover && volume.Primary != node
             && volume.FormerCopies.Any(copy => copy.Node == node && copy.Epoch == volume.Epoch - 1 && copy.KeptAs is null);
 
-        /// <summary>The primary runs a release that knows nothing of owned volumes.</summary>
-        internal bool IsOnOlderNode(ClusterState state) =>
-            state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } node && !ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
-
         /// <summary>Whether a task may start with it on the node.</summary>
-        internal bool IsMountableOn(ClusterState state, NodeId node) =>
-            volume.Primary == node && volume.TargetNode == node && volume.Reset is null
-            && (volume.IsActive || (volume.Origin.Kind == VolumeOriginKind.Existing && volume.IsOnOlderNode(state)));
+        internal bool IsMountableOn(NodeId node) =>
+            volume.Primary == node && volume.TargetNode == node && volume is { Reset: null, IsActive: true };
 
         /// <summary>The node's standby copy; null if it has no complete one.</summary>
         internal StandbyStatus? CopyOn(NodeId node) => volume.Status.Standbys.FirstOrDefault(s => s.Node == node && s.Epoch > 0);

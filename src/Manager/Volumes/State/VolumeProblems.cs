@@ -13,7 +13,7 @@ namespace Orchestrator.Manager.Volumes.State;
 /// <summary>Finds what is wrong with an owned volume.</summary>
 internal static class VolumeProblems
 {
-    /// <summary>An event is found for this long. By then the leader has made a record of it, unless older managers prevent that.</summary>
+    /// <summary>An event is found for this long. By then the leader has made a record of it.</summary>
     private static readonly TimeSpan EventWindow = TimeSpan.FromHours(24);
 
     /// <summary>A standby copy is stale after three intervals and this time, which also covers the difference between two clocks.</summary>
@@ -65,7 +65,7 @@ internal static class VolumeProblems
         if (volume.NodePath is null && group.Volumes.Any(other => other.NodePath is not null && other.Primary == volume.Primary))
             return null; // the path is the cause, and has the problem
         return primary.Spec.Availability == NodeAvailability.Drain || !group.Writers.IsAllowedOn(primary)
-            ? VolumeHoldsTasks.On(Subject(volume), ("reason", ExplainStay(state, volume)), ("older", volume.IsOnOlderNode(state)))
+            ? VolumeHoldsTasks.On(Subject(volume), ("reason", ExplainStay(state, volume)))
             : group.IsAllowedOn(primary) ? null
             : VolumeReaderExcluded.On(Subject(volume), ("node", Hostname(state, volume.Primary)));
     }
@@ -123,13 +123,12 @@ internal static class VolumeProblems
         if (!volume.IsUsed || volume.Standbys.Count >= volume.Policy.Copies || volume.IsChanging)
             return null;
         var (writers, lacking) = (new VolumeGroup(state, volume).Writers, volume.Policy.Copies - volume.Standbys.Count);
-        var isPossible = !volume.IsOnOlderNode(state) && state.Nodes.Values
+        var isPossible = state.Nodes.Values
             .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && NodeFit.TakesVolumes(node)
                 && writers.MayKeepCopies(node))
             .Skip(lacking - 1).Any();
         return (isPossible ? StandbyMissing : StandbyImpossible).On(
-            Subject(volume), ("count", volume.Standbys.Count), ("copies", volume.Policy.Copies), ("older", volume.IsOnOlderNode(state)),
-            ("node", Hostname(state, volume.Primary)));
+            Subject(volume), ("count", volume.Standbys.Count), ("copies", volume.Policy.Copies));
     }
 
     private static IEnumerable<ClusterProblem> ListStandbys(ClusterState state, OwnedVolume volume, DateTimeOffset now)

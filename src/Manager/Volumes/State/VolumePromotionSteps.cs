@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -77,7 +77,7 @@ internal static class VolumePromotionSteps
     private static string? Check(Draft draft, OwnedVolume? volume, Source source)
     {
         var node = VolumeReasons.Hostname(draft.State, source.Node);
-        if (source.Copy is not null && !ClusterCapabilities.BoundedFailover.IsSupportedBy(draft.Nodes[source.Node]))
+        if (source.Copy is not null && !ApplyChanges.BoundedFailover.IsKnownTo(draft.Nodes[source.Node]))
             return $"node {node} runs a release before 0.12.0: upgrade it first";
         if (volume is null || !volume.TakesWrites(draft.State))
             return null;
@@ -99,7 +99,7 @@ internal static class VolumePromotionSteps
         var found = source.LastTaskStart is not null && alike is [var only] ? only : alike.FindLast(IsEquallyOld);
 
         // The leader marks a standby's copy only if it knows that to be newer. It may know this of one volume of the group alone.
-        if (found is null && draft.Has(ClusterCapabilities.UnmarkedCounterparts))
+        if (found is null && draft.Has(ApplyChanges.UnmarkedCounterparts))
             found = kept.FindLast(copy => (copy.LastTaskStart is null || source.LastTaskStart is null) && IsEquallyOld(copy));
         return found is null ? null : new(found.Node, found.KeptAs);
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
@@ -128,17 +127,8 @@ internal static class VolumeReasons
                 + $"or continue without its files with \"orch volume abandon {volume.Name}\"";
         }
 
-        if (!volume.IsOnOlderNode(state))
-        {
-            var hasOlderNodes = !state.NodeIndex.Outdated.Values.All(ClusterCapabilities.VolumeRoles.IsSupportedBy);
-            var release = hasOlderNodes ? " of release 0.11.0 or later" : "";
-            return $"{volume.Title} is on node {node}, and moves only to an active node{release} that can take all its tasks"
-                + (volume.KeepsReplicasOnOneNode ? $". To run them on several nodes, {ReplicaSharing.Advice}" : "");
-        }
-
-        var restore = volume.Policy.Backup is not { Dump: null } ? "" : $"restore a backup with \"orch volume restore {volume.Name}\", or ";
-        return $"{volume.Title} is on node {node}, whose release cannot move it: upgrade that node, or {restore}"
-            + $"discard the data with \"orch volume abandon {volume.Name}\"";
+        return $"{volume.Title} is on node {node}, and moves only to an active node that can take all its tasks"
+            + (volume.KeepsReplicasOnOneNode ? $". To run them on several nodes, {ReplicaSharing.Advice}" : "");
     }
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>

@@ -1,10 +1,10 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -73,7 +73,7 @@ internal static class VolumeRequestSteps
     {
         if (Find(draft, command) is not { } volume)
             return;
-        var isLost = !draft.Nodes.ContainsKey(volume.Primary) || (volume.HasLostData && draft.Has(ClusterCapabilities.LostDataRemoval));
+        var isLost = !draft.Nodes.ContainsKey(volume.Primary) || (volume.HasLostData && draft.Has(ApplyChanges.LostDataRemoval));
         if (volume.IsUsed || !isLost)
             draft.Refuse(RefusalKind.Conflict, $"remove {volume.Name}: volume is in use");
         else
@@ -85,7 +85,7 @@ internal static class VolumeRequestSteps
     internal static string? DescribeOnlyCopies(Draft draft, NodeId node) => VolumeCopies.DescribeOnlyCopies(
         from volume in draft.State.VolumeIndex.OnNode(node).Select(name => draft.State.Volumes[name]).WithDataOrPath()
         where volume.Follows(draft.State)
-        where !draft.Has(ClusterCapabilities.MountRecords) || OnlyCopies.LostWith(draft.State, volume, node).Any()
+        where !draft.Has(ApplyChanges.MountRecords) || OnlyCopies.LostWith(draft.State, volume, node).Any()
         select volume,
         node);
 
@@ -143,7 +143,7 @@ internal static class VolumeRequestSteps
         if (node is not null && group is { HasSharedFolder: true } && !SharedFolderRules.HasProgram(node))
             return $"node {name} lacks GlusterFS: {SharedFolders.InstallAdvice}";
         return node is null ? $"node {name} is not in the cluster"
-            : !ClusterCapabilities.VolumeRoles.IsSupportedBy(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
+            : !ApplyChanges.VolumeRoles.IsKnownTo(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
             : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"
             : group?.IsAllowedOn(node) == false ? $"node {name} does not satisfy the constraints of the services that use it"
             : group?.FindOtherWriter(id) is { } other
@@ -155,7 +155,7 @@ internal static class VolumeRequestSteps
     {
         var name = VolumeReasons.Hostname(draft.State, volume.Primary);
         return volume.PrimaryIfUp(draft.State) is null ? $"node {name}, which has the data of {volume.Name}, is down or was removed"
-            : volume.IsOnOlderNode(draft.State)
+            : !ApplyChanges.VolumeRoles.IsKnownTo(draft.Nodes[volume.Primary])
                 ? $"node {name}, which has the data of {volume.Name}, runs a release before 0.11.0: upgrade it first"
             : volume.Reset is not null || !volume.IsActive ? $"the data of {volume.Name} is not in place on node {name}"
             : null;

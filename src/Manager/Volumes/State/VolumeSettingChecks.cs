@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.State;
@@ -27,25 +26,7 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         return CheckAlone(spec).Except(stored is null ? [] : CheckAlone(stored))
             .Concat(changed.SelectMany(mount => CheckSecrets(mount).Concat(CheckOthers(spec.Name, mount))))
             .Concat(new SharedFolderChecks(state, change, name => Mounts[name]).Check(spec, stored)
-                .Select(text => new Problem(Where, text)))
-            .Concat(changed.Exists(VolumeMounts.NeedsOwner)
-                ? ClusterCapabilities.VolumeSettings.Check(state.NodeIndex.Outdated.Values, Where)
-                : [])
-            .Concat(WithSettings(spec).Any(mount => NeedsSharing(spec, mount))
-                ? ClusterCapabilities.SharedVolumes.Check(state.NodeIndex.Outdated.Values, Where)
-                : [])
-            .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).Keys.Any(VolumeLabels.IsFailover))
-                ? ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values, Where)
-                : [])
-            .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).ContainsKey(VolumeLabels.FailoverAfter))
-                ? ClusterCapabilities.FailoverTime.Check(state.NodeIndex.Outdated.Values, Where)
-                : [])
-            .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).ContainsKey(VolumeLabels.Spread))
-                ? ClusterCapabilities.SpreadCopies.Check(state.NodeIndex.Outdated.Values, Where)
-                : [])
-            .Concat(changed.Exists(mount => VolumeMounts.Policy(mount).Backup is { IsExtended: true })
-                ? ClusterCapabilities.ExtendedBackups.Check(state.NodeIndex.Outdated.Values, Where)
-                : []);
+                .Select(text => new Problem(Where, text)));
     }
 
     private static bool NeedsSharing(ServiceSpec spec, Mount mount) => !mount.ReadOnly && VolumeMounts.NeedsOwner(mount)

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model.Changes;
 
 /// <summary>A setting that differs between two versions. One without values has only its action.</summary>
-/// <param name="Name">The name that releases up to 0.12.0 have for a plain setting, such as <c>Image</c>; else the key.</param>
+/// <param name="Name">The name of a plain setting, such as <c>Image</c>; else the key.</param>
 public sealed record ChangedSetting(string Name, StackAction Action)
 {
     public const string ImageKey = "image";
@@ -14,7 +14,7 @@ public sealed record ChangedSetting(string Name, StackAction Action)
         new("labels", "ContainerLabels"),
     ];
 
-    /// <summary>Its path in a stack file, such as <c>environment.PORT</c>. Null from a manager of an older release.</summary>
+    /// <summary>Its path in a stack file, such as <c>environment.PORT</c>.</summary>
     public string? Key { get; init; }
 
     public string? Before { get; init; }

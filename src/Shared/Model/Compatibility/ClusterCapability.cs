@@ -24,7 +24,7 @@ public sealed record ClusterCapability(string Name, Version Release, CapabilityS
 {
     private static readonly Version FirstRelease = new(0, 1, 0);
 
-    /// <summary>The scheduler asks for every node, and nearly all of them run the same release.</summary>
+    /// <summary>The index of nodes asks for every node, and nearly all of them run the same release.</summary>
     private static volatile ParsedRelease lastParsed = new(null, FirstRelease);
 
     /// <summary>
@@ -32,15 +32,6 @@ public sealed record ClusterCapability(string Name, Version Release, CapabilityS
     /// refuses a stored member that the last release lacks and no capability names.
     /// </summary>
     public ImmutableArray<string> StoredProperties { get; init; } = [];
-
-    /// <summary>Whether a service uses it. Null: it is not a setting of services.</summary>
-    public Func<ServiceSpec, bool>? IsUsedBy { get; init; }
-
-    /// <summary>
-    /// Removes the setting from a service. It is set where older releases ignored the setting with a warning: a stack deploy goes on
-    /// doing so while the cluster has an older node. Null: such a service is refused.
-    /// </summary>
-    public Func<ServiceSpec, ServiceSpec>? Remove { get; init; }
 
     /// <summary>The release that a node runs. A node that has not reported a valid one counts as the first release.</summary>
     public static Version GetRelease(Node node)
@@ -56,24 +47,14 @@ public sealed record ClusterCapability(string Name, Version Release, CapabilityS
 
     public bool IsSupportedBy(Node node) => GetRelease(node) >= Release;
 
-    /// <summary>Whether every node in its scope supports it.</summary>
-    public bool IsAvailable(IEnumerable<Node> nodes) => !nodes.Any(IsBlockedBy);
-
-    /// <summary>The names of the nodes to upgrade before it is available, for a message. Null: it is available.</summary>
-    public string? ListOutdated(IEnumerable<Node> nodes)
-    {
-        var names = nodes.Where(IsBlockedBy).Select(n => n.Description?.Hostname is { Length: > 0 } name ? name : n.Id.Value).ToList();
-        return names.Count == 0 ? null : string.Join(", ", names.Order(StringComparer.Ordinal));
-    }
-
-    /// <summary>The problem of a request that uses the capability; empty if it is available.</summary>
+    /// <summary>The problem of a request that uses the capability; empty if every node in its scope supports it.</summary>
     /// <param name="where">The member of the request that uses it.</param>
     public IReadOnlyList<Problem> Check(IEnumerable<Node> nodes, string where = "")
     {
         var role = Scope == CapabilityScope.Managers ? "manager" : "node";
-        return ListOutdated(nodes) is { } outdated
-            ? [new(where, $"{Name} needs orch {Release} on every {role}: upgrade {outdated} first")]
-            : [];
+        var names = nodes.Where(IsBlockedBy).Select(n => n.Description?.Hostname is { Length: > 0 } name ? name : n.Id.Value);
+        var outdated = string.Join(", ", names.Order(StringComparer.Ordinal));
+        return outdated.Length == 0 ? [] : [new(where, $"{Name} needs orch {Release} on every {role}: upgrade {outdated} first")];
     }
 
     private bool IsBlockedBy(Node node) => Scope switch

@@ -14,7 +14,7 @@ public sealed record BuildExtras
     /// <summary>The parameter of a build with the client's name for exactly the files that it sends, or sent before.</summary>
     public const string Mark = "contextmark";
 
-    /// <summary>The parameter of a deploy's build. It is empty, because older daemons refuse a deployer's unknown values.</summary>
+    /// <summary>The parameter of a deploy's build. Its value is empty.</summary>
     public const string ForDeploy = "deploy";
 
     /// <summary>The deploy has made up the tags, or they are a preview's. It is empty, like <see cref="ForDeploy"/>.</summary>

@@ -59,10 +59,9 @@ public sealed record PathQuery
 
     public IReadOnlyList<VolumeQuery> Volumes { get; init => field = value ?? []; } = [];
 
-    /// <summary>Asks which of these volumes have a device or a plugin. Null for an older node, which refuses the member.</summary>
+    /// <summary>Asks which of these volumes have a device or a plugin.</summary>
     public IReadOnlyList<string>? DriverVolumes { get; init; }
 
-    /// <summary>Null for an older node, which refuses the member.</summary>
     public DeviceCopyQuery? DeviceCopy { get; init; }
 }
 
@@ -96,9 +95,6 @@ public sealed record VolumeQuery(string Name)
 
     /// <summary>Asks for <see cref="FolderVolumeStatus.Writes"/>.</summary>
     public bool AsksForWrites { get; init; }
-
-    /// <summary>The volume's versions, oldest first. The manager sets them for <see cref="OlderClientRules"/>.</summary>
-    public IReadOnlyList<string> Versions { get; init => field = value ?? []; } = [];
 
     /// <summary>The version to which a rollback wants to go, in place of the changes.</summary>
     public string? RollbackImage { get; init; }

@@ -286,7 +286,7 @@ public static partial class ProblemTypes
     public static ProblemType RoutePortClosed { get; } = Route("the program {error}", "", "routePort file").Depends(Resources.Listener);
 
     public static ProblemType RouteWithoutProxy { get; } =
-        Route("no node runs a proxy: none of release 0.11.0 or later has the label {label}", "", "nodes");
+        Route("no node runs a proxy: none has the label {label}", "", "nodes");
 
     public static ProblemType RouteLabelIgnored { get; } = Add(new(
         Warning, "service {name} has [part!a label that is not understood][part?a route that depends on another stack's deployer]",

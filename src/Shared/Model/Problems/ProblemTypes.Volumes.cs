@@ -25,7 +25,6 @@ public static partial class ProblemTypes
         "[copy?continue from an older copy with \"orch volume promote {name} --from {holder}:{copy}\", or ]";
 
     private const string LeavePath = "discard the files in {path} with \"orch volume abandon {tie}\"";
-    private const string Upgrade = "upgrade node {node} to release 0.11.0 or later";
     private const string LastBackup = "[last?the last one is from {last}][last!it has none]";
     private const string Inspect = "orch volume inspect {name}";
 
@@ -68,7 +67,7 @@ public static partial class ProblemTypes
         "\"orch volume move {name} NODE\" chooses another node", "move").Depends(Resources.WorkingHost, Resources.Move);
 
     public static ProblemType VolumeHoldsTasks { get; } = Volume(
-        "cannot move", "the tasks have to leave their node, but {reason}", "", "nodes [older?abandon]");
+        "cannot move", "the tasks have to leave their node, but {reason}", "", "nodes");
 
     public static ProblemType VolumeReaderExcluded { get; } = Volume(
         "cannot be read", "a service that reads " + Title + " cannot run on node {node}, which has the data",
@@ -108,9 +107,6 @@ public static partial class ProblemTypes
         "check that node's disk and memory");
 
     public static ProblemType BackupSecretMissing { get; } = Backup("volume {name} cannot be backed up: {reason}", "", "secrets");
-
-    public static ProblemType BackupUnsupported { get; } = Backup(
-        "volume {name} gets no backups[settings? with these settings]", "upgrade node {node} to release {release} or later", "nodes");
 
     public static ProblemType BackupRepositoryMissing { get; } = Add(new(
         Critical, "volume {name} has lost its backups",
@@ -156,8 +152,7 @@ public static partial class ProblemTypes
 
     public static ProblemType StandbyImpossible { get; } = Volume(
         "is missing a standby copy", "volume {name} has {count} of {copies} standby copies",
-        $"[older?{Upgrade}][older!add an active node of release 0.11.0 or later that satisfies the constraints of its services]", "nodes")
-        .Depends(Resources.SpareNode);
+        "add an active node that satisfies the constraints of its services", "nodes").Depends(Resources.SpareNode);
 
     /// <summary>Enough nodes qualify, so the leader normally adds one at once.</summary>
     public static ProblemType StandbyMissing { get; } = Add(new(

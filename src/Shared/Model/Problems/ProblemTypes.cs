@@ -100,7 +100,8 @@ public static partial class ProblemTypes
         "[stopped?it was stopped on purpose at {stopped}, and ][down?the node is down: the managers no longer hear from it][disconnected?the node has lost its connection to the managers]"
         + "[unknown?the node has not connected to the leader yet][ready?the other managers do not reach this manager]" + SlowCause)
     {
-        Advice = "[down?start the host or its daemon, or remove the node if it is gone permanently][down!check its daemon and the network]",
+        Advice = "[outdated?the managers refuse its orch {outdated}: install their release on it. Then ]"
+            + "[down?start the host or its daemon, or remove the node if it is gone permanently][down!check its daemon and the network]",
         Command = "orch node ps {name}", Remedies = "[down?removeNode] node", Aspect = "", Delay = ElectionTime,
         Breaks = Resources.Node, Needs = Resources.Disk,
     });

@@ -35,7 +35,7 @@ public sealed class SlotJudge(string slot)
         { Cause: nameof(TaskStopped) } => TaskStopped,
         { State: <= TaskState.Running, NotReady: true } => TaskNotReady,
         { Cause: { } code } => FindCause(code),
-        _ => ReleasedTexts.CauseOf(status),
+        _ => UncodedErrors.CauseOf(status),
     };
 
     /// <param name="tasks">All tasks of the slot, the history included; not empty.</param>
@@ -125,7 +125,7 @@ public sealed class SlotJudge(string slot)
                 (ports.LocalOnly.Count > 0 ? TaskOnLocalhost : TaskWrongPort, ports.Describe()),
             { State: TaskState.Running, NotReady: false, PortMismatch: { IsTotal: true } ports } => (TaskNotListening, ports.Describe()),
             { State: < TaskState.Running, Err.Length: > 0 } or { NotReady: true, Err: not null } =>
-                (CauseOf(task.Status), ReleasedTexts.WithoutNextAttempt(task.Status.Err!)),
+                (CauseOf(task.Status), UncodedErrors.WithoutNextAttempt(task.Status.Err!)),
             _ => ((ProblemType?)null, (string?)null),
         };
 

@@ -145,7 +145,7 @@ public static class VerdictPlan
 
             // An update may free a node by going on with other slots, and a job's tasks make room for each other when they complete.
             (_, TaskState.Pending) => lasted >= PlacementGrace && !(isJob && progress.Running > 0)
-                && (!isUpdating || ReleasedTexts.WaitReasonOf(service.UpdateStatus) is not null),
+                && (!isUpdating || service.UpdateStatus?.WaitReason is not null),
             _ => false,
         };
     }

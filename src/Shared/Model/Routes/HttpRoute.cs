@@ -94,17 +94,8 @@ public sealed record HttpRoute
     /// <summary>The same for the redirect from HTTP to HTTPS.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasTemporaryHttpsRedirect { get; init; }
 
-    /// <summary>Whether the route has an option that release 0.12.0 lacks.</summary>
-    public bool HasPageOptions() => Satisfy != SatisfyRule.All || ErrorPage is not null || ForwardAuth?.Login is not null;
-
-    /// <summary>
-    /// Whether a proxy of release 0.11.0, which ignores the later options, would admit other clients or reach other paths.
-    /// </summary>
+    /// <summary>Whether an option of the route decides which clients it admits, or which path they reach.</summary>
     public bool NeedsExtendedProxy() => ForwardAuth is not null || Conditions.Count + Rewrites.Count + RedirectRules.Count > 0;
-
-    /// <summary>Whether the route has an option that release 0.11.0 lacks.</summary>
-    public bool HasExtendedOptions() =>
-        NeedsExtendedProxy() || Compress || RawPath || Timeout is not null || Cors is not null || Challenge != ChallengeChoice.Auto;
 
     private static readonly IReadOnlyDictionary<string, string> NoHeaders = FrozenDictionary<string, string>.Empty;
 }

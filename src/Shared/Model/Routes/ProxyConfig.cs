@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model.Routes;
 
 /// <summary>The cluster's settings for its proxies.</summary>
-/// <remarks>Clients of release 0.11.0 leave the later settings out, so in an update a null keeps each of them.</remarks>
+/// <remarks>In an update, a null keeps the setting.</remarks>
 public sealed record ProxyConfig
 {
     public const int DefaultHttpPort = 80, DefaultHttpsPort = 443;

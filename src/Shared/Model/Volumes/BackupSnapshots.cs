@@ -68,7 +68,7 @@ public sealed record BackupSnapshot
 
     [JsonPropertyName("ID")] public required string Id { get; init; }
 
-    /// <summary>The name of its volume. A node of release 0.11.0 leaves it empty.</summary>
+    /// <summary>The name of its volume.</summary>
     public string Volume { get => field ?? ""; init; } = "";
 
     /// <summary>The instant of the data.</summary>
@@ -86,7 +86,7 @@ public sealed record BackupSnapshot
     /// <summary>The id of its <see cref="BackupHistory"/>.</summary>
     public string History { get => field ?? ""; init; } = "";
 
-    /// <summary>The same for all snapshots of one backup of a stack. Releases before 0.15.0 neither write nor pass it on.</summary>
+    /// <summary>The same for all snapshots of one backup of a stack. Those from before 0.15.0 have none.</summary>
     public string? Set { get; init; }
 
     /// <summary>Its history began without data.</summary>
@@ -137,7 +137,7 @@ public sealed record BackupSnapshotList
     /// <summary>The <see cref="BackupSnapshot.Source"/> of this cluster's own snapshots, if it knows their volume.</summary>
     public string? Source { get; init; }
 
-    /// <summary>Null if the cluster does not know the volume, and from managers before release 0.13.0.</summary>
+    /// <summary>Null if the cluster does not know the volume.</summary>
     public BackupLineage? Lineage { get; init; }
 
     /// <summary>The oldest first.</summary>

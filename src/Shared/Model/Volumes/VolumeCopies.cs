@@ -59,7 +59,7 @@ public static class VolumeCopies
 
     /// <summary>
     /// After a failover: the end of the span of missing writes. A primary that has lost only the leader goes on under its standbys' lease,
-    /// so it can write after the leader's decision. Nodes of release 0.11.0 do not report when they took over.
+    /// so it can write after the leader's decision.
     /// </summary>
     public static DateTimeOffset? MissingUntil(this OwnedVolume volume) =>
         volume.Status.TakenOverAt > volume.Origin.FencedAt ? volume.Status.TakenOverAt : volume.Origin.FencedAt;

@@ -74,10 +74,6 @@ public sealed record VolumeBackupPolicy
     /// <summary>A cron expression in UTC for test restores; null: only on request.</summary>
     public string? Verify { get; init; }
 
-    /// <summary>It has a setting that release 0.11.0 lacks.</summary>
-    [JsonIgnore]
-    public bool IsExtended => (BeforeService ?? DumpService ?? Verify) is not null || Dump is not null || Keep.ContainsKey(Requested);
-
     public bool UsesSecret(string name) => Password == name || Env == name;
 
     /// <summary>The settings that open the repository, and no others.</summary>

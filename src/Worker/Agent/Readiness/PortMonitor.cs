@@ -114,7 +114,7 @@ internal static class PortMonitor
         var names = ReadinessPlan.Names(
             ReadinessPlan.Published(task.Task, table).Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop)));
 
-        // These names equal no port's, so the ports still count as open, also for the managers and clients of older releases.
+        // These names equal no port's, so the ports still count as open.
         return names.Count == 0 ? null : new() { Open = names, Closed = [.. names.Select(name => $"{name} over IPv6 (listen on [::])")] };
     }
 }

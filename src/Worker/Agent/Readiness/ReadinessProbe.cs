@@ -61,9 +61,7 @@ internal sealed class ReadinessProbe(
         return hasNoTarget && expectedPorts.IsEmpty && !task.MustListen ? null : watch;
     }
 
-    /// <summary>
-    /// The ports observed on this host come first: they are newer than any report, and managers before release 0.10.0 pass none on.
-    /// </summary>
+    /// <summary>The ports observed on this host come first: they are newer than any report.</summary>
     private static async Task<ImmutableHashSet<ContainerPort>> ExpectedPortsAsync(
         TaskRunnerServices services, TaskAssignment task, CancellationToken stop) =>
         ReadinessPlan.StablePorts(await services.Executor.ReadSiblingPortsAsync(task, stop)) is { IsEmpty: false } here

@@ -48,7 +48,7 @@ internal sealed class LayerFetch
         sources = members.Managers.ToDictionary(m => m, m => new FetchSource(m, IsManager: true), StringComparer.Ordinal);
     }
 
-    /// <summary>False: the members cannot send the layer, because they do not have it, are of an older release, or do not answer.</summary>
+    /// <summary>False: the members cannot send the layer, because they do not have it or do not answer.</summary>
     internal static async Task<bool> TryAsync(
         LayerNodes members, RegistryClientSettings host, ImageStorage content, WantedLayer wanted, CancellationToken stop)
     {

@@ -106,18 +106,6 @@ public sealed class BuildWatchTests
         Assert.Equal("deploying c0ffee", BuildWatch.FromConfig(cluster.Current.Configs["a"].Spec)!.State);
     }
 
-    [Theory]
-    [InlineData("", "a stack watch needs orch 0.15.0 on every manager: upgrade host-3 first")]
-    [InlineData("image", null)]
-    public void An_older_manager_prevents_only_a_stack_watch(string tag, string? refusal)
-    {
-        var old = Scene.NodeOf(3, NodeRole.Manager);
-        old = old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.14.0" } } };
-        cluster.Do(new JoinNode(old) { At = Scene.Start });
-        var create = new CreateConfig("c2", (Watch with { Name = "other", Tag = tag }).ToConfig()) { At = Scene.Start };
-        Assert.Equal(refusal, Preflight.Check(cluster.Current, create)?.Message);
-    }
-
     private async Task TurnAsync(int node)
     {
         await using var polls = new KeyedWorkers<string>(default);

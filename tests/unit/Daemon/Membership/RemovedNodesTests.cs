@@ -20,7 +20,7 @@ public sealed class RemovedNodesTests
 
         Assert.Equal("node node-3 was removed from this cluster", removed.Refuse(new("node-3")));
         Assert.Null(removed.Refuse(new("node-1")));
-        dispatch.Open(new("node-2"), acceptsDifferences: true);
+        dispatch.Open(new("node-2"));
         Assert.Equal("node-3 node-4", Next());
         removed.Apply(new Assignments { SessionId = "restored", Sequence = 1, Complete = true });
         Assert.Null(removed.Refuse(new("node-3")));

@@ -66,13 +66,6 @@ public sealed class PrivateCaTests : AppliedApiScene
     }
 
     [Fact]
-    public async Task No_root_is_made_while_a_manager_could_not_store_it()
-    {
-        SetManagerRelease("0.10.0");
-        Assert.Contains("upgrade host-1 first", await RefusalAsync("GET", "/orch/routes/ca"));
-    }
-
-    [Fact]
     public void Of_two_roots_that_are_proposed_together_the_first_stays_until_it_ends()
     {
         var (first, second) = (PrivateCaIssuer.CreateIfNeeded(State, Scene.Now)!, PrivateCaIssuer.CreateIfNeeded(State, Scene.Now)!);

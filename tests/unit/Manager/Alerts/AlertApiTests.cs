@@ -53,17 +53,5 @@ public sealed class AlertApiTests
             Assert.DoesNotContain("ann@", (await users.SucceedAsync("eve", "GET", path)).Text, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("{'Notifications':{'Receivers':[{'Url':'smtp://mail.example?from=a@b&to=c@d'}]}}", "a receiver of alerts by mail")]
-    [InlineData("{'Orchestration':{'ChecksImages':true}}", "a daily check of images")]
-    public async Task An_older_manager_gets_no_setting_that_it_lacks(string settings, string name)
-    {
-        var users = await UserScene.CreateAsync();
-        var older = Scene.NodeOf(9, NodeRole.Manager) with { Description = new() { Engine = new() { EngineVersion = "0.13.0" } } };
-        users.Do(new JoinNode(older) { At = users.Scene.Now });
-        var call = await users.SendAsync(null, "POST", Update(users), settings);
-        Assert.Contains($"{name} needs orch 0.14.0 on every manager", call.Text, StringComparison.Ordinal);
-    }
-
     private static string Update(UserScene users) => $"/swarm/update?version={users.State.Swarm!.Version.Index}";
 }

@@ -101,25 +101,6 @@ public sealed class AllocationTests
     }
 
     [Fact]
-    public void Every_task_has_an_address_while_a_manager_runs_a_release_that_would_not_replace_it()
-    {
-        var old = Scene.NodeOf(2, NodeRole.Manager);
-        scene.Do(
-            new JoinNode(
-                old with { ManagerStatus = new(), Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } })
-            {
-                At = scene.Now,
-            });
-        scene.Create(Scene.Spec("before"));
-        scene.Settle();
-        Assert.Single(scene.Tasks[0].NetworksAttachments);
-        scene.Do(new RegisterNode(old.Id, old.Description! with { Engine = new() { EngineVersion = "0.10.0" } }, "") { At = scene.Now });
-        scene.Create(Scene.Spec("after"));
-        scene.Settle();
-        Assert.Empty(scene.Tasks.Single(t => t.ServiceName == "after").NetworksAttachments);
-    }
-
-    [Fact]
     public void A_task_on_its_host_s_network_has_no_address_and_waits_for_none()
     {
         scene.Create(Scene.On(Scene.Spec("agent"), "host"));

@@ -135,25 +135,6 @@ public sealed class Ipv6NetworkTests : AppliedApiScene
     }
 
     [Fact]
-    public async Task A_node_of_an_earlier_release_gets_neither_tasks_nor_addresses_with_IPv6()
-    {
-        await AddAsync(Dual);
-        await CreateAsync(Scene.Publishing(Scene.On(Scene.Spec("web", 2), "net"), Port, Port with { PublishedPort = 81, HostIp = "::1" }));
-        var earlier = Scene.NodeOf(2).Description! with { Engine = new() { EngineVersion = "0.10.0" } };
-        Scene.Do(new RegisterNode(new("node-2"), earlier, "192.0.2.2:2377") { At = Scene.Now });
-        await CreateAsync(Scene.On(Scene.Spec("plain", 2), "net"));
-        Converge();
-        Assert.Equal(4, Scene.Tasks.Count(task => task.IsServing && task.NodeId == new NodeId("node-1")));
-        var node = Session(new("node-2"));
-        Assert.Equal(2, Assert.Single(node.Endpoints.Ports).Backends.Count);
-        Assert.Equal(2, node.Overlay.Endpoints.Count);
-        Assert.DoesNotContain("::", Json(node.Endpoints) + Json(node.Overlay), StringComparison.Ordinal);
-        Assert.Contains(
-            "needs orch 0.11.0 on every node", await RefusalAsync("POST", "/networks/create", Json(Net() with { Name = "more" })),
-            StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_deploy_keeps_the_network_and_is_refused_if_it_would_change_the_families()
     {
         var network = Net("FD00:9::/64") with { Name = "shop_net", Labels = InShop };

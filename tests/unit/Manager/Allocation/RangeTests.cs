@@ -81,27 +81,6 @@ public sealed class RangeTests
     }
 
     [Fact]
-    public void While_a_node_knows_of_one_range_alone_the_tasks_wait_and_say_for_which()
-    {
-        var old = Scene.NodeOf(2);
-        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } })
-        {
-            At = scene.Now,
-        });
-        var front = scene.Network("front");
-        scene.Create(Scene.On(Scene.Spec("web", 260), "front"));
-        scene.Settle();
-        Assert.Single(Subnets(front));
-        Assert.All(
-            scene.Tasks.Where(t => t.Status.State == TaskState.New),
-            t => Assert.Equal(
-                "network front has no free address: it gets more when every node runs orch 0.10.0 or later; upgrade host-2", t.Status.Err));
-        scene.Do(new RegisterNode(old.Id, old.Description! with { Engine = new() { EngineVersion = "0.10.0" } }, "") { At = scene.Now });
-        scene.Settle();
-        Assert.All(scene.Tasks, t => Assert.Equal(TaskState.Assigned, t.Status.State));
-    }
-
-    [Fact]
     public void When_the_pools_are_used_up_the_tasks_say_so()
     {
         var small = new Scene(swarm: new() { Id = "swarm", DefaultAddrPool = ["10.0.0.0/23"] });
@@ -237,20 +216,6 @@ public sealed class RangeTests
 
         Refusal? Deploy() => Preflight.Check(scene.State, new DeployStack(
             "shop", new() { Networks = [Front] }, [new("n")], []) { At = scene.Now });
-    }
-
-    [Fact]
-    public void A_node_of_an_earlier_release_that_joins_late_gets_no_task_of_a_network_with_several_ranges()
-    {
-        scene.Network("front");
-        var id = scene.Create(Scene.On(Scene.Spec("web", 300), "front"));
-        scene.Settle();
-        var old = Scene.NodeOf(2);
-        scene.Do(new JoinNode(
-            old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } }) { At = scene.Now });
-        scene.Update(id, s => s with { Mode = new() { Replicated = new() { Replicas = 310 } } });
-        scene.Settle();
-        Assert.All(scene.Tasks, t => Assert.Equal(new NodeId("node-1"), t.NodeId));
     }
 
     [Fact]

@@ -97,7 +97,7 @@ public sealed class StableAddressTests
 
         DispatchScene.Register(set.Scene, Number(lost));
         set.Scene.Settle();
-        var stop = dispatch.Open(lost.NodeId, acceptsDifferences: true).Next()!.Tasks.Single(t => t.Task.Id == lost.Id);
+        var stop = dispatch.Open(lost.NodeId).Next()!.Tasks.Single(t => t.Task.Id == lost.Id);
         Assert.Equal((TaskState.Shutdown, TimeSpan.Zero), (stop.Task.DesiredState, stop.StopGracePeriod));
         Assert.Equal(PeerOf(next), Locate(set, dispatch, lost));
     }

@@ -20,7 +20,7 @@ public abstract class AppliedApiScene
     {
         var outcome = Preflight.Check(State, command) is { } refusal
             ? new(State.Index, refusal)
-            : Scene.Do(command with { At = Scene.Now, By = Client, Rules = ApplyRules.InForce(State) }).Outcome;
+            : Scene.Do(command with { At = Scene.Now, By = Client, Rules = Rules ?? ApplyRules.InForce(State) }).Outcome;
         Node.Current = State;
         return outcome;
     };
@@ -32,6 +32,9 @@ public abstract class AppliedApiScene
 
     /// <summary>The header <c>X-Registry-Auth</c> of the next requests.</summary>
     private protected RegistryAuth? Login { get; set; }
+
+    /// <summary>The rules of an earlier release, with which the next entries are applied.</summary>
+    private protected int? Rules { get; set; }
 
     private protected string HostHeader { get; set; } = "docker";
 
@@ -86,12 +89,6 @@ public abstract class AppliedApiScene
         new Turn([new RollBackService(Stored(name).Id, Stored(name).SpecVersion.Index, "failed") { At = Scene.Now }])
         {
             At = Scene.Now, Rules = ApplyRules.Newest,
-        });
-
-    private protected void SetManagerRelease(string release) => Scene.Do(
-        new RegisterNode(new("node-1"), State.Nodes[new("node-1")].Description! with { Engine = new() { EngineVersion = release } }, "")
-        {
-            At = Scene.Now,
         });
 
     /// <summary>The data that the service's spec gives to its tasks as its only secret.</summary>

@@ -50,7 +50,6 @@ public sealed class ArchivedLogApiTests : ShopScene
     {
         AddNode("silent");
         AddNode("down", state: NodeState.Down);
-        AddNode("older", release: "0.11.0");
         node.Archive.Silent.Add("silent");
         (node.Archive.Gaps["self"], node.Archive.Gaps["other"]) =
             ([new(At(0), At(5), "they expired")], [new(At(3), At(9), "they expired")]);
@@ -59,7 +58,6 @@ public sealed class ArchivedLogApiTests : ShopScene
             [
                 "4 some lines of shop_web from 1970-01-01T00:00:00Z to 1970-01-01T00:00:09Z are gone on other, self: they expired",
                 "4 lines of shop_web may be missing: down is down",
-                "4 lines of shop_web may be missing: older is of a version that keeps no logs of ended tasks",
                 "4 lines of shop_web may be missing: silent is unreachable",
                 "1 FATAL", "1 recorded", "1 late",
             ],
@@ -102,12 +100,12 @@ public sealed class ArchivedLogApiTests : ShopScene
         return frames;
     }
 
-    private void AddNode(string name, string release = "0.12.0", NodeState state = NodeState.Ready) => node.Current = node.Current with
+    private void AddNode(string name, NodeState state = NodeState.Ready) => node.Current = node.Current with
     {
         Nodes = node.Current.Nodes.SetItem(new(name), new()
         {
             Id = new(name), Status = new() { State = state },
-            Description = new() { Hostname = name, Engine = new() { EngineVersion = release } },
+            Description = new() { Hostname = name },
         }),
     };
 }

@@ -175,17 +175,9 @@ public sealed class ClusterApiTests : ShopScene
     }
 
     [Fact]
-    public async Task The_time_until_a_node_is_lost_needs_managers_that_know_it()
+    public async Task The_default_time_until_a_node_is_lost_is_not_stored_when_a_client_sends_it_back()
     {
-        var old = new Node
-        {
-            Id = new("m"), Spec = new() { Role = NodeRole.Manager }, Description = new() { Engine = new() { EngineVersion = "0.1.0" } },
-        };
-        var state = Cluster.State();
-        var node = new FakeNode { Current = state with { Nodes = state.Nodes.SetItem(old.Id, old) } };
-        var refused = await node.SendAsync("POST", "/swarm/update?version=0", """{"Dispatcher":{"NodeLostAfter":5000000000}}""");
-        Assert.Equal(400, refused.Status);
-        Assert.Contains("needs orch 0.10.0 on every manager", refused.Text, StringComparison.Ordinal);
+        var node = new FakeNode { Current = Cluster.State() };
         Assert.Equal(
             200, (await node.SendAsync("POST", "/swarm/update?version=0", """{"Dispatcher":{"NodeLostAfter":30000000000}}""")).Status);
         Assert.Null(Assert.IsType<UpdateSwarm>(Assert.Single(node.Proposed)).Spec.Dispatcher.NodeLostAfter);

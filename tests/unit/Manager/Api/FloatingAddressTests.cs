@@ -38,13 +38,6 @@ public sealed class FloatingAddressTests : AppliedApiScene
         Assert.Contains(reason, await RefusalAsync("POST", UpdatePath, Spec(addresses.Split(' '))));
 
     [Fact]
-    public async Task An_older_manager_keeps_the_cluster_from_using_it()
-    {
-        SetManagerRelease("0.14.0");
-        Assert.Contains("a floating address needs orch 0.15.0 on every manager", await RefusalAsync("POST", UpdatePath, Spec(Address)));
-    }
-
-    [Fact]
     public void One_node_that_can_hold_the_address_suffices_and_the_others_are_named()
     {
         var (refusal, warnings) = FloatingAdmissionPlan.Plan(State, Address, [Able, Elsewhere]);

@@ -183,11 +183,10 @@ public sealed class HistoryApiTests : AppliedApiScene
     [Fact]
     public async Task What_an_older_release_deployed_becomes_the_first_version()
     {
-        SetManagerRelease("0.10.0");
+        Rules = 7;
         await DeployAsync(Shop("one"));
         Assert.Equal((0, 0), (State.ServiceHistories.Count, State.StackHistories.Count));
-        Assert.EndsWith("upgrade host-1 first", await RefusalAsync("POST", "/orch/stacks/shop/rollback?to=1"), StringComparison.Ordinal);
-        SetManagerRelease(Release.Version);
+        Rules = null;
 
         await DeployAsync(Shop("two"));
 

@@ -36,16 +36,4 @@ public sealed class JobRunApiTests : AppliedApiScene
         Assert.NotNull(Stored("report").ScheduleStatus!.Next);
         Assert.Empty(Scene.Tasks);
     }
-
-    [Fact]
-    public async Task Schedules_and_runs_are_refused_while_a_manager_is_older()
-    {
-        await CreateAsync(JobScene.Spec(null) with { Name = "plain" });
-        SetManagerRelease("0.10.0");
-        Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/services/create", Json(Report)), StringComparison.Ordinal);
-        Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/orch/services/plain/run"), StringComparison.Ordinal);
-        SetManagerRelease("0.11.0");
-        Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/orch/services/plain/cancel"), StringComparison.Ordinal);
-        Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/orch/services/plain/pause"), StringComparison.Ordinal);
-    }
 }

@@ -51,22 +51,6 @@ public sealed class MemberSettingTests : AppliedApiScene
         StringComparison.Ordinal);
 
     [Fact]
-    public async Task A_worker_of_an_older_release_gets_no_task_with_a_readiness_check_and_an_older_manager_refuses_the_service()
-    {
-        var older = State.Nodes[new("node-2")].Description! with { Engine = new() { EngineVersion = "0.10.0" } };
-        Scene.Do(new RegisterNode(new("node-2"), older, "") { At = Scene.Now });
-        await CreateAsync(Checked(Scene.Spec("db")) with { Mode = new() { Global = new() } });
-        Converge();
-        Assert.Equal(
-            [null, "no suitable node (an older release on 1 node, which lacks a feature that the service needs: a readiness check)"],
-            Scene.Tasks.OrderBy(t => t.NodeId).Select(t => t.Status.Err));
-        SetManagerRelease("0.10.0");
-        Assert.Contains(
-            "a readiness check needs orch 0.11.0 on every manager", await RefuseAsync(Checked(Scene.Spec("other"))),
-            StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task One_replica_has_its_fixed_address_through_an_update_and_nothing_else_gets_it()
     {
         await CreateAsync(Scene.On(Scene.Spec("web", 3), "back"));

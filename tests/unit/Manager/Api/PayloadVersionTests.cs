@@ -163,15 +163,11 @@ public sealed class PayloadVersionTests : AppliedApiScene
     }
 
     [Fact]
-    public async Task Empty_data_and_an_older_manager_are_refused_with_the_reason()
+    public async Task Empty_data_is_refused_with_the_reason()
     {
         await CreateSecretAsync();
         Assert.StartsWith(
             "Data: secret data must be larger than 0", await RefusalAsync("PUT", "/orch/secrets/key/data", "{}"), StringComparison.Ordinal);
-        SetManagerRelease("0.10.0");
-        Assert.Equal(
-            "new data for a secret or config needs orch 0.11.0 on every manager: upgrade host-1 first",
-            await RefusalAsync("PUT", "/orch/secrets/key/data", Json(new PayloadData { Data = [1] })));
     }
 
     private async Task CreateSecretAsync()

@@ -37,16 +37,6 @@ public sealed class PlacementApiTests : AppliedApiScene
     }
 
     [Fact]
-    public async Task An_older_manager_allows_no_rebalancing()
-    {
-        SetManagerRelease("0.10.0");
-        Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/orch/rebalance", "{}"), StringComparison.Ordinal);
-        var path = $"/swarm/update?version={State.Swarm!.Version.Index}";
-        var refusal = await RefusalAsync("POST", path, """{"Orchestration":{"Rebalance":"auto"}}""");
-        Assert.Contains("upgrade host-1", refusal, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_client_that_drops_the_setting_keeps_it()
     {
         await SucceedAsync("POST", $"/swarm/update?version={State.Swarm!.Version.Index}", """{"Orchestration":{"Rebalance":"auto"}}""");

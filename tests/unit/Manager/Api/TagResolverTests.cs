@@ -149,17 +149,6 @@ public sealed class TagResolverTests : AppliedApiScene
         Assert.Equal("the login is for a.example, so it is not used for the image b.example/web", Warning(call));
     }
 
-    [Fact]
-    public async Task With_an_older_manager_only_a_forced_update_resolves_the_tag_and_writes_it_into_the_name()
-    {
-        SetManagerRelease("0.10.0");
-        await CreateAsync(Scene.Spec("web"));
-        await UpdateAsync("web", spec => With(spec, c => c with { Labels = InShop }));
-        Assert.Empty(asked);
-        await UpdateAsync("web", Forced);
-        Assert.Equal($"web:1@{One}", Stored("web").Spec.TaskTemplate.ContainerSpec!.Image);
-    }
-
     private static ServiceSpec Forced(ServiceSpec spec) =>
         spec with { TaskTemplate = spec.TaskTemplate with { ForceUpdate = spec.TaskTemplate.ForceUpdate + 1 } };
 

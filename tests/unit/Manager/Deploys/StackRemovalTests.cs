@@ -7,7 +7,6 @@ namespace Orchestrator.Tests.Unit.Manager.Deploys;
 
 public sealed class StackRemovalTests
 {
-    private const string Current = "0.12.0";
     private const string Secret = "'Secrets':[{'SecretName':'shop_key','File':{'Name':'key'}}]";
     private const string Network = "'Networks':[{'Target':'shop_net'}]";
 
@@ -15,16 +14,12 @@ public sealed class StackRemovalTests
         + "'VolumeOptions':{'Labels':{'orch.backup.to':'/backups','orch.backup.password':'shop_key'}}}]";
 
     [Theory]
-    [InlineData(Current, Secret, "", "is in use by the following service: other")]
-    [InlineData(Current, "", Network, "network shop_net is in use by service other")]
-    [InlineData(Current, Backup, "", "is in use by the backups of volume")]
-    [InlineData("0.11.0", Secret, "", "is in use by the following service: other")]
-    [InlineData("0.11.0", "", Network, "network shop_net is in use by service other")]
-    [InlineData("0.11.0", Backup, "", "is in use by the backups of volume")]
-    public async Task A_stack_stays_complete_while_another_service_needs_one_of_its_objects(
-        string release, string container, string task, string reason)
+    [InlineData(Secret, "", "is in use by the following service: other")]
+    [InlineData("", Network, "network shop_net is in use by service other")]
+    [InlineData(Backup, "", "is in use by the backups of volume")]
+    public async Task A_stack_stays_complete_while_another_service_needs_one_of_its_objects(string container, string task, string reason)
     {
-        var scene = await DeployAsync(release);
+        var scene = await DeployAsync();
         var other = UserScene.Service(container, task).Replace("shop_web", "other", StringComparison.Ordinal);
         await scene.AdminAsync("POST", "/services/create", other.Replace(UserScene.Shop, "", StringComparison.Ordinal));
 
@@ -33,12 +28,10 @@ public sealed class StackRemovalTests
         Assert.Equal(before, StateSnapshot.Digest(scene.State with { Index = 0 }));
     }
 
-    [Theory]
-    [InlineData(Current, 1)]
-    [InlineData("0.11.0", 4)]
-    public async Task One_entry_removes_a_stack_unless_a_manager_is_older(string release, int entries)
+    [Fact]
+    public async Task One_entry_removes_a_stack()
     {
-        var scene = await DeployAsync(release);
+        var scene = await DeployAsync();
         var before = scene.State.Index;
 
         var reply = await scene.AdminAsync("DELETE", "/orch/stacks/shop");
@@ -46,17 +39,14 @@ public sealed class StackRemovalTests
         Assert.Equal(
             ["shop_web", "shop_key", "shop_conf", "shop_net"],
             reply.Json.GetProperty("Changes").EnumerateArray().Select(change => change.GetProperty("Name").GetString()));
-        Assert.Equal(before + (ulong)entries, scene.State.Index);
+        Assert.Equal(before + 1, scene.State.Index);
         Assert.False(scene.State.StackHistories.ContainsKey("shop"));
         Assert.Equal(404, (await scene.SendAsync(null, "DELETE", "/orch/stacks/shop")).Status);
     }
 
-    private static async Task<UserScene> DeployAsync(string release)
+    private static async Task<UserScene> DeployAsync()
     {
         var scene = await UserScene.CreateAsync();
-        var manager = Scene.NodeOf(9, NodeRole.Manager);
-        var description = manager.Description! with { Engine = new() { EngineVersion = release } };
-        scene.Do(new JoinNode(manager with { Description = description }) { At = Scene.Start });
         await scene.AdminAsync("PUT", "/orch/stacks/shop", $$$"""
             {'Networks':[{'Name':'shop_net','Labels':{ {{{UserScene.Shop}}} }}],
              'Secrets':[{'Name':'shop_key','Data':'YQ==','Labels':{ {{{UserScene.Shop}}} }}],

@@ -70,36 +70,17 @@ public sealed class ConditionTests
         Assert.Equal(ConditionThrottle.Burst + 29, entries);
     }
 
-    [Theory]
-    [InlineData("0.1.0", false)]
-    [InlineData("0.10.0", false)]
-    [InlineData("0.11.0", true)]
-    public void A_heartbeat_causes_an_entry_only_if_all_managers_know_conditions(string release, bool stores)
+    [Fact]
+    public void A_heartbeat_with_a_condition_causes_an_entry_with_its_plain_text()
     {
         var cluster = new Cluster(1);
-        var manager = Node with { Description = new() { Engine = new() { EngineVersion = release } } };
-        cluster.Apply(1, EntryCodec.Write(default, new InitSwarm(new() { Id = "swarm" }, manager) { At = Scene.Start }));
+        cluster.Apply(1, EntryCodec.Write(default, new InitSwarm(new() { Id = "swarm" }, Node) { At = Scene.Start }));
         var sessions = new SessionTable(cluster, () => null, new(RandomNumberGenerator.Fill), new FakeTimeProvider());
         sessions.Begin(TestContext.Current.CancellationToken);
         using var session = sessions.Open(new() { NodeId = Node.Id, Description = new() }, TestContext.Current.CancellationToken);
         var hostile = Port with { Message = "\e[2J" + new string('x', 5000) };
-        Assert.Equal(stores, sessions.Heard(new() { NodeId = Node.Id, SessionId = session.Id, Conditions = [hostile] }, sessions.Period));
-        Assert.Equal(stores ? [" [2J" + new string('x', 995) + "…"] : [], session.Request.Conditions.Select(c => c.Message));
-    }
-
-    [Theory]
-    [InlineData("0.10.0", false)]
-    [InlineData("0.11.0", true)]
-    public void A_heartbeat_stores_the_CSI_plugins_that_were_left_out_once_all_managers_know_them(string release, bool stores)
-    {
-        var cluster = new Cluster(1);
-        var manager = Node with { Description = new() { Engine = new() { EngineVersion = release } } };
-        cluster.Apply(1, EntryCodec.Write(default, new InitSwarm(new() { Id = "swarm" }, manager) { At = Scene.Start }));
-        var sessions = new SessionTable(cluster, () => null, new(RandomNumberGenerator.Fill), new FakeTimeProvider());
-        sessions.Begin(TestContext.Current.CancellationToken);
-        var request = new SessionRequest { NodeId = Node.Id, Description = new() { CsiInfo = [new() { PluginName = "disks" }] } };
-        using var session = sessions.Open(request, TestContext.Current.CancellationToken);
-        Assert.Equal(stores, sessions.Heard(new() { NodeId = Node.Id, SessionId = session.Id }, sessions.Period));
+        Assert.True(sessions.Heard(new() { NodeId = Node.Id, SessionId = session.Id, Conditions = [hostile] }, sessions.Period));
+        Assert.Equal([" [2J" + new string('x', 995) + "…"], session.Request.Conditions.Select(c => c.Message));
     }
 
     [Theory]

@@ -98,7 +98,7 @@ public sealed class DeferredStopTests
     {
         ScaleDown();
         dispatch[2].Next();
-        dispatch.Open(new("node-2"), acceptsDifferences: true);
+        dispatch.Open(new("node-2"));
         dispatch.Dispatch.Stops.Confirm(new("node-2"), 100);
         Assert.False(IsStopped());
         Assert.True(dispatch[2].Next()!.NeedsConfirmation);

@@ -21,7 +21,7 @@ public sealed class DifferenceTests
             .Select(a => a.NetworkId).Concat(state.Attachments.Values.Where(a => a.NodeId == node).Select(a => a.Container.NetworkId))
             .Distinct().Order().Select(id => state.Networks[id]).ToList();
         var endpoints = ReferenceEndpoints.Part(
-            ReferenceEndpoints.BuildAll(state), 0, state.Nodes[node], networks.Select(n => n.Id).ToHashSet());
+            ReferenceEndpoints.BuildAll(state), 0, networks.Select(n => n.Id).ToHashSet());
         return Lines(endpoints, ReferenceOverlay.Part(ReferenceOverlay.BuildAll(state), node, networks));
     });
 
@@ -52,7 +52,7 @@ public sealed class DifferenceTests
         scene.Settle();
         scene.Obey();
 
-        var resumed = new DispatchScene(scene).Open(node, acceptsDifferences: true, former.Tables);
+        var resumed = new DispatchScene(scene).Open(node, former.Tables);
         var fresh = new DispatchScene(scene)[node];
         resumed.Next();
         fresh.Next();
@@ -84,7 +84,7 @@ public sealed class DifferenceTests
         scene.Obey();
         scene.Settle();
 
-        var resumed = new DispatchScene(scene).Open(node, acceptsDifferences: true, former.Tables);
+        var resumed = new DispatchScene(scene).Open(node, former.Tables);
         var fresh = new DispatchScene(scene)[node];
         resumed.Next();
         fresh.Next();
@@ -116,7 +116,7 @@ public sealed class DifferenceTests
         fresh.Next();
         var digest = fresh.Tables.Digest()!;
         digest = digest with { Networks = [null!, digest.Networks[0] with { Names = new byte[bytes], Routes = new byte[bytes] }] };
-        var request = new SessionRequest { NodeId = node, Description = new(), AcceptsDifferences = true, Tables = digest };
+        var request = new SessionRequest { NodeId = node, Description = new(), Tables = digest };
         var session = new SceneSession(dispatch, dispatch.Dispatch.Open("s", request));
 
         session.Next();
@@ -159,7 +159,6 @@ public sealed class DifferenceTests
         scene.Network("front", "10.1.0.0/16", attachable: true);
         scene.Network("back", "10.2.0.0/16");
         scene.Network("sealed", "10.3.0.0/16", options: new() { ["encrypted"] = "" });
-        dispatch.Open(new("node-1"), acceptsDifferences: false);
         for (var step = 0; step < steps; step++)
         {
             Change(scene, nodes + step + 1, maxReplicas);
@@ -173,7 +172,7 @@ public sealed class DifferenceTests
             var former = dispatch;
             dispatch = resuming == 0 ? new(scene) : dispatch;
             foreach (var node in resuming < 2 ? scene.State.Nodes.Keys : [])
-                dispatch.Open(node, acceptsDifferences: node.Value != "node-1", former[node].Tables);
+                dispatch.Open(node, former[node].Tables);
             dispatch.Synchronize();
             foreach (var node in scene.State.Nodes.Keys)
             {

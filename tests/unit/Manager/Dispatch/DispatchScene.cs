@@ -22,13 +22,13 @@ internal sealed class DispatchScene(Func<ClusterState> current)
 
     internal SceneSession this[int node] => this[new NodeId($"node-{node}")];
 
-    internal SceneSession this[NodeId node] => sessions.GetValueOrDefault(node) ?? Open(node, acceptsDifferences: true);
+    internal SceneSession this[NodeId node] => sessions.GetValueOrDefault(node) ?? Open(node);
 
-    internal SceneSession Open(NodeId node, bool acceptsDifferences, FormerTables? former = null)
+    internal SceneSession Open(NodeId node, FormerTables? former = null)
     {
         var request = new SessionRequest
         {
-            NodeId = node, Description = new(), AcceptsDifferences = acceptsDifferences, Tables = former?.Digest(),
+            NodeId = node, Description = new(), Tables = former?.Digest(),
         };
         return sessions[node] = new(this, Dispatch.Open("s", ModelJson.Read<SessionRequest>(ModelJson.Write(request))), former);
     }

@@ -150,7 +150,7 @@ public sealed class LargeClusterTests
         var feeds = Sessions.ConvertAll(session => session.Feed);
         feeds.ForEach(feed => feed.SetReady());
         feeds.ForEach(feed => feed.Mark(FeedParts.Rows | FeedParts.Urgent));
-        var opened = dispatch.Open(feeds[^1].Node.Id, acceptsDifferences: true).Feed;
+        var opened = dispatch.Open(feeds[^1].Node.Id).Feed;
         opened.SetReady();
         Assert.Same(opened, dispatch.Dispatch.Queue.Take(TimeSpan.Zero));
     }

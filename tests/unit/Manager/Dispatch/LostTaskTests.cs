@@ -94,9 +94,9 @@ public sealed class LostTaskTests
         Assert.Equal((address, "198.18.0.2"), Replace().Select(lost => (lost.Endpoint.Address, lost.Endpoint.Peer)).Single());
 
         Assert.Equal("198.18.0.4", dispatch[2].Overlay.Endpoints.Single(route => route.Address == address).Peer);
-        Assert.False(Assert.Single(dispatch.Open(new("node-2"), acceptsDifferences: true).Next()!.LostEndpoints).IsListed);
+        Assert.False(Assert.Single(dispatch.Open(new("node-2")).Next()!.LostEndpoints).IsListed);
         dispatch.Now += 2 * LostTasks.Retention;
-        Assert.Empty(dispatch.Open(new("node-2"), acceptsDifferences: true).Next()!.LostEndpoints);
+        Assert.Empty(dispatch.Open(new("node-2")).Next()!.LostEndpoints);
     }
 
     private static ServiceSpec Placed(string name, params string[] constraints)

@@ -13,21 +13,10 @@ public sealed class MessageSplitterTests
     [Fact]
     public void Tasks_with_large_labels_come_in_parts_and_reach_the_agent_as_one_complete_set()
     {
-        var session = StoreLargeService(acceptsDifferences: true);
+        var session = StoreLargeService();
         var message = session.Next()!;
         Assert.Equal((true, 13), (message.Complete, message.Tasks.Count));
         Assert.All(session.Parts, part => Assert.InRange(ModelJson.Write(part).Length, 0, LabelBytes + MessageParts.MaxBytes));
-    }
-
-    [Fact]
-    public void An_older_node_gets_the_small_task_in_the_complete_set_and_the_rest_of_the_large_ones_after_it()
-    {
-        var session = StoreLargeService(acceptsDifferences: false);
-        session.Next();
-        Assert.Equal(13, session.DesiredStates.Count);
-        Assert.Equal((true, "small"), (session.Parts[0].Complete, session.Parts[0].Tasks[0].Task.ServiceName));
-        Assert.All(session.Parts.Skip(1), part => Assert.Equal((false, false), (part.Complete, part.Partial)));
-        Assert.All(session.Parts, part => Assert.InRange(ModelJson.Write(part).Length, 0, MessageSplitter.MaxCompleteBytes));
     }
 
     [Fact]
@@ -60,7 +49,7 @@ public sealed class MessageSplitterTests
     }
 
     /// <summary>As an earlier release has stored it: this one refuses such a spec.</summary>
-    private SceneSession StoreLargeService(bool acceptsDifferences)
+    private SceneSession StoreLargeService()
     {
         var large = scene.Create(Scene.Spec("large", 12));
         scene.Create(Scene.Spec("small"));
@@ -68,6 +57,6 @@ public sealed class MessageSplitterTests
         var service = scene.State.Services[large];
         var spec = service.Spec with { Labels = new Dictionary<string, string> { ["a"] = new('x', LabelBytes) } };
         var state = scene.State with { Services = scene.State.Services.SetItem(large, service with { Spec = spec }) };
-        return new DispatchScene(() => state).Open(new NodeId("node-1"), acceptsDifferences);
+        return new DispatchScene(() => state).Open(new NodeId("node-1"));
     }
 }

@@ -103,17 +103,10 @@ public sealed class OverlayTableTests
     }
 
     [Fact]
-    public void A_node_probes_the_next_ones_that_answer_probes()
+    public void A_node_probes_the_next_ones()
     {
-        foreach (var (node, release) in new[] { (1, "0.11.0"), (2, "0.10.0"), (3, "0.11.0") })
-        {
-            var description = scene.State.Nodes[new($"node-{node}")].Description! with { Engine = new() { EngineVersion = release } };
-            scene.Do(new RegisterNode(new($"node-{node}"), description, $"192.0.2.{node}:2377", "") { At = scene.Now });
-        }
-
-        Assert.Equal(["192.0.2.3"], Plan(1).Probed);
-        Assert.Empty(Plan(2).Probed);
-        Assert.Equal(["192.0.2.1"], Plan(3).Probed);
+        Assert.Equal(["192.0.2.2", "192.0.2.3"], Plan(1).Probed.Order(StringComparer.Ordinal));
+        Assert.Equal(["192.0.2.1", "192.0.2.2"], Plan(3).Probed.Order(StringComparer.Ordinal));
     }
 
     private void Register(int node, string address, string data = "", string? key = null) =>

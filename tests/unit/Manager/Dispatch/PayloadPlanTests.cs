@@ -42,23 +42,21 @@ public sealed class PayloadPlanTests
         scene.Create(PayloadTests.Using(Scene.Spec("web"), ("", "s", "s")));
         scene.Settle();
         Assert.Single(Next()!.Secrets);
-        dispatch.Open(new("node-1"), acceptsDifferences: true);
+        dispatch.Open(new("node-1"));
         var message = Next()!;
         Assert.True(message.Complete);
         Assert.Single(message.Secrets);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void More_than_one_message_should_hold_comes_in_parts_before_the_tasks(bool acceptsDifferences)
+    [Fact]
+    public void More_than_one_message_should_hold_comes_in_parts_before_the_tasks()
     {
         var names = Enumerable.Range(0, 40).Select(i => $"s{i}").ToArray();
         foreach (var name in names)
             scene.Do(new CreateSecret(scene.Ids.Next(), new() { Name = name, Data = new byte[511_999] }) { At = scene.Now });
         scene.Create(PayloadTests.Using(Scene.Spec("web"), [.. names.Select(n => ("", n, n))]));
         scene.Settle();
-        dispatch.Open(new("node-1"), acceptsDifferences).Next();
+        dispatch.Open(new("node-1")).Next();
         var messages = dispatch[1].Parts;
         Assert.All(messages.SkipLast(1), m => Assert.Equal((true, false, 0), (m.Partial, m.Complete, m.Tasks.Count)));
         Assert.Equal((false, true, 1), (messages[^1].Partial, messages[^1].Complete, messages[^1].Tasks.Count));

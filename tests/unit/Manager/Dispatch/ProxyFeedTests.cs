@@ -52,7 +52,7 @@ public sealed class ProxyFeedTests
     {
         scene.Update(web, spec => spec with { Orch = new() { Routes = [] } });
         Assert.Equal((true, 0), dispatch[2].Next()!.Proxy is { } last ? (last.Complete, last.Routes.Count) : default);
-        Assert.Null(dispatch.Open(new("node-2"), acceptsDifferences: true).Next()!.Proxy);
+        Assert.Null(dispatch.Open(new("node-2")).Next()!.Proxy);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class ProxyFeedTests
         Impair(2);
         Assert.True(dispatch[2].Next()!.Proxy!.IsOut);
         Assert.Null(dispatch[3].Next()?.Proxy?.IsOut);
-        Assert.True(dispatch.Open(new("node-2"), acceptsDifferences: true).Next()!.Proxy is { Complete: true, IsOut: true });
+        Assert.True(dispatch.Open(new("node-2")).Next()!.Proxy is { Complete: true, IsOut: true });
         Impair(1);
         Assert.True(dispatch[1].Next()!.Proxy!.IsOut);
         Impair(3);
@@ -89,14 +89,6 @@ public sealed class ProxyFeedTests
                 At = scene.Now, Rules = ApplyRules.Newest, Conditions = [failing],
             });
         }
-    }
-
-    [Fact]
-    public void A_node_of_an_older_release_gets_no_table()
-    {
-        var older = Scene.NodeOf(3).Description! with { Engine = new() { EngineVersion = "0.10.0" } };
-        scene.Do(new RegisterNode(new("node-3"), older, "198.18.0.4:2377") { At = scene.Now });
-        Assert.Null(dispatch.Open(new("node-3"), acceptsDifferences: false).Next()!.Proxy);
     }
 
     [Fact]
@@ -181,7 +173,7 @@ public sealed class ProxyFeedTests
         Assert.Equal(web, Assert.Single(dispatch[2].Next()!.Proxy!.Routes).ServiceId);
         Assert.Empty(Assert.Single(dispatch[2].Parts).BackendChanges);
 
-        var session = dispatch.Open(new("node-2"), acceptsDifferences: true);
+        var session = dispatch.Open(new("node-2"));
         Assert.True(session.Next()!.Proxy!.Complete);
         Assert.True(session.Parts.Count > 1);
         Assert.Equal((10_001, 2), (session.Proxy.Routes.Sum(service => service.Routes.Count), Backends(2).Count));

@@ -15,12 +15,10 @@ internal static class ReferenceEndpoints
     /// <summary>
     /// The part of the cluster's table that a node gets: every ingress port, and the names and virtual addresses on its networks.
     /// </summary>
-    internal static EndpointTable Part(EndpointTable all, ulong version, Node? node, IReadOnlySet<NetworkId> networks) => new()
+    internal static EndpointTable Part(EndpointTable all, ulong version, IReadOnlySet<NetworkId> networks) => new()
     {
         Version = version,
-        Ports = node is not null && !ClusterCapabilities.PortsOnOneAddress.IsSupportedBy(node)
-            ? [.. all.Ports.Where(p => p.HostIp is null)]
-            : all.Ports,
+        Ports = all.Ports,
         Names = [.. all.Names.Where(n => networks.Contains(n.NetworkId))],
         VirtualAddresses = [.. all.VirtualAddresses.Where(v => networks.Contains(v.NetworkId))],
     };

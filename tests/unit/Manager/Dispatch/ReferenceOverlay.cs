@@ -84,8 +84,7 @@ internal static class ReferenceOverlay
             .Select(n => new PeerKey(n.Peer, n.Key!));
         return new((int)(state.Swarm?.DataPathPort ?? 0), addresses, [.. keys], tasks.ToImmutable())
         {
-            Responders = [.. addresses.Keys.Where(
-                id => state.Nodes[id] is { Status.State: NodeState.Ready } node && ClusterCapabilities.TunnelProbes.IsSupportedBy(node))],
+            Responders = [.. addresses.Keys.Where(id => state.Nodes[id].Status.State == NodeState.Ready)],
         };
     }
 

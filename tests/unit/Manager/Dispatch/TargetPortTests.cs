@@ -105,19 +105,6 @@ public sealed class TargetPortTests
         Assert.Null(web.Service.FormerPorts);
     }
 
-    [Fact]
-    public void An_older_node_gets_the_present_target_for_all_backends()
-    {
-        var description = Scene.NodeOf(2).Description! with { Engine = new() { EngineVersion = "0.10.0" } };
-        web.Do(new RegisterNode(new("node-2"), description, "198.18.0.2:2377") { At = web.Scene.Now });
-        dispatch.Advance();
-        var older = dispatch.Open(new("node-2"), acceptsDifferences: false);
-        BeginCanary(8000);
-        older.Next();
-        var port = Assert.Single(older.Endpoints.Ports);
-        Assert.Equal((8000, 3), (port.TargetPort, port.Backends.Count));
-    }
-
     private static ServiceSpec To(int target, ServiceSpec spec) =>
         Scene.Publishing(spec, new PortConfig { PublishedPort = 8080, TargetPort = target });
 

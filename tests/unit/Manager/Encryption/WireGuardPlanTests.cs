@@ -82,18 +82,6 @@ public sealed class WireGuardPlanTests
         Assert.True(cluster.Scene.State.Swarm!.Spec.WireGuard!.Enabled);
     }
 
-    [Fact]
-    public void A_node_of_an_earlier_release_is_named_and_cannot_join_later()
-    {
-        var former = Scene.NodeOf(4) with { Description = new() { Hostname = "old", Engine = new() { EngineVersion = "0.10.0" } } };
-        var join = new JoinNode(former) { At = Scene.Start };
-        cluster.Settle(On);
-        Assert.Contains("upgrade this host first", Refusal(join), StringComparison.Ordinal);
-        cluster.Settle(new());
-        cluster.Do(join);
-        Assert.Contains("upgrade old first", Refusal(cluster.Update(On)), StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(65535, 60, "WireGuard.Port")]
     [InlineData(-1, 60, "WireGuard.Port")]

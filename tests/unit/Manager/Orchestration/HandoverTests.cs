@@ -116,21 +116,6 @@ public sealed class HandoverTests
         Assert.Equal((1, 1), (db.Scene.State.Tasks.IndexFor(web).Counts.Live, db.Scene.State.Tasks.IndexFor(web).Counts.Serving));
     }
 
-    [Fact]
-    public void While_a_manager_has_an_older_release_the_old_task_stops_at_once()
-    {
-        var web = new DeployScene();
-        web.Run(Scene.Spec("web"));
-        var older = Scene.NodeOf(2, NodeRole.Manager);
-        web.Do(new JoinNode(older with { Description = older.Description! with { Engine = new() { EngineVersion = "0.10.0" } } })
-        {
-            At = web.Scene.Now,
-        });
-        web.Deploy("web:2", seconds: 0);
-        Assert.Equal([TaskState.Shutdown, TaskState.Ready], web.Scene.Tasks.Select(t => t.DesiredState));
-        Assert.All(web.Scene.Tasks, task => Assert.Null(task.Handover));
-    }
-
     private static ServiceSpec Reserving(ServiceSpec spec, long mebibytes) => spec with
     {
         TaskTemplate = spec.TaskTemplate with { Resources = new() { Reservations = new() { MemoryBytes = mebibytes << 20 } } },

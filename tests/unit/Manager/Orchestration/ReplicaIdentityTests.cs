@@ -64,15 +64,6 @@ public sealed class ReplicaIdentityTests
     }
 
     [Fact]
-    public void A_node_of_an_older_release_finds_the_host_name_in_the_template()
-    {
-        Start(Compose());
-        var older = Scene.NodeOf(3) with { Description = new() { Engine = new() { EngineVersion = "0.13.0" } } };
-        scene.Do(new JoinNode(older) { At = scene.Now });
-        Assert.Equal(Derived, new AssignedSpecs().Complete(scene.State, Live with { NodeId = older.Id }).Spec.ContainerSpec!.Hostname);
-    }
-
-    [Fact]
     public void A_crashed_replica_returns_to_its_files_although_another_node_is_emptier()
     {
         var other = Start(Scene.Spec("other"));

@@ -48,6 +48,26 @@ public sealed class SnapshotScheduleTests
     }
 
     [Fact]
+    public void A_required_snapshot_is_taken_once_when_the_stored_log_has_been_applied()
+    {
+        var schedule = new SnapshotSchedule(Options, last: 0, bytes: 5000);
+        schedule.Require(4);
+        Assert.False(schedule.TryBegin(3));
+        Assert.True(schedule.TryBegin(4));
+        schedule.Stored(5000);
+        Assert.False(schedule.TryBegin(5));
+    }
+
+    [Fact]
+    public void A_required_snapshot_waits_for_an_entry_after_the_last_one()
+    {
+        var schedule = new SnapshotSchedule(Options, last: 4, bytes: 0);
+        schedule.Require(4);
+        Assert.False(schedule.TryBegin(4));
+        Assert.True(schedule.TryBegin(5));
+    }
+
+    [Fact]
     public void A_leaders_snapshot_counts_as_the_last_one()
     {
         var schedule = new SnapshotSchedule(Options, last: 0, bytes: 0);

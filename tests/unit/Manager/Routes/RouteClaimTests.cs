@@ -169,13 +169,6 @@ public sealed class RouteClaimTests : AppliedApiScene
         Assert.Equal(routed.Id, Scene.Tasks.Single(t => t.IsServing).Id);
     }
 
-    [Fact]
-    public async Task Routes_are_refused_while_a_manager_is_of_an_older_release()
-    {
-        SetManagerRelease("0.10.0");
-        Assert.Contains("upgrade host-1 first", await RefusedAsync(Sites.Service("web", Site)), StringComparison.Ordinal);
-    }
-
     private Task<string> RefusedAsync(ServiceSpec spec) => RefusalAsync("POST", "/services/create", Json(spec));
 
     private Task<ApiCall> ConfigureAsync(ProxyConfig? config) =>

@@ -65,7 +65,7 @@ internal sealed class RandomCluster(int seed)
             Hostname = $"host-{number}",
             Engine = new()
             {
-                EngineVersion = OneIn(5) ? Pick("0.1.0", "0.10.0") : Release.Version,
+                EngineVersion = Release.Version,
                 Plugins = Some(2, new PluginDescription { Type = PluginDescription.Volume, Name = "disks" }),
             },
             Platform = new() { Os = "linux", Architecture = Pick("x86_64", "aarch64") },

@@ -50,8 +50,6 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
         bool[] passes =
         [
             node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active },
-            ServiceCapabilities.UsedBy(new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } })
-                .All(capability => capability.IsSupportedBy(node)),
             Fits(r => r.NanoCpus) && Fits(r => r.MemoryBytes),
             true, // these tasks have no generic resources
             PlacementConstraint.AllHold(task.Spec.Placement, node),
@@ -61,11 +59,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             true, // nor cluster volumes
             NodeFit.HasPlatform(task.Spec.Placement?.Platforms ?? [], node),
             !others.SelectMany(t => t.HostPorts).Any(port => task.HostPorts.Any(port.ConflictsWith)),
-            true, // these networks have no IPv6
-            networks.TrueForAll(n => n.Ipam.Config.Count < 2 || ClusterCapabilities.MultipleRanges.IsSupportedBy(node)),
-            true, // nor the driver macvlan
             true, // these nodes are not behind NAT
-            true, // these networks are not routed and have no multicast
             networks.TrueForAll(n => EncryptedNetworks.CanHave(state, node, n)),
             networks.TrueForAll(n => n.Ipam.Config.All(c => HostRanges.Against(node, IpSubnet.Parse(c.Subnet)!.Value) is null)
                 || onNode[node.Id].Exists(t => t.RunningSince is not null && t.NetworksAttachments.Any(a => a.NetworkId == n.Id))),

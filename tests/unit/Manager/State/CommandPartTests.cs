@@ -85,18 +85,6 @@ public sealed class CommandPartTests
     }
 
     [Fact]
-    public async Task Beside_an_older_manager_a_stack_is_one_entry_or_is_refused()
-    {
-        var log = await RecordingLog.StartAsync(
-            Manager with { Description = Manager.Description! with { Engine = new() { EngineVersion = "0.10.0" } } });
-        Assert.Null((await log.Cluster.ProposeAsync(Stack("small", 3), Stop)).Refusal);
-        var refusal = (await log.Cluster.ProposeAsync(Stack("big", 13), Stop)).Refusal;
-        Assert.Contains(
-            "the limit is 16 MiB until every manager runs orch 0.11.0: upgrade host-1", refusal!.Message, StringComparison.Ordinal);
-        Assert.Equal(2, log.Entries.Count);
-    }
-
-    [Fact]
     public async Task A_command_above_the_limit_is_refused_before_the_log()
     {
         var log = await RecordingLog.StartAsync(Manager);

@@ -104,31 +104,4 @@ public sealed class NetworkTests
         Assert.Contains(problem ?? "", Preflight.Check(scene.State, new CreateNetwork(new("n2"), spec) { At = scene.Now })?.Message ?? "",
             StringComparison.Ordinal);
     }
-
-    [Fact]
-    public void A_node_that_would_send_packets_as_they_are_is_in_the_way_of_an_encrypted_network()
-    {
-        var old = Scene.NodeOf(2);
-        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } })
-        {
-            At = scene.Now,
-        });
-        var spec = new NetworkCreateRequest { Name = "sealed", Options = new Dictionary<string, string> { ["encrypted"] = "" } };
-        var refused = Preflight.Check(scene.State, new CreateNetwork(new("n2"), spec) { At = scene.Now });
-        Assert.Contains(
-            "an encrypted network needs orch 0.10.0 on every node: upgrade host-2 first", refused!.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void An_older_manager_that_would_lead_by_other_rules_is_in_the_way_of_new_settings()
-    {
-        var old = Scene.NodeOf(2, NodeRole.Manager);
-        scene.Do(new JoinNode(old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.1.0" } } })
-        {
-            At = scene.Now,
-        });
-        var refused = Preflight.Check(
-            scene.State, new CreateNetwork(new("n2"), new() { Name = "mesh", Ingress = true }) { At = scene.Now });
-        Assert.Contains("needs orch 0.10.0 on every manager: upgrade host-2", refused!.Message, StringComparison.Ordinal);
-    }
 }

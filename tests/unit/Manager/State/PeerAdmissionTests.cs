@@ -58,23 +58,6 @@ public sealed class PeerAdmissionTests
         Assert.Null(Preflight.Check(scene.State, update));
     }
 
-    [Theory]
-    [InlineData(NodeRole.Manager, 3)]
-    [InlineData(NodeRole.Worker, 0)]
-    public void The_keys_need_new_managers_and_no_new_workers(NodeRole role, int problems)
-    {
-        scene.Run(Scene.Spec("redis"));
-        var node = Scene.NodeOf(3, role);
-        var older = node.Description! with { Engine = new() { EngineVersion = "0.14.0" } };
-        Assert.Null(scene.Do(new JoinNode(node with { Description = older }) { At = scene.Scene.Now }));
-        var db = PlacementScene.Mounting(Scene.Spec("db"), "data", "volume", ("orch.copies", "1"), ("orch.spread", "node.labels.zone"));
-
-        List<string> found = [.. Check(Placed("web", "redis", null) with { Orch = new() { Autoscale = ByQueue } }), .. Check(db)];
-
-        Assert.Equal(problems, found.Count);
-        Assert.All(found, problem => Assert.EndsWith("on every manager: upgrade host-3 first", problem, StringComparison.Ordinal));
-    }
-
     internal static ServiceSpec Placed(string name, string? with, string? apart, ulong replicas = 1) =>
         PlacementScene.With(Scene.Spec(name, replicas), task => task with
         {

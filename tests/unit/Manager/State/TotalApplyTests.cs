@@ -87,11 +87,11 @@ public sealed class TotalApplyTests
     public void The_oldest_manager_decides_by_which_rules_an_entry_is_applied()
     {
         scene.Do(Registered(""));
-        Assert.Equal(0, ApplyRules.InForce(scene.State)); // it has not reported its release
-        scene.Do(Registered("0.10.0"));
-        Assert.Equal(7, ApplyRules.InForce(scene.State));
-        scene.Do(Registered("0.1.0"));
-        Assert.Equal(0, ApplyRules.InForce(scene.State));
+        Assert.Equal(12, ApplyRules.InForce(scene.State)); // it has not reported its release
+        scene.Do(Registered("0.15.0"));
+        Assert.Equal(12, ApplyRules.InForce(scene.State));
+        scene.Do(Registered("0.13.0"));
+        Assert.Equal(12, ApplyRules.InForce(scene.State)); // it was stopped for its upgrade, and has not registered since
         scene.Do(Registered("12.0.0"));
         Assert.Equal(ApplyRules.Newest, ApplyRules.InForce(scene.State));
     }

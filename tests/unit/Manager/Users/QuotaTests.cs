@@ -211,26 +211,6 @@ public sealed class QuotaTests
         Assert.Equal((status, isKept ? Memory : null), (call.Status, scene.User("ci").Spec.Quota));
     }
 
-    [Theory]
-    [InlineData(NodeRole.Manager, false, "a quota needs orch 0.15.0 on every manager")]
-    [InlineData(NodeRole.Worker, true, "a disk quota needs orch 0.15.0 on every node")]
-    [InlineData(NodeRole.Worker, false, null)]
-    public async Task An_older_node_that_would_ignore_a_quota_refuses_it(NodeRole role, bool limitsDisk, string? refusal)
-    {
-        var scene = await LimitAsync(null);
-        var (node, user) = (scene.State.Nodes.Values.First(), scene.User("ci"));
-        var older = node with
-        {
-            Id = new("older"), Spec = node.Spec with { Role = role }, ManagerStatus = null,
-            Description = node.Description! with { Engine = node.Description.Engine with { EngineVersion = "0.14.0" } },
-        };
-        var spec = user.Spec with { Quota = Memory with { DiskBytes = limitsDisk ? 1L << 30 : null } };
-        var found = Preflight.Check(
-            scene.State with { Nodes = scene.State.Nodes.SetItem(older.Id, older) },
-            new UpdateUser(user.Id, user.Version.Index, spec) { At = scene.Scene.Now });
-        Assert.Equal(refusal, found?.Problems[0].Message.Split(':')[0]);
-    }
-
     private static async Task<UserScene> LimitAsync(QuotaAmounts? quota)
     {
         var scene = await CreateAsync();

@@ -74,16 +74,10 @@ public sealed class StackEnvTests
     }
 
     [Fact]
-    public async Task Variables_and_dotted_names_wait_for_the_last_older_manager()
+    public async Task A_deployer_may_deploy_a_service_with_a_dotted_name()
     {
         var scene = await CreateAsync();
         var dotted = Service().Replace("shop_web", "shop_my.api", StringComparison.Ordinal);
         await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(dotted));
-        scene.Do(new RegisterNode(new("node-1"), new() { Hostname = "old", Engine = new() { EngineVersion = "0.11.0" } }, "", "")
-        {
-            At = scene.Scene.Now,
-        });
-        await scene.RefusedAsync("POST", Route, "{'Set':['A=1']}", "a variable of a stack needs orch 0.12.0 on every manager", 400);
-        await scene.RefusedAsync("PUT", "/orch/stacks/shop", Stack(dotted), "needs orch 0.12.0 on every manager", 400);
     }
 }

@@ -150,18 +150,6 @@ public sealed class StackPatternTests
     public void A_pattern_is_a_prefix_and_one_star(string entry, bool isValid) =>
         Assert.Equal(isValid, UserValidation.Check(new() { Name = "ci", Role = UserRole.Deployer, Stacks = [entry] }).Count == 0);
 
-    [Fact]
-    public async Task A_pattern_needs_the_release_on_every_manager()
-    {
-        var scene = await UserScene.CreateAsync();
-        var old = Scene.NodeOf(2, NodeRole.Manager);
-        old = old with { Description = old.Description! with { Engine = new() { EngineVersion = "0.13.0" } } };
-        scene.Do(new JoinNode(old) { At = scene.Scene.Now });
-        var user = scene.User("ci");
-        var update = new UpdateUser(user.Id, user.Version.Index, user.Spec with { Stacks = ["pr-*"] }) { At = scene.Scene.Now };
-        Assert.Contains("upgrade host-2 first", scene.Propose(update).Refusal?.Message, StringComparison.Ordinal);
-    }
-
     private static ApiUser Caller(UserScene scene) => UserAccess.Describe(scene.User("ci"), () => scene.State);
 
     private static void Push(UserScene scene, string repository, TimeSpan age = default) => Assert.Null(scene.Do(

@@ -40,7 +40,6 @@ public sealed class ExternalVolumeFitTests
     [InlineData("data: local")]
     [InlineData("a stack's volume")]
     [InlineData("a folder of that name")]
-    [InlineData("an older node")]
     [InlineData("a constraint against the device")]
     public void A_task_still_runs_without_the_device_with(string reason)
     {
@@ -48,7 +47,6 @@ public sealed class ExternalVolumeFitTests
         Describe(2, node => reason switch
         {
             "a folder of that name" => node with { Volumes = new() { Plain = [new() { Name = "share" }] } },
-            "an older node" => node with { Engine = new() { EngineVersion = "0.14.0" } },
             _ => node,
         });
 

@@ -92,16 +92,6 @@ public sealed class FullDiskMoveTests : FailoverScene
         AssertStays();
     }
 
-    [Fact]
-    public void An_older_node_prevents_the_move()
-    {
-        Deploy();
-        var description = Scene.State.Nodes[Third].Description! with { Engine = new() { EngineVersion = "0.14.0" } };
-        Scene.Do(new RegisterNode(Third, description, "") { At = Scene.Now, Rules = Rules });
-        Fill(First);
-        AssertStays();
-    }
-
     [Theory, InlineData(ConditionTypes.DiskFull), InlineData(ConditionTypes.DiskPressure)]
     public void The_move_waits_until_the_standby_has_free_space_however_old_its_copy_is(string type)
     {

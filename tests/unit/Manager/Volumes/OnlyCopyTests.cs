@@ -81,14 +81,11 @@ public sealed class OnlyCopyTests : VolumeScene
     }
 
     [Theory]
-    [InlineData(DataAct.Leave, "0.12.0", 1)]
-    [InlineData(DataAct.Remove, "0.12.0", 1)]
-    [InlineData(DataAct.Demote, "0.12.0", 0)]
-    [InlineData(DataAct.Demote, "0.11.0", 1)]
-    public void An_image_that_exists_once_counts_if_a_node_could_no_longer_get_it(DataAct act, string workerRelease, int expected)
+    [InlineData(DataAct.Leave, 1)]
+    [InlineData(DataAct.Remove, 1)]
+    [InlineData(DataAct.Prune, 0)]
+    public void An_image_that_exists_once_counts_if_its_node_goes(DataAct act, int expected)
     {
-        var worker = Scene.State.Nodes[Third].Description! with { Engine = new() { EngineVersion = workerRelease } };
-        Do(new RegisterNode(Third, worker, "", "") { At = Scene.Now });
         var image = new ReplicatedImage("app:1") { IsLocal = true, Holders = [First] };
         var state = Scene.State with { Images = Scene.State.Images.SetItem(image.Name, image) };
         Assert.Equal(expected, OnlyCopies.DroppedBy(state, First, new(act)).Images.Count);

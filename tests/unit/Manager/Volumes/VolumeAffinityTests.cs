@@ -13,12 +13,6 @@ public sealed class VolumeAffinityTests
     private readonly Scene scene = new(2);
     private ServiceId db;
 
-    public VolumeAffinityTests()
-    {
-        var manager = scene.State.Nodes[Home].Description! with { Engine = new() { EngineVersion = "0.11.0" } };
-        scene.Do(new RegisterNode(Home, manager, "") { At = scene.Now });
-    }
-
     private ServiceTask Live => scene.Tasks.Single(t => t.ServiceId == db && t.DesiredState <= TaskState.Running);
 
     [Theory]

@@ -83,14 +83,6 @@ public sealed class VolumeSettingTests : AppliedApiScene
         Assert.Null(State.SecretNamed("shop_key"));
     }
 
-    [Fact]
-    public async Task Settings_that_an_older_manager_would_ignore_are_refused()
-    {
-        SetManagerRelease("0.10.0");
-        Assert.Contains("needs orch 0.11.0 on every manager", await RefusedAsync(Db("orch.data=follow")), StringComparison.Ordinal);
-        await CreateAsync(Db("orch.data=local"));
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

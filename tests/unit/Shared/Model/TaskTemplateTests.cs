@@ -19,21 +19,19 @@ public sealed class TaskTemplateTests
     [InlineData("{{$role := \"a\"}}{{if true}}{{$role = \"b\"}}{{end}}{{$role}}", "b")]
     [InlineData("{{if and false (slice .Task.Slot 0 9)}}x{{end}}{{range 3}}{{.}}{{end}}", "012")]
     [InlineData("{{js \"<'\"}} {{print 1 2}}", "\\u003C\\' 1 2")]
-    public void A_template_has_the_conditions_and_functions_of_go_and_needs_new_nodes(string text, string expected)
+    public void A_template_has_the_conditions_and_functions_of_go(string text, string expected)
     {
         Assert.Null(TaskTemplates.Check(text));
         Assert.Equal(expected, Render(text));
-        Assert.Equal([ClusterCapabilities.TemplateActions], Needs(text));
     }
 
     [Theory]
     [InlineData("a{{b", "a{{b")]
     [InlineData("{{ .Task.Slot }} {{index .Service.Labels \"tier\"}} {{", "2 front {{")]
-    public void Plain_placeholders_need_no_new_nodes_and_braces_beside_them_are_text(string text, string expected)
+    public void Braces_beside_plain_placeholders_are_text(string text, string expected)
     {
         Assert.Null(TaskTemplates.Check(text));
         Assert.Equal(expected, Render(text));
-        Assert.Empty(Needs(text));
     }
 
     [Theory]
@@ -55,9 +53,6 @@ public sealed class TaskTemplateTests
     [InlineData("{{$x := \"ab\"}}{{range 99}}{{$x = print $x $x}}{{end}}", "the template makes more than 1 MiB of text for one task")]
     public void The_time_and_the_output_of_a_template_are_bounded(string text, string problem) =>
         Assert.Equal(problem, Assert.Throws<TemplateException>(() => Render(text)).Reason);
-
-    private static IEnumerable<ClusterCapability> Needs(string text) =>
-        ServiceCapabilities.UsedBy(new() { TaskTemplate = new() { ContainerSpec = new() { Env = [text] } } });
 
     private static string Render(string text)
     {

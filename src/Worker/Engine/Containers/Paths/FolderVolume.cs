@@ -102,7 +102,7 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
             Image = FolderMarks.ReadImage(top) is [_, ..] image ? image : null,
         };
         if (query is { AsksForWrites: false, RollbackImage: null, Parts.Count: 0 })
-            return status with { Conflicts = await ListOlderClientConflictsAsync(query, stack, stop) };
+            return status with { Conflicts = ListConflicts(new(new FolderTree(top), query.Changes)) };
         var isKnown = status.Image is not null || query is { AsksForWrites: false, RollbackImage: null };
         var scanner = (isKnown ? await FindScannerAsync(stack, stop) : null) ?? await RecoverAsync(stack, [], stop);
         status = status with
@@ -152,22 +152,6 @@ internal sealed class FolderVolume(string name, VolumeStore store, FileImages im
     }
 
     private bool IsWritten(WriteScanner scanner, string part) => scanner.IsWritten(part) && !FolderMarks.IsAsFilled(top);
-
-    private async Task<List<string>> ListOlderClientConflictsAsync(VolumeQuery query, string stack, CancellationToken stop)
-    {
-        var volume = new FolderTree(top);
-        var conflicts = ListConflicts(new(volume, query.Changes));
-        if (query.Versions.Count == 0 || await FindScannerAsync(stack, stop) is not { } scanner)
-            return conflicts;
-        var writes = scanner.Compare([.. query.Changes.Where(change => !change.KeepsContent && volume.Status(change.Name) is not null)]);
-        if (writes.Beside.Count + writes.Below.Count == 0)
-            return conflicts;
-        FileManifest? first = null;
-        foreach (var version in query.Versions)
-            first ??= await FindManifestAsync(version, stack, stop);
-        var data = OlderClientRules.ListConflicts(first ?? scanner.Sent, scanner.Sent, writes);
-        return [.. conflicts.Union(data, StringComparer.Ordinal).Take(VolumeFilesStatus.MaxNames)];
-    }
 
     /// <summary>The tasks of a trial need the application's data, so with any they share the volume with the tasks that serve.</summary>
     private async Task BeginTrialAsync(VolumeFiles order, CancellationToken stop)

@@ -73,7 +73,7 @@ internal sealed class MirrorHandler(
         var mirror = Mirrors.FirstOrDefault(m => m.Registry == Word("registry"))
             ?? throw RegistryFault.Unavailable($"this node does not know yet that {Word("registry")} is mirrored");
         var route = RegistryRoute.Parse($"/v2/{Word("repository")}/{Word("kind")}/{Word("reference")}");
-        // a node of an older release does not send it
+        // A node of 0.15.0 takes no response without it.
         http.Response.Headers[RegistryResponseWriter.VersionHeader] = RegistryResponseWriter.Version;
         return RespondAsync(http, new(mirror, route.Repository), route);
     }

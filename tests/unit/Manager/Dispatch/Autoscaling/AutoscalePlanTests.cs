@@ -113,18 +113,6 @@ public sealed class AutoscalePlanTests
     }
 
     [Fact]
-    public void Tasks_on_an_older_node_count_with_the_mean_of_the_others()
-    {
-        var scene = new AutoscaleScene(ByCpu, replicas: 2) { Silent = "node-2", Cpu = _ => 750 };
-        var node = scene.Web.Scene.State.Nodes[new("node-2")];
-        var older = node.Description! with { Engine = new() { EngineVersion = "0.10.0" } };
-        Assert.Null(scene.Web.Do(new RegisterNode(node.Id, older, "") { At = scene.Web.Scene.Now }));
-        Assert.Equal(3, scene.Pass(2));
-        scene.Cpu = _ => 10;
-        Assert.Equal((1, null), (scene.Pass(Cooldown + 4), scene.Status.Problem));
-    }
-
-    [Fact]
     public void Without_a_node_for_more_replicas_the_count_stops_rising_and_that_is_reported_once()
     {
         var scene = new AutoscaleScene(ByRequests, 1, new() { Reservations = new() { NanoCpus = 1_000_000_000 } }) { Requests = 60 };

@@ -68,18 +68,6 @@ public sealed class BackupAdmissionTests
     }
 
     [Fact]
-    public async Task New_settings_wait_for_the_upgrade_of_every_node()
-    {
-        var scene = await CreateAsync();
-        var node = Scene.NodeOf(2);
-        var description = node.Description! with { Engine = new() { EngineVersion = "0.11.0" } };
-        scene.Do(new JoinNode(node with { Description = description }) { At = Scene.Start });
-        var dump = await scene.SendAsync(null, "PUT", "/orch/stacks/shop", Stack("shop", "shop-password", ",'orch.backup.dump':'date'"));
-        var restore = await scene.SendAsync(null, "POST", "/orch/volumes/shop_data/restore", "{'SourceVolume':'prod_data'}");
-        Assert.All([dump, restore], call => Assert.Contains("on every node: upgrade host-2 first", call.Text, StringComparison.Ordinal));
-    }
-
-    [Fact]
     public async Task A_new_node_or_repository_outdates_the_swarms_snapshot_and_a_restart_of_tasks_does_not()
     {
         var scene = await WithSwarmBackupsAsync();

@@ -120,19 +120,6 @@ public sealed class SharedFolderMoveTests : SharedFolderScene
         AssertAwaitsServer(new PromoteVolume("uploads", "new", Id(1), kept.KeptAs) { At = Now }, VolumeOriginKind.Failover);
     }
 
-    [Fact]
-    public void A_primary_of_an_older_release_has_no_server_to_wait_for()
-    {
-        Cluster.Run(Constrained(Web(1), "node.id==node-2"));
-        Describe(2, description => description with { HasGlusterFs = null, Engine = new() { EngineVersion = "0.14.0" } });
-        (Cluster.ServersHang, Cluster.CopiesFail) = (true, true);
-        Update(Web(1));
-
-        Do(new AbandonVolume("uploads") { At = Now });
-
-        Assert.Equal(VolumeOriginKind.Empty, Folder.Origin.Kind);
-    }
-
     [Theory]
     [InlineData(3UL, Copied, WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives)]
     [InlineData(0UL, Copied, WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives)]

@@ -66,14 +66,6 @@ public sealed class SharedFolderRefusalTests : SharedFolderScene
         Assert.Null(Preflight.Check(Cluster.State, UpdateTo(Web(2))));
     }
 
-    [Fact]
-    public void A_manager_of_an_older_release_refuses_the_key()
-    {
-        Describe(1, description => description with { Engine = new() { EngineVersion = "0.14.0" } });
-
-        Assert.Contains("data: shared", Refusal(Web(1)), StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("uploads-{{.Task.Slot}}", Shared, "the name of a shared folder cannot have a template")]
     [InlineData("uploads", $"{Backup} backup.before=sync", "would need a task on the node of the data")]

@@ -3,13 +3,11 @@ using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 namespace Orchestrator.Shared.Model.Problems;
 
 /// <summary>
-/// Maps the texts of released versions to codes: their nodes and managers send and store no code. This is the only place in which a
-/// decision reads a sentence. Those versions do not change, so these words stay whatever today's messages say.
+/// Maps the tasks' errors that releases before 0.12.0 have stored to codes. This is the only place in which a decision reads a sentence.
+/// Those releases do not change, so these words stay whatever today's messages say.
 /// </summary>
-public static class ReleasedTexts
+internal static class UncodedErrors
 {
-    private const string WaitPrefix = "update ";
-
     /// <summary>The first row whose words occur in the error counts.</summary>
     private static readonly KeyValuePair<string, ProblemType>[] Causes =
     [
@@ -28,7 +26,7 @@ public static class ReleasedTexts
     ];
 
     /// <summary>The cause of a status that has an error and no <see cref="ServiceTaskStatus.Cause"/>.</summary>
-    public static ProblemType CauseOf(ServiceTaskStatus status) => status switch
+    internal static ProblemType CauseOf(ServiceTaskStatus status) => status switch
     {
         { State: TaskState.Ready, Err: { } error } when error.StartsWith("waits for ", StringComparison.Ordinal) => TaskAwaitsService,
         { Err: { } error } when Array.Find(Causes, row => error.Contains(row.Key, StringComparison.Ordinal)).Value is { } cause => cause,
@@ -38,20 +36,6 @@ public static class ReleasedTexts
         { State: TaskState.Starting } => TaskNotListening,
         { State: TaskState.Rejected } => TaskRejected,
         _ => TaskFailed,
-    };
-
-    /// <summary>
-    /// The message of an update that waits, as in <c>update waits for db to be healthy</c>. Released clients read this form.
-    /// </summary>
-    /// <param name="reason">Begins with <c>waits for</c>.</param>
-    public static string WaitMessage(string reason) => WaitPrefix + reason;
-
-    /// <summary>The <see cref="UpdateStatus.WaitReason"/>, also of a status that a released manager has written.</summary>
-    public static string? WaitReasonOf(UpdateStatus? update) => update switch
-    {
-        { WaitReason: { } reason } => reason,
-        { Message: { } text } when text.StartsWith(WaitPrefix + "waits for ", StringComparison.Ordinal) => text[WaitPrefix.Length..],
-        _ => null,
     };
 
     /// <summary>
