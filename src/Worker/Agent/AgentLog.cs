@@ -24,6 +24,9 @@ internal static partial class AgentLog
     [LoggerMessage(4, LogLevel.Warning, "Task {Task} ({Name}) is {State}: {Reason}")]
     public static partial void TaskEnded(this ILogger log, TaskId task, string name, TaskState state, string reason);
 
+    [LoggerMessage(82, LogLevel.Warning, "Killed container {Name}: its task {Task} has ended, and another task may have its data")]
+    public static partial void SurplusKilled(this ILogger log, string name, TaskId task);
+
     [LoggerMessage(5, LogLevel.Warning, "Could not report {Count} task states to the manager: {Reason}; trying again in {Delay}")]
     public static partial void ReportFailed(this ILogger log, int count, string reason, TimeSpan delay);
 

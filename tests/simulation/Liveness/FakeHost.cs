@@ -174,6 +174,8 @@ internal sealed class FakeHost : ITaskExecutor
         return new() { Container = new() { ContainerId = id.Value, ExitCode = code } };
     }
 
+    public Task RetireAsync(TaskAssignment task, CancellationToken stop) => Task.CompletedTask;
+
     public Task WaitForStartAsync(TaskAssignment task, CancellationToken stop) =>
         throw new InvalidOperationException("no tool stops a container in the simulation");
 

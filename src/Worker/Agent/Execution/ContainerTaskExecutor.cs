@@ -6,7 +6,6 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Disks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Problems;
@@ -233,8 +232,7 @@ internal sealed class ContainerTaskExecutor(
             // Report the end only after the container has released its address: the manager assigns the address to the next task at once.
             await containers.SettledAsync(id, stop);
             var ended = containers.TryFind(id) ?? throw new ContainerNotFoundException(id);
-            var staysStopped = ended.AwaitsStart && ReleaseRule.KeepsStoppedContainers.AppliesTo(task.ServiceLabels);
-            if (staysStopped || (ended.IsRunning && containers.Replicas.Aliases.Contains(name)))
+            if (ended.AwaitsStart || ended.IsRunning)
                 return new TaskExit { Container = Status(ended)!, IsTemporary = true };
             await containers.Replicas.RetireAsync(ended, stop);
             return new TaskExit
@@ -248,6 +246,7 @@ internal sealed class ContainerTaskExecutor(
         }
         catch (ContainerNotFoundException)
         {
+            await RetireAsync(task, stop); // it may only have lost its name
             return new TaskExit
             {
                 Container = task.Task.Status.ContainerStatus ?? new TaskContainerStatus(),
@@ -255,6 +254,9 @@ internal sealed class ContainerTaskExecutor(
             };
         }
     }
+
+    public Task RetireAsync(TaskAssignment task, CancellationToken stop) =>
+        SurplusContainers.RetireAsync(containers, task.Task, log, stop);
 
     public async Task WaitForStartAsync(TaskAssignment task, CancellationToken stop)
     {

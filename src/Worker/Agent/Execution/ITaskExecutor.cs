@@ -62,6 +62,9 @@ internal interface ITaskExecutor
     /// <summary>Completes when the task's container has ended; at once if it has already ended or does not exist.</summary>
     Task<TaskExit> WaitAsync(TaskAssignment task, CancellationToken stop);
 
+    /// <summary>Kills the container of an ended task if it still runs, and refuses all its later starts.</summary>
+    Task RetireAsync(TaskAssignment task, CancellationToken stop);
+
     /// <summary>Completes when a container that a tool has stopped was started again, or is gone.</summary>
     Task WaitForStartAsync(TaskAssignment task, CancellationToken stop);
 

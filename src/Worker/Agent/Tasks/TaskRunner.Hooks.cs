@@ -45,6 +45,8 @@ internal sealed partial class TaskRunner
     /// </summary>
     internal async Task RunAsync(bool adopted, CancellationToken stop)
     {
+        if (adopted && HasEnded)
+            await services.Executor.RetireAsync(Current(), stop);
         while (!finished)
         {
             if (isStoppedByTool)

@@ -95,8 +95,11 @@ internal sealed class ContainerApi(EngineDependencies parts)
         await request.ReplyAsync(new ContainerCreateReply { Id = made.Id, Warnings = made.Warnings }, 201);
     }
 
-    private async Task StartAsync(ApiRequest request) =>
-        await request.ReplyAsync(await parts.Containers.StartAsync(request.Argument("id"), request.Stop) ? 204 : 304);
+    private async Task StartAsync(ApiRequest request)
+    {
+        var id = parts.Containers.Replicas.AdmitClientStart(request.Argument("id"));
+        await request.ReplyAsync(await parts.Containers.StartAsync(id, request.Stop) ? 204 : 304);
+    }
 
     private async Task StopAsync(ApiRequest request)
     {
@@ -123,7 +126,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
     private async Task RestartAsync(ApiRequest request)
     {
         var (grace, signal) = (Grace(request), request.Query("signal"));
-        var id = await parts.Containers.Replicas.AnnounceClientStopAsync(request.Argument("id"), signal, request.Stop);
+        var id = await parts.Containers.Replicas.AnnounceClientRestartAsync(request.Argument("id"), signal, request.Stop);
         await parts.Containers.RestartAsync(id, grace, signal, request.Stop);
         await request.ReplyAsync(204);
     }

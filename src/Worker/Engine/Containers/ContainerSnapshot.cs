@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Engine;
+
 namespace Orchestrator.Worker.Engine.Containers;
 
 /// <summary>An immutable view of a container at one moment, for everything except its supervisor.</summary>
@@ -33,6 +35,14 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     /// <summary>A client has stopped the container, and may start it again.</summary>
     internal bool AwaitsStart => State is { Status: ContainerStatus.Exited, StoppedByClient: true, IsRetired: false };
 
+    /// <summary>The container belongs to a task, so only the task's own state can let it run.</summary>
+    internal bool IsTask => TaskLabels.IsTask(Container);
+
+    /// <summary>The policy by which the engine restarts the container. A task has none here, because the managers replace it.</summary>
+    internal ContainerRestartPolicy? RestartPolicy => IsTask ? null : Container.HostConfig.RestartPolicy;
+
+    internal string? ServiceName => Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceName);
+
     /// <summary>The container is that of a task, and has run for the last time.</summary>
     internal bool IsEndedTask =>
         State.Status == ContainerStatus.Exited && !AwaitsStart && Container.Config.Labels.ContainsKey(TaskLabels.TaskId);
@@ -42,11 +52,13 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     {
         if (State.Status is ContainerStatus.Removing or ContainerStatus.Dead)
             throw new ContainerConflictException("container is marked for removal and cannot be started");
-        if (State.IsRetired)
+
+        // The exit alone ends a task. A start may come before the agent has seen that exit, or before the agent runs.
+        var hasEnded = State.IsRetired || (IsTask && IsEndedTask);
+        if (hasEnded)
         {
-            var service = Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceName);
             throw new ContainerConflictException($"the task of container {Container.Name} has ended, and another task may have its "
-                + $"address and its data: if none runs, use \"orch service restart {service}\"");
+                + $"address and its data: if none runs, use \"orch service restart {ServiceName}\"");
         }
     }
 

@@ -195,6 +195,8 @@ internal sealed partial class ContainerSupervisor
     /// <param name="sandbox">The container's networks. The last daemon may have changed them without recording it.</param>
     internal Task ResumeAsync(bool wasRunning, Sandbox? sandbox) => inbox.PostAsync("resume", async () =>
     {
+        if (Snapshot is { IsTask: true, State.Status: ContainerStatus.Restarting })
+            await CancelRestartAsync(); // earlier releases let a client give it a restart policy
         var (state, config) = (recorded.State, recorded.Container.HostConfig);
         if (state.Status == ContainerStatus.Running)
         {
@@ -206,7 +208,7 @@ internal sealed partial class ContainerSupervisor
         }
 
         var again = state.Status == ContainerStatus.Restarting
-            || ContainerRestartPlan.AtDaemonStart(config.RestartPolicy, state, wasRunning);
+            || ContainerRestartPlan.AtDaemonStart(Snapshot.RestartPolicy, state, wasRunning);
         if (state.Status is ContainerStatus.Removing or ContainerStatus.Dead
             || (state.Status == ContainerStatus.Exited && config.AutoRemove && !again))
         {
@@ -290,7 +292,7 @@ internal sealed partial class ContainerSupervisor
         quickExits = ran >= ContainerRestartPlan.BackoffResetTime ? 1 : quickExits + 1;
         var again = goes
             ? null
-            : ContainerRestartPlan.After(config.RestartPolicy, exit.ExitCode, before.StoppedByUser, before.RestartCount, quickExits);
+            : ContainerRestartPlan.After(Snapshot.RestartPolicy, exit.ExitCode, before.StoppedByUser, before.RestartCount, quickExits);
         // Write the exit to disk before the runtime forgets it. After a crash in between, the next daemon still knows the exit code and
         // whether to restart the container.
         recorded.Keep(oomKills.Attribute(StatePlan.Ended(before, exit, restarts: again is not null)));

@@ -140,6 +140,8 @@ internal sealed partial class ContainerSupervisor
     internal Task RenameAsync(string name, CancellationToken stop) => inbox.InvokeAsync("rename", () =>
     {
         var before = recorded.Container.Name;
+        if (Snapshot.IsTask)
+            throw new ContainerConflictException($"container {before} cannot be renamed, because its task finds and stops it by that name");
         recorded.Set(recorded.Container with { Name = name });
         services.Events.Publish(recorded.Container, "rename", ("oldName", "/" + before));
         return Task.CompletedTask;

@@ -29,5 +29,8 @@ internal static class TaskLabels
         container.Config.Labels.TryGetValue(Preview, out var owner)
         && (owner == container.Name || owner == container.Config.Labels.GetValueOrDefault(TaskId));
 
+    /// <summary>It compares the name, because an image that was committed from a task's container passes the labels on.</summary>
+    internal static bool IsTask(StoredContainer container) => container.Config.Labels.GetValueOrDefault(TaskName) == container.Name;
+
     internal static bool IsOneOff(StoredContainer container) => container.Config.Labels.GetValueOrDefault(OneOff) == container.Name;
 }

@@ -17,7 +17,7 @@ public sealed partial class NodeAgentTests
     [
         .. FaultyProxy<ITaskExecutor>.FailableMethods.Except(
             [nameof(ITaskExecutor.EnsureNetworksAsync), nameof(ITaskExecutor.ReadSiblingPortsAsync),
-            nameof(ITaskExecutor.WaitForStartAsync), nameof(ITaskExecutor.RunMetricAsync),
+            nameof(ITaskExecutor.WaitForStartAsync), nameof(ITaskExecutor.RunMetricAsync), nameof(ITaskExecutor.RetireAsync),
             nameof(ITaskExecutor.ReadCpuTimeAsync), nameof(ITaskExecutor.ReadLocalOnlyPortsAsync), nameof(ITaskExecutor.ProbeAsync)]),
     ];
 

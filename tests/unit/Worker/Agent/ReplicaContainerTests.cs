@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Worker.Engine.Containers;
@@ -94,16 +93,6 @@ public sealed class ReplicaContainerTests
         await UntilAsync(node, 1, status => status is { State: TaskState.Shutdown, Err: null });
         Assert.Null(node.Host.Containers.TryFind("my-db"));
         await Assert.ThrowsAsync<ContainerConflictException>(() => node.Host.Containers.StartAsync(id, Stop));
-    }
-
-    [Fact]
-    public async Task In_a_stack_of_0_13_a_stop_ends_the_task()
-    {
-        await using var node = new TestNode();
-        await RunAsync(node, Replica(1) with { ServiceLabels = new Dictionary<string, string> { [ComposeRules.Label] = "keys,one-shot" } });
-        var id = await node.Host.Containers.Replicas.AnnounceClientStopAsync("my-db", null, Stop);
-        await node.Host.Containers.StopAsync(id, null, null, Stop);
-        await UntilAsync(node, 1, status => status.State == TaskState.Failed);
     }
 
     [Fact]

@@ -68,6 +68,13 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         if (recorded.State.Status is ContainerStatus.Removing or ContainerStatus.Dead)
             throw new ContainerConflictException(
                 $"Cannot update container {recorded.Id}: container is marked for removal and cannot be \"update\"");
+        var addsRestarts = request.RestartPolicy is { Name: not (null or "" or "no") };
+        if (addsRestarts && recorded.Snapshot is { IsTask: true } task)
+        {
+            throw new ContainerConflictException($"container {task.Container.Name} belongs to a task, and would restart beside the task's "
+                + $"replacement: use \"orch service update --restart-condition any {task.ServiceName}\"");
+        }
+
         var problems = new List<Problem>();
         var warnings = new List<string>();
         var plan = ContainerUpdatePlan.Build(recorded.Container.HostConfig, request, services.Facts, problems, warnings);
