@@ -7,9 +7,6 @@ namespace Orchestrator.Daemon.Roots;
 /// <summary>The data root and exec root of one instance. Nothing is written to them before <see cref="Check()"/> has passed.</summary>
 public sealed class InstanceRoots(string dataRoot, string execRoot)
 {
-    private const UnixFileMode DataRootMode =
-        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-
     public string Data { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(dataRoot));
 
     public string Exec { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(execRoot));
@@ -29,11 +26,11 @@ public sealed class InstanceRoots(string dataRoot, string execRoot)
     /// <summary>The same for stopping the containers, which deletes no data. So it may also happen in a root shared with Docker.</summary>
     internal IReadOnlyList<Problem> CheckForSuspend() => Check(allowed: RootOwner.OrchAndDocker);
 
-    /// <summary>Creates the roots, marks them as orch's and locks them.</summary>
+    /// <summary>Creates the roots, marks them as orch's, locks them, and closes them to other accounts.</summary>
     /// <exception cref="DaemonException">Another daemon uses one of them.</exception>
     internal DaemonLock Claim()
     {
-        Directory.CreateDirectory(Data, DataRootMode);
+        Directory.CreateDirectory(Data, RootPermissions.DataRoot);
         // The package's purge runs without the program. It deletes the names in this marker, so a root shared with Docker must have none.
         if (RootLayout.Data.FindOwner(Data, Exec) == RootOwner.OrchAndDocker)
             File.Delete(Path.Combine(Data, RootLayout.Data.Marker));
@@ -44,6 +41,7 @@ public sealed class InstanceRoots(string dataRoot, string execRoot)
         try
         {
             Mark(Path.Combine(Exec, RootLayout.Exec.Marker), Data);
+            RootPermissions.Restrict(Data, Exec);
             return held;
         }
         catch

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Runtime.Launch;
 
@@ -30,7 +31,7 @@ public sealed record DetachedProgram(IReadOnlyList<string> Arguments, IReadOnlyL
     public LaunchedProcess Start()
     {
         using var nothing = KernelFile.Open("/dev/null", KernelFile.ReadWrite);
-        File.AppendAllText(LogPath, ""); // creates it
+        PrivateFiles.Create(LogPath, FileMode.Append).Dispose();
         using var output = KernelFile.Open(LogPath, KernelFile.WriteOnly | KernelFile.Append);
         var layout = CgroupLayout.Discover();
         var plan = CgroupPlan.For(layout, CgroupPath, new OciResources());

@@ -20,8 +20,9 @@ public static class AtomicFile
     /// For files that are written often. After a power cut the file may be empty or hold zeros, so its reader must tolerate that.
     /// </summary>
     /// <param name="suffix">As for <see cref="Replace"/>.</param>
-    public static void ReplaceUnsynced(string path, ReadOnlySpan<byte> content, string suffix = ".new") =>
-        Write(path, content, null, suffix, toDisk: false);
+    /// <param name="mode">As for <see cref="Replace"/>.</param>
+    public static void ReplaceUnsynced(string path, ReadOnlySpan<byte> content, string suffix = ".new", UnixFileMode? mode = null) =>
+        Write(path, content, mode, suffix, toDisk: false);
 
     private static void Write(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string suffix, bool toDisk)
     {

@@ -17,7 +17,7 @@ internal sealed class VolumeRecovery(string root, ILogger log)
     {
         Directory.CreateDirectory(root);
         using (var folder = FileOps.OpenDirectory(root))
-            FileOps.ChangeMode(folder, ".", 0x1c1); // 0701: other users can reach a volume inside, but cannot list the folder
+            FileOps.ChangeMode(folder, ".", 0x1c0); // 0700, because the modes of a volume's files are meant for its containers
         new VolumePins(root).Clear();
         var found = new List<VolumeEntry>();
         foreach (var folder in Directory.GetDirectories(root))

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Agent.Tasks;
 /// <summary>Keeps the agent's tasks across daemon restarts, in one file per task: the assignment with the last observed status.</summary>
 /// <remarks>
 /// The files are not synced to disk: after a crash of the machine none of the containers runs any more. No task waits for its record: if
-/// the disk is full, a restarted agent gets its tasks from the manager.
+/// the disk is full, a restarted agent gets its tasks from the manager. Only root reads them, because they have the environment.
 /// </remarks>
 /// <param name="root">The folder of the records; null: the agent keeps none.</param>
 /// <param name="unreadable">Receives records that cannot be read.</param>
@@ -44,7 +44,8 @@ internal sealed class TaskRecords(string? root, CorruptRecordStore unreadable, L
     {
         if (root is null)
             return;
-        work.Try("recording a task", () => AtomicFile.ReplaceUnsynced(PathOf(task.Task.Id), ModelJson.Write(task)));
+        work.Try(
+            "recording a task", () => AtomicFile.ReplaceUnsynced(PathOf(task.Task.Id), ModelJson.Write(task), mode: AtomicFile.OwnerOnly));
     }
 
     internal void Delete(TaskId task)

@@ -4,6 +4,7 @@ using System.Text;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Engine.Containers.Logs;
@@ -22,7 +23,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
     {
         var directory = Path.Combine(scratch, step.Id);
         var log = Path.Combine(directory, "output.log");
-        Directory.CreateDirectory(directory);
+        PrivateFiles.CreateDirectory(directory); // the exec root is open, and the output may show secrets
         await File.WriteAllTextAsync(log, "", stop);
         var isThere = false;
         try

@@ -88,7 +88,7 @@ internal sealed class ContainerDirectory(string containersRoot, string id)
             Mounts.Unmount(point);
     }
 
-    private void Replace(string name, byte[] content) => AtomicFile.ReplaceUnsynced(File(name), content);
+    private void Replace(string name, byte[] content) => AtomicFile.ReplaceUnsynced(File(name), content, mode: AtomicFile.OwnerOnly);
 
     private T? Read<T>(string name, JsonType<T> type, Func<T, bool> isValid) where T : class
     {

@@ -63,6 +63,34 @@ public sealed class InstanceRootsTests : IDisposable
         Assert.Empty(new InstanceRoots(Roots.Data, $"{Roots.Data}/run").Check());
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("data/orch-data-root exec/orch-exec-root exec/csi/nfs/ exec/floating/ exec/plugins/")]
+    public void Other_accounts_reach_only_the_sockets_also_in_the_roots_of_an_earlier_release(string paths)
+    {
+        Create(paths);
+        Directory.CreateDirectory(Roots.Exec).UnixFileMode = (UnixFileMode)Convert.ToInt32("755", 8);
+        Roots.Claim().Dispose();
+        Assert.Equal("710 755 700 700 700", Modes("data exec exec/csi exec/floating exec/plugins"));
+    }
+
+    [Fact]
+    public void Volumes_and_a_journal_on_other_disks_are_closed_there()
+    {
+        Create("data/orch-data-root exec/orch-exec-root exec/shim.log one/ other/");
+        File.CreateSymbolicLink($"{Roots.Data}/volumes", "../one");
+        File.CreateSymbolicLink($"{Roots.Data}/manager", "../other");
+        Roots.Claim().Dispose();
+        Assert.Equal("700 700 600", Modes("one other exec/shim.log"));
+    }
+
+    [Fact]
+    public void A_socket_in_an_exec_root_below_the_data_root_stays_in_reach()
+    {
+        new InstanceRoots(Roots.Data, $"{Roots.Data}/run").Claim().Dispose();
+        Assert.Equal("711", Modes("data"));
+    }
+
     [Fact]
     public void A_root_shared_with_docker_can_be_suspended_but_loses_the_marker_that_a_purge_reads()
     {
@@ -81,6 +109,9 @@ public sealed class InstanceRootsTests : IDisposable
         Assert.EndsWith("volumes.1, volumes.bak", InstanceRoots.Release(Roots.Data, RootLayout.Data), StringComparison.Ordinal);
         Assert.Equal("data data/volumes.1 data/volumes.1/v data/volumes.bak data/volumes.bak/v elsewhere elsewhere/rows", Listing());
     }
+
+    private string Modes(string paths) =>
+        string.Join(' ', paths.Split(' ').Select(path => Convert.ToString((int)File.GetUnixFileMode($"{folder.FullName}/{path}"), 8)));
 
     /// <param name="paths">Files, and folders with a slash at the end.</param>
     private void Create(string paths)
