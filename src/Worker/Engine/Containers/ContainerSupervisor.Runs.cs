@@ -195,8 +195,6 @@ internal sealed partial class ContainerSupervisor
     /// <param name="sandbox">The container's networks. The last daemon may have changed them without recording it.</param>
     internal Task ResumeAsync(bool wasRunning, Sandbox? sandbox) => inbox.PostAsync("resume", async () =>
     {
-        if (Snapshot is { IsTask: true, State.Status: ContainerStatus.Restarting })
-            await CancelRestartAsync(); // earlier releases let a client give it a restart policy
         var (state, config) = (recorded.State, recorded.Container.HostConfig);
         if (state.Status == ContainerStatus.Running)
         {
