@@ -72,9 +72,10 @@ public static unsafe partial class FileBlocks
     }
 
     /// <summary>Drops the file's clean pages, so that the next read comes from the disk.</summary>
-    public static void DropCache(SafeFileHandle file)
+    /// <remarks>The length 0 means the rest of the file.</remarks>
+    public static void DropCache(SafeFileHandle file, long offset = 0, long length = 0)
     {
-        if (posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED) is not 0 and var errno)
+        if (posix_fadvise(file, offset, length, POSIX_FADV_DONTNEED) is not 0 and var errno)
             throw new LinuxException("drop cached pages", errno);
     }
 

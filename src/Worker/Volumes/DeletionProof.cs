@@ -13,7 +13,7 @@ internal abstract record DeletionProof(string Name)
     internal void AssertIsFor(string name) => Invariant.Assert(Name == name, "a proof is for one volume or copy");
 }
 
-/// <summary>A living node has just said that it has all writes of the copy.</summary>
+/// <summary>A living node has just said that it has all writes of the copy, and has read the copy's files on its own disk.</summary>
 internal sealed record CopyConfirmation(string Name, NodeId Holder) : DeletionProof(Name);
 
 /// <summary>This node has just read the copy. It has no files, or only those of a deployed version.</summary>

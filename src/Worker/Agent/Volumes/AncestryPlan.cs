@@ -17,7 +17,7 @@ internal static class AncestryPlan
         if (replica.VolumeId != request.Id)
             return false;
         if (replica.Epoch == request.Epoch)
-            return request.LastSent is not { } sent || Covers(sent, replica);
+            return request.LastSent is { } sent && Covers(sent, replica);
         var bounds = request.Ancestors.Where(ancestor => ancestor.Epoch == replica.Epoch && (ancestor.Node ?? node) == node).ToList();
         return bounds.Exists(bound => bound.Node is null) && bounds.TrueForAll(bound => Covers(bound, replica));
     }
@@ -42,10 +42,6 @@ internal static class AncestryPlan
         && (replica.VolumeId, replica.Epoch) == (request.Id, request.Epoch) && replica.Sequence > sent.Sequence
             ? new() { Node = node, Epoch = replica.Epoch, Sequence = replica.Sequence, SnapshotTime = replica.SnapshotTime }
             : null;
-
-    /// <summary>A sequence number that comes again. It is the only sign that a primary of 0.11.0 has gone back in time.</summary>
-    internal static bool Repeats(CopyMark copy, CopyMark? replica) =>
-        replica is not null && copy.Epoch == replica.Epoch && copy.Sequence <= replica.Sequence;
 
     /// <summary>The ancestors of an epoch that begins with this replica.</summary>
     /// <param name="known">Those that the last primary has sent. They may be of an epoch of which no copy has arrived.</param>

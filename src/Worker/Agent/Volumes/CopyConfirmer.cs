@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Volumes;
 
@@ -8,7 +7,11 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// <summary>A copy that no node has confirmed so far.</summary>
 /// <param name="Duration">The time from the first attempt to the last one.</param>
 /// <param name="RetryAfter">The rest of the pause before the next attempt.</param>
-internal sealed record UnconfirmedCopy(TimeSpan Duration, TimeSpan RetryAfter);
+internal sealed record UnconfirmedCopy(TimeSpan Duration, TimeSpan RetryAfter)
+{
+    /// <inheritdoc cref="CopyRefusal.IsFinal"/>
+    public bool IsFinal { get; init; }
+}
 
 /// <summary>
 /// The only source of a <see cref="CopyConfirmation"/>. It calls the holder itself, because the managers show a dead node as ready until
@@ -16,11 +19,12 @@ internal sealed record UnconfirmedCopy(TimeSpan Duration, TimeSpan RetryAfter);
 /// </summary>
 internal sealed class CopyConfirmer(VolumeContext volume)
 {
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
     private static readonly Backoff Retry = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromMinutes(1) };
 
     private readonly VolumeServices services = volume.Services;
     private ImmutableDictionary<string, FailedCalls> failed = ImmutableDictionary<string, FailedCalls>.Empty;
+
+    internal CopyVerifier Verifier { get; } = new(volume);
 
     /// <summary>The copies for which an attempt has failed under this record, by their names.</summary>
     internal Dictionary<string, UnconfirmedCopy> ListUnconfirmed(VolumeRole? role) => Volatile.Read(ref failed)
@@ -36,7 +40,7 @@ internal sealed class CopyConfirmer(VolumeContext volume)
     /// <summary>Null: the copy stays. A new record ends the call, so that a dead holder does not delay a failover.</summary>
     internal async Task<CopyConfirmation?> ConfirmAsync(VolumeRole role, RedundantCopy copy, CancellationToken stop)
     {
-        string? refusal = "the call was cancelled";
+        CopyRefusal? refusal = new("the call was cancelled");
         await volume.Changed.RunWhileAsync(IsCurrent, async ends => refusal = await AskAsync(role, copy, ends), stop);
         if (!IsCurrent())
             return null;
@@ -49,43 +53,39 @@ internal sealed class CopyConfirmer(VolumeContext volume)
         bool IsCurrent() => ReferenceEquals(volume.Newest, role);
     }
 
-    private void NoteFailure(VolumeRole role, RedundantCopy copy, string reason)
+    private void NoteFailure(VolumeRole role, RedundantCopy copy, CopyRefusal refusal)
     {
         var now = services.BootTime();
-        var first = new FailedCalls(role, Count: 1, now, now);
+        var first = new FailedCalls(role, Count: 1, now, now, refusal);
         var attempts = ImmutableInterlocked.AddOrUpdate(ref failed, copy.Copy, first, (_, earlier) =>
-            ReferenceEquals(earlier.Role, role) ? earlier with { Count = earlier.Count + 1, Last = now } : first);
-        if (attempts.Count == 1)
-            services.Log.CopyUnconfirmed(copy.Copy, copy.Holder, reason);
+            ReferenceEquals(earlier.Role, role) ? earlier.Add(refusal, now) : first);
+        if (refusal.IsFinal)
+        {
+            services.Log.CopyRefuted(copy.Copy, copy.Holder, refusal.Reason);
+            volume.Wake();
+        }
+        else if (attempts.Count == 1)
+        {
+            services.Log.CopyUnconfirmed(copy.Copy, copy.Holder, refusal.Reason);
+        }
     }
 
-    /// <summary>Returns the reason why the copy stays; null: the holder has its writes.</summary>
-    private async Task<string?> AskAsync(VolumeRole role, RedundantCopy copy, CancellationToken stop)
+    /// <summary>Null: the holder has the copy's writes.</summary>
+    private async Task<CopyRefusal?> AskAsync(VolumeRole role, RedundantCopy copy, CancellationToken stop)
     {
         // A record that is only from the disk may lack the leader's order to keep the copy.
         if (!services.Reporter.HasSession)
-            return "this node has no connection to the leader";
-        using var deadline = new Deadline(CallTimeout, services.Time, stop);
-        try
-        {
-            var held = copy.Holder == role.Node
-                ? HeldCopies.Read(volume, role.Node, role.Record.Id)
-                : await VolumePeers.ListCopiesAsync(services.Connect!, role, copy.Holder, deadline.Token);
-            return ConfirmationPlan.IsCovered(role, copy, held) ? null : "its data is missing, or does not descend from this copy";
-        }
-        catch (OperationCanceledException) when (deadline.HasPassed)
-        {
-            return $"it does not respond within {CallTimeout.TotalSeconds:0} seconds";
-        }
-        catch (Exception failure) when (failure is IOException or JsonException)
-        {
-            return failure.Message;
-        }
+            return new("this node has no connection to the leader");
+        return await Verifier.VerifyAsync(role, copy, stop);
     }
 
     /// <param name="First">A boot time, like <paramref name="Last"/>.</param>
-    private sealed record FailedCalls(VolumeRole Role, int Count, TimeSpan First, TimeSpan Last)
+    private sealed record FailedCalls(VolumeRole Role, int Count, TimeSpan First, TimeSpan Last, CopyRefusal Refusal)
     {
-        internal UnconfirmedCopy Describe(TimeSpan now) => new(Last - First, (Last + Retry.Delay(Count, 0) - now).Clamp());
+        /// <summary>The time that the nodes spend reading is no time without a response.</summary>
+        internal FailedCalls Add(CopyRefusal refusal, TimeSpan now) => new(Role, Count + 1, refusal.IsReading ? now : First, now, refusal);
+
+        internal UnconfirmedCopy Describe(TimeSpan now) =>
+            new(Last - First, (Last + Retry.Delay(Count, 0) - now).Clamp()) { IsFinal = Refusal.IsFinal };
     }
 }

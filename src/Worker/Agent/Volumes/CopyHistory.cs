@@ -42,7 +42,7 @@ internal sealed class CopyHistory(VolumeContext volume, VolumeOwner first)
             var unknown = record.Standbys.Where(other => other != node && !accepted.Contains(other));
             return new(volume.Name, record.Id, record.Epoch)
             {
-                LastSent = AncestryPlan.LastSent(sent, unrecorded, node),
+                LastSent = AncestryPlan.LastSent(sent, unrecorded, node), WasRead = owner.WasRead,
                 GivesWay = !owner.IsReclaimed && volume.Services.Time.GetElapsedTime(askedSince[node.Value]) < MaxUnreached,
                 Ancestors = [.. owner.Ancestors, .. unknown.Select(other => AncestryPlan.LastSent(sent, unrecorded, other))],
             };

@@ -27,13 +27,30 @@ internal sealed class FormerCopyComparer(VolumeContext volume)
         ? FormerCopyPlan.FindComparison(role, services.Store.KeptCopiesOf(volume.Name), services.Groups.Roles)
         : null;
 
+    /// <summary>The fingerprint is from the standby's list of hashes, so the primary's bytes have to agree too.</summary>
     private async Task CompareAsync(CopyComparison due, CancellationToken stop)
     {
         if (due.Deletes)
             await DeleteAsync(due, stop);
         else
-            await MarkAsync(due, await services.Engine.IsEqualAsync(volume, due, stop));
+            await MarkAsync(due, await services.Engine.IsEqualAsync(volume, due, stop) && await IsHeldAsync(due, stop));
         volume.Wake();
+    }
+
+    /// <summary>Asks until the primary has confirmed the copy, or has refused it for good.</summary>
+    private async Task<bool> IsHeldAsync(CopyComparison due, CancellationToken stop)
+    {
+        while (true)
+        {
+            var role = await volume.Changed.UntilAsync(() => volume.Newest is var now && FindDue(now) == due ? now : null, stop);
+            if (await ConfirmAsync(role, due, stop) is not null)
+                return true;
+            if (volume.Confirmer.ListUnconfirmed(role).GetValueOrDefault(due.Name) is not { } failed)
+                continue; // a new record has ended the call
+            if (failed.IsFinal)
+                return false;
+            await volume.Changed.UntilAsync(() => !ReferenceEquals(volume.Newest, role), failed.RetryAfter, services.Time, stop);
+        }
     }
 
     /// <summary>
@@ -42,24 +59,21 @@ internal sealed class FormerCopyComparer(VolumeContext volume)
     /// </summary>
     private async Task DeleteAsync(CopyComparison due, CancellationToken stop)
     {
-        if (volume.Newest is not { } role || FindDue(role) != due)
-            return;
-        var copy = new RedundantCopy(due.Name, role.Record.Epoch - 1, role.Record.Primary);
-        var isEqual = true;
-        var isConfirmed = await volume.Confirmer.ConfirmAsync(role, copy, stop) is not null;
-        if (isConfirmed && await services.Store.DiscardKeptAsync(due.Name, CheckAsync, stop))
+        var isEqual = await IsHeldAsync(due, stop);
+        if (isEqual && await services.Store.DiscardKeptAsync(due.Name, CheckAsync, stop))
             services.Log.EqualCopyDeleted(volume.Name, due.Name);
         else if (!isEqual)
             await MarkAsync(due, isEqual: false);
-        else if (volume.Confirmer.ListUnconfirmed(role).GetValueOrDefault(due.Name) is { } failed)
-            await volume.Changed.UntilAsync(() => !ReferenceEquals(volume.Newest, role), failed.RetryAfter, services.Time, stop);
 
         async Task<CopyConfirmation?> CheckAsync(StoredVolume _, CancellationToken ends)
         {
             isEqual = await services.Engine.IsEqualAsync(volume, due, ends);
-            return isEqual ? await volume.Confirmer.ConfirmAsync(role, copy, ends) : null;
+            return isEqual && volume.Newest is { } role && FindDue(role) == due ? await ConfirmAsync(role, due, ends) : null;
         }
     }
+
+    private Task<CopyConfirmation?> ConfirmAsync(VolumeRole role, CopyComparison due, CancellationToken stop) =>
+        volume.Confirmer.ConfirmAsync(role, new(due.Name, role.Record.Epoch - 1, role.Record.Primary) { IsEqual = true }, stop);
 
     private Task MarkAsync(CopyComparison compared, bool isEqual) => services.Store.AmendAsync(
         compared.Name, local => local.Kept is { } copy ? KeptVolumePlan.Mark(local, copy with { IsEqual = isEqual }) : local);

@@ -48,6 +48,19 @@ internal static class FormerCopyPlan
             : new(VolumeStepKind.KeepReplica);
     }
 
+    internal static bool MustKeepReplica(UnconfirmedCopy failed) => failed.IsFinal || failed.Duration >= MaxReplicaWait;
+
+    /// <summary>
+    /// The replica, if the primary has to confirm it before a copy overwrites it: that node has taken over with data that it has not read,
+    /// and would send its damage as writes.
+    /// </summary>
+    internal static RedundantCopy? FindOverwritten(VolumeRole role, VolumePeerRequest request, CopyMark replica)
+    {
+        var isUnread = role.Record.Origin.Kind == VolumeOriginKind.Failover && !request.WasRead;
+        var name = VolumeCopyNames.Internal(role.Record.Name, VolumeCopyNames.Replica);
+        return isUnread && replica.Epoch < request.Epoch ? new(name, replica.Epoch, role.Record.Primary) { Mark = replica } : null;
+    }
+
     private static FormerCopy? FindOrderToDelete(VolumeRole role, CopyMark? replica)
     {
         var order = role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Replica);
@@ -59,7 +72,7 @@ internal static class FormerCopyPlan
     private static VolumeStep DeleteReplica(VolumeFacts facts, RedundantCopy replica) =>
         facts.Unconfirmed.GetValueOrDefault(replica.Copy) switch
         {
-            { } failed when failed.Duration >= MaxReplicaWait => new(VolumeStepKind.KeepReplica),
+            { } failed when MustKeepReplica(failed) => new(VolumeStepKind.KeepReplica),
             { } failed when failed.RetryAfter > TimeSpan.Zero => new(VolumeStepKind.Wait) { WakeAfter = failed.RetryAfter },
             _ => new(VolumeStepKind.DeleteReplica) { Redundant = replica },
         };
@@ -106,7 +119,8 @@ internal static class FormerCopyPlan
             if (view.Volume.Kept is not { Kind: FormerCopyKind.Source } copy)
                 continue;
             var mark = new VolumeStep(VolumeStepKind.MarkKept) { Name = view.Volume.Name };
-            if (facts.Role is not { } role || !IsSuperseded(role, view.Volume))
+            var isRefuted = facts.Unconfirmed.GetValueOrDefault(view.Volume.Name) is { IsFinal: true };
+            if (facts.Role is not { } role || !IsSuperseded(role, view.Volume) || isRefuted)
                 return mark with { Copy = copy with { Kind = FormerCopyKind.Diverged } };
             if (!role.Record.IsActive && !facts.IsActive)
                 continue;

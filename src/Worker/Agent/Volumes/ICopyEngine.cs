@@ -20,6 +20,12 @@ internal interface ICopyEngine
 
     string? FindFingerprint(Replica replica);
 
+    bool WasRead(Replica replica);
+
+    IAsyncEnumerable<IReadOnlyList<FilePart>> ListPartsAsync(string tree, CancellationToken stop);
+
+    Task<PartComparison> ComparePartsAsync(string tree, IReadOnlyList<FilePart> parts, CancellationToken stop);
+
     Task<bool> IsEqualAsync(VolumeContext volume, CopyComparison comparison, CancellationToken stop);
 
     Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop);
@@ -46,6 +52,13 @@ internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
     public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => replica.FindDamageAsync(stop);
 
     public string? FindFingerprint(Replica replica) => TreeFingerprint.Find(replica);
+
+    public bool WasRead(Replica replica) => replica.WasRead;
+
+    public IAsyncEnumerable<IReadOnlyList<FilePart>> ListPartsAsync(string tree, CancellationToken stop) => FileParts.ListAsync(tree, stop);
+
+    public Task<PartComparison> ComparePartsAsync(string tree, IReadOnlyList<FilePart> parts, CancellationToken stop) =>
+        FileParts.CompareAsync(tree, parts, stop);
 
     public Task<bool> IsEqualAsync(VolumeContext volume, CopyComparison comparison, CancellationToken stop) => TreeFingerprint.MatchesAsync(
         volume.Services.Store.MountpointOf(comparison.Name), Path.Combine(volume.Folder.CreateWork(), "comparison"), comparison.Fingerprint,

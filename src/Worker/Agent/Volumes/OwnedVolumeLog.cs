@@ -24,6 +24,9 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(49, LogLevel.Information, "The copy {Copy} stays, because node {Holder} does not confirm its data: {Reason}")]
     public static partial void CopyUnconfirmed(this ILogger log, string copy, NodeId holder, string reason);
 
+    [LoggerMessage(74, LogLevel.Warning, "The copy {Copy} is kept as diverged, because node {Holder} does not prove its data: {Reason}")]
+    public static partial void CopyRefuted(this ILogger log, string copy, NodeId holder, string reason);
+
     [LoggerMessage(43, LogLevel.Warning, "Killing container {Container}: its volume {Name} is being moved or replaced")]
     public static partial void KillingContainer(this ILogger log, string name, string container);
 

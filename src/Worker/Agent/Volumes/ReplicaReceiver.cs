@@ -137,25 +137,29 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
 
     private async Task AcceptAsync(NodeId caller, VolumePeerRequest request, Stream stream, Func<Task>? commit, CancellationToken stop)
     {
-        var (held, hasGoneBack, stops) = (volume.Folder.Replica.Mark, false, Stops.Count);
+        var stops = Stops.Count;
         await VolumePeers.WriteAsync(stream, new VolumePeerReply(null), stop);
-        try
-        {
-            await services.Engine.ReceiveAsync(volume.Folder.Replica, stream, Admits, commit, stop);
-            volume.State.Update(state => state with { HasGroupSnapshot = request.LastSent is not null });
-            Stops.Clear(request, stops);
-        }
-        catch (IOException) when (hasGoneBack)
-        {
-            await KeepReplicaAsync();
-            throw;
-        }
+        await services.Engine.ReceiveAsync(
+            volume.Folder.Replica, stream, copy => ReceivePlan.Admits(volume.Newest, caller, request, copy), commit, stop);
+        volume.State.Update(state => state with { HasGroupSnapshot = true });
+        Stops.Clear(request, stops);
+    }
 
-        bool Admits(CopyMark copy)
-        {
-            hasGoneBack = request.LastSent is null && AncestryPlan.Repeats(copy, held);
-            return !hasGoneBack && ReceivePlan.Admits(volume.Newest, caller, request, copy);
-        }
+    /// <summary>False: the copy has to wait. A replica that the primary does not confirm is kept, and a full copy follows.</summary>
+    private async Task<bool> TryReleaseReplicaAsync(VolumePeerRequest request, CancellationToken stop)
+    {
+        if (volume.Folder.Replica.Mark is not { } mark || volume.Newest is not { } role)
+            return true;
+        if (FormerCopyPlan.FindOverwritten(role, request, mark) is not { } replica)
+            return true;
+        if (await volume.Confirmer.ConfirmAsync(role, replica, stop) is not null)
+            return true;
+        if (volume.Confirmer.ListUnconfirmed(role).GetValueOrDefault(replica.Copy) is not { } failed)
+            return false;
+        if (!FormerCopyPlan.MustKeepReplica(failed))
+            return false;
+        await KeepReplicaAsync();
+        return true;
     }
 
     /// <summary>Returns the reply of a node that does not receive the copy; null: it is ready.</summary>
@@ -172,6 +176,8 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
                 return new("it has a newer copy") { Newer = newer };
             if (volume.Folder.Replica.Mark is { } mark && !AncestryPlan.Supersedes(request, volume.Stored!.Node, mark))
                 await KeepReplicaAsync();
+            if (!await TryReleaseReplicaAsync(request, stop))
+                return new("it is still comparing its copy with the data that has taken over");
             if (!volume.State.Current.Ancestors.SequenceEqual(request.Ancestors))
                 volume.State.Update(state => state with { Ancestors = request.Ancestors });
             return null;

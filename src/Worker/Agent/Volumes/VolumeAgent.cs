@@ -217,7 +217,7 @@ public sealed class VolumeAgent
         var request = await VolumePeers.ReadAsync<VolumePeerRequest>(stream, stop);
         if (request.ListsCopies)
         {
-            var held = HeldCopies.Read(runners.GetValueOrDefault(request.Volume ?? "")?.Context, caller, request.Id);
+            var held = await HeldCopies.ReadAsync(runners.GetValueOrDefault(request.Volume ?? "")?.Context, caller, request, stop);
             await VolumePeers.WriteAsync(stream, new VolumePeerReply(null) { Held = held }, stop);
             return;
         }

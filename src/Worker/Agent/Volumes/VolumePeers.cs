@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -17,13 +18,16 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
     /// <summary>See <see cref="VolumeOwner.Ancestors"/>.</summary>
     public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];
 
-    /// <summary>The newest copy of this epoch that the node can have got from the primary's data. Null: the primary is of 0.11.0.</summary>
+    /// <summary>The newest copy of this epoch that the node can have got from the primary's data. Null: no copy follows.</summary>
     public VolumeAncestor? LastSent { get; init; }
+
+    /// <summary>See <see cref="VolumeOwner.WasRead"/>.</summary>
+    public bool WasRead { get; init; }
 
     /// <summary>A standby with a later copy than <see cref="LastSent"/> refuses. Otherwise it keeps that copy as diverged.</summary>
     public bool GivesWay { get; init; }
 
-    /// <summary>Null: the copy is committed alone, as a node of 0.11.0 always does.</summary>
+    /// <summary>Null: the copy is committed alone.</summary>
     public GroupCommitRequest? Commit { get; init; }
 
     /// <summary>The primary is in a planned stop that no leader has stored, and has yet to send its last copy.</summary>
@@ -35,9 +39,15 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
     /// <summary>Any node with a role may ask for <see cref="VolumePeerReply.Held"/>. Nothing else happens then.</summary>
     public bool ListsCopies { get; init; }
 
+    /// <summary>With <see cref="ListsCopies"/>: the node also reads these parts of the caller's copy on its own disk.</summary>
+    public ReadRequest? Read { get; init; }
+
     /// <summary>Requests for idle volumes. If there are any, the node ignores the other members.</summary>
     public IReadOnlyList<VolumePeerRequest> Confirmations { get; init => field = value ?? []; } = [];
 }
+
+/// <summary>Some parts of a <see cref="RedundantCopy"/>, with its members of the same names.</summary>
+internal sealed record ReadRequest(IReadOnlyList<FilePart> Parts, string? KeptAs, bool IsEqual);
 
 /// <summary>Asks to commit the copies of so many volumes together. Each comes in a call of its own, with the same id.</summary>
 internal sealed record GroupCommitRequest(string Id, int Volumes);
@@ -49,10 +59,10 @@ internal sealed record VolumePeerReply(string? Refusal)
     /// <summary>The copy for whose sake the standby refuses: see <see cref="VolumePeerRequest.GivesWay"/>.</summary>
     public StandbyStatus? Newer { get; init; }
 
-    /// <summary>The reply to <see cref="VolumePeerRequest.ListsCopies"/>. Releases before 0.15.0 send none.</summary>
+    /// <summary>The reply to <see cref="VolumePeerRequest.ListsCopies"/>.</summary>
     public HeldCopies? Held { get; init; }
 
-    /// <summary>The volumes whose unchanged copy the node has, without known damage. 0.12.0 names none.</summary>
+    /// <summary>The volumes whose unchanged copy the node has, without known damage.</summary>
     public IReadOnlyList<string> Confirmed { get; init => field = value ?? []; } = [];
 }
 
@@ -86,20 +96,6 @@ internal static class VolumePeers
             await stream.DisposeAsync();
             throw;
         }
-    }
-
-    /// <summary>Null: the node responds, but runs a release that cannot list its copies.</summary>
-    /// <exception cref="IOException">The node cannot be reached.</exception>
-    internal static async Task<HeldCopies?> ListCopiesAsync(VolumePeerConnect connect, VolumeRole role, NodeId node, CancellationToken stop)
-    {
-        if (role.Assignment.Addresses?.ContainsKey(node.Value) != true)
-            throw new IOException("the leader has not sent its address, which leaders before 0.15.0 never do");
-
-        // An older node reads this as a confirmation of no copy, or as a request for a lease of no length. Both change nothing.
-        var request = new VolumePeerRequest(role.Record.Name, role.Record.Id, role.Record.Epoch) { Lease = TimeSpan.Zero };
-        await using var stream = await ConnectAsync(connect, role, node, stop);
-        await WriteAsync(stream, request with { ListsCopies = true, Confirmations = [request] }, stop);
-        return (await ReadAsync<VolumePeerReply>(stream, stop)).Held;
     }
 
     internal static async Task WriteAsync<T>(Stream stream, T message, CancellationToken stop)

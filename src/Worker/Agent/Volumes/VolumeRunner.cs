@@ -116,7 +116,7 @@ internal sealed class VolumeRunner : IVolumeGuard
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var beside = Task.WhenAll(
             new ReplicaScrubber(volume, Receiver).RunAsync(ends.Token), downloader.RunAsync(ends.Token),
-            new FormerCopyComparer(volume).RunAsync(ends.Token));
+            new FormerCopyComparer(volume).RunAsync(ends.Token), volume.Confirmer.Verifier.RunAsync(ends.Token));
         try
         {
             while (true)

@@ -151,7 +151,9 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             facts, isFailover ? mark.SnapshotTime : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
         var until = isFailover ? receiver.FindUnchangedUntil(mark) : null;
         var fingerprint = isFailover && damage is null ? services.Engine.FindFingerprint(folder.Replica) : null;
-        folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage, UnchangedUntil = until, Fingerprint = fingerprint } });
+        var wasRead = isFailover && services.Engine.WasRead(folder.Replica);
+        var owner = next.Owner! with { Damage = damage, UnchangedUntil = until, Fingerprint = fingerprint, WasRead = wasRead };
+        folder.StageReplica(next with { Owner = owner });
     }
 
     private static VolumeState WithRole(VolumeState state, VolumeRole role)

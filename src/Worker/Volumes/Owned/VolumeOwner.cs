@@ -30,6 +30,9 @@ internal sealed record VolumeOwner(string Id, ulong Epoch)
     /// <summary>See <see cref="VolumeStatus.Fingerprint"/>.</summary>
     public string? Fingerprint { get; init; }
 
+    /// <summary>After a failover: the node had read all of the standby copy from its disk before a task could write it.</summary>
+    public bool WasRead { get; init; }
+
     internal bool IsOf(OwnedVolume record) => Id == record.Id && Epoch == record.Epoch;
 }
 
@@ -48,7 +51,7 @@ internal sealed record KeptCopy(string Volume, string Id, ulong Epoch, FormerCop
     /// <summary>For the source of a move: the time at which this node learnt that the next epoch is active.</summary>
     public DateTimeOffset? ReplacedAt { get; init; }
 
-    /// <summary>After a failover: whether it equals the copy that has taken over. Null: it has not been compared.</summary>
+    /// <summary>After a failover: whether the data that has taken over is proved to have all of it. Null: that is open.</summary>
     public bool? IsEqual { get; init; }
 }
 

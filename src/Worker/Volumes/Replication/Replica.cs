@@ -18,6 +18,7 @@ public sealed class Replica
 
     private readonly Lock gate = new();
     private readonly ReplicaScrub scrub;
+    private UInt128? checkedInFull;
 
     private Replica(string folder, string? commits)
     {
@@ -30,6 +31,9 @@ public sealed class Replica
 
     /// <summary>A scrub has found damage, which the next copy repairs.</summary>
     public bool IsDamaged => Folder.Record.Damage.Length > 0;
+
+    /// <summary>A scrub or a check has read every block of the present copy from the disk.</summary>
+    public bool WasRead => Folder.Record.Digest is { } digest && (digest == scrub.Verified || digest == checkedInFull);
 
     /// <summary>Also true for a part of a copy.</summary>
     public bool HasFiles => Directory.Exists(Folder.Data) && Directory.EnumerateFileSystemEntries(Folder.Data).Any();
@@ -102,6 +106,7 @@ public sealed class Replica
     {
         var (check, read) = (new ReplicaScrub(Folder) { StatusLookahead = QuickCheckEntries }, 0L);
         await ReadAsync(() => check.Run(bytes => (read += bytes) >= QuickCheckBytes, cancel), cancel);
+        checkedInFull = check.Verified;
         return Folder.Record.Damage is { Length: > 0 } damage ? damage : null;
     }
 

@@ -21,6 +21,12 @@ internal sealed class FailingDisk
     /// <summary>The copies of these volumes fail in their freeze.</summary>
     internal HashSet<string> Unreadable { get; } = [];
 
+    /// <summary>The time that the node takes to read a copy before its deletion.</summary>
+    internal TimeSpan CompareTime { get; set; }
+
+    /// <summary>No scrub ends before a failover, as with a large volume.</summary>
+    internal bool HasUnreadReplicas { get; set; }
+
     internal void Hang() => hangs = true;
 
     /// <summary>Writes hang, and reads work.</summary>

@@ -117,9 +117,90 @@ public sealed class FormerCopyTests
         Assert.Empty(Rows.FindAll(standby.Disk));
     }
 
+    [Fact]
+    public void A_former_primary_keeps_the_intact_copy_of_data_that_is_damaged_on_the_new_one()
+    {
+        using var db = Idle(copies: 1, out var former, out var rows);
+        FailOver(db);
+        Rows.Damage(db.Primary.DataOf("data"));
+
+        former.Start();
+        db.Lab.RunFor(Minute * 2);
+
+        Assert.Equal(rows, Rows.Read(former.DataOf("data.diverged-1")));
+        Assert.Contains("VolumeCopyDamaged", VolumeProblems.List(db.Lab.State, db.Volume, db.Lab.Now).Select(problem => problem.Code));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_equal_copy_stays_if_the_new_primary_has_written_data_that_it_had_not_read(bool isUnread)
+    {
+        using var db = Idle(copies: 1, out var former, out var rows);
+        Other(db).Device.HasUnreadReplicas = isUnread;
+        FailOver(db);
+        db.IsIdle = false;
+        db.Lab.RunFor(TimeSpan.FromSeconds(3));
+
+        former.Start();
+        db.Lab.RunFor(Minute);
+
+        Assert.Equal(isUnread ? rows : "", Rows.Read(former.DataOf("data.diverged-1")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_second_standby_keeps_its_copy_only_if_the_unread_data_that_has_taken_over_is_damaged(bool isDamaged)
+    {
+        using var db = Idle(copies: 2, out var former, out var rows);
+        var standbys = db.Nodes.Where(node => node.Number > 1 && node != former).ToList();
+        standbys.ForEach(node => (node.Device.HasUnreadReplicas, node.Device.CompareTime) = (true, Minute));
+        former.PowerOff();
+        db.Lab.Until(_ => standbys.Exists(node => node.Writers == 1), Minute * 2, "a standby has taken over");
+        if (isDamaged)
+            Rows.Damage(db.Primary.DataOf("data"));
+
+        var second = standbys.Single(node => node != db.Primary);
+        db.Lab.Until(_ => db.Volume.Status.Standbys.Any(copy => copy.Node == second.Id && copy.Epoch == 2), Minute * 5, "a new copy");
+
+        Assert.Equal(isDamaged ? rows : "", Rows.Read(second.DataOf("data.diverged-1")));
+    }
+
+    [Fact]
+    public void The_source_of_a_move_becomes_diverged_if_the_primary_has_damaged_its_data()
+    {
+        using var db = Idle(copies: 0, out var source, out var rows);
+        Move(db);
+        Rows.Damage(db.Primary.DataOf("data"));
+
+        db.Lab.Skip(TimeSpan.FromDays(1));
+
+        db.Lab.Until(_ => db.Volume.FormerCopies is [{ Kind: FormerCopyKind.Diverged }], Minute, "the source is kept");
+        Assert.Equal(rows, Rows.Read(source.DataOf("data.moved-1")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_dropped_standby_waits_for_a_long_comparison_and_keeps_its_copy_only_if_the_primary_is_damaged(bool isDamaged)
+    {
+        using var db = Idle(copies: 1, out var primary, out var rows);
+        var standby = Other(db);
+        standby.Device.CompareTime = Minute * 3;
+        db.SetCopies(0);
+        db.Lab.RunFor(Minute);
+        if (isDamaged)
+            Rows.Damage(primary.DataOf("data"));
+
+        db.Lab.Until(_ => db.Volume.FormerCopies.All(copy => copy.KeptAs is not null), Minute * 5, "the replica is gone");
+
+        Assert.Equal(isDamaged ? rows : "", Rows.Read(standby.DataOf("data.diverged-1")));
+    }
+
     private static DatabaseLab Idle(int copies, out SimulatedNode primary, out string rows)
     {
-        var db = new DatabaseLab(1, copies, (1, 2)) { IsFaultless = false };
+        var db = new DatabaseLab(1, copies, (1, Math.Max(2, copies + 1))) { IsFaultless = false };
         db.Rest();
         db.Lab.RunFor(TimeSpan.FromSeconds(3));
         db.IsIdle = true;

@@ -11,6 +11,9 @@ internal static class Rows
 
     internal static void Write(string folder, string rows) => File.WriteAllText(Path.Combine(folder, Name), rows);
 
+    /// <summary>Changes a byte, but neither the length nor the set of writes.</summary>
+    internal static void Damage(string folder) => Write(folder, $" {Read(folder)[..^1]}");
+
     /// <summary>The writes in all copies on a node's disk: in volumes, in kept copies and in replicas.</summary>
     internal static IEnumerable<(string Volume, string Write)> FindAll(string disk) =>
         from file in Directory.Exists(disk) ? Directory.GetFiles(disk, Name, SearchOption.AllDirectories) : []

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -66,6 +67,22 @@ internal sealed class SimulatedCopyEngine(TimeProvider time, FailingDisk disk) :
     public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => Task.FromResult<string?>(null);
 
     public string? FindFingerprint(Replica replica) => Fingerprint(replica.Folder.Data);
+
+    public bool WasRead(Replica replica) => !disk.HasUnreadReplicas;
+
+    public async IAsyncEnumerable<IReadOnlyList<FilePart>> ListPartsAsync(string tree, [EnumeratorCancellation] CancellationToken stop)
+    {
+        await Task.Delay(disk.CompareTime, time, stop);
+        yield return [new("rows", Rows.Read(tree).Length, "0", 0, Fingerprint(tree))];
+    }
+
+    /// <summary>Every write makes the file longer.</summary>
+    public Task<PartComparison> ComparePartsAsync(string tree, IReadOnlyList<FilePart> parts, CancellationToken stop) =>
+        Task.FromResult(new PartComparison
+        {
+            HasChanged = Rows.Read(tree).Length != parts[0].Size,
+            Differs = Rows.Read(tree).Length == parts[0].Size && Fingerprint(tree) != parts[0].Hash ? "/rows" : null,
+        });
 
     public Task<bool> IsEqualAsync(VolumeContext volume, CopyComparison comparison, CancellationToken stop) =>
         Task.FromResult(Fingerprint(volume.Services.Store.MountpointOf(comparison.Name)) == comparison.Fingerprint);

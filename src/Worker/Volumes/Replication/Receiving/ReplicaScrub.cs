@@ -16,6 +16,10 @@ internal sealed class ReplicaScrub(ReplicaFolder folder)
 
     private string[] pausedAt = [];
     private long pausedBlock;
+    private UInt128? beganWith;
+
+    /// <summary>The digest of the last copy that it has read from the first block to the last, and found intact.</summary>
+    internal UInt128? Verified { get; private set; }
 
     /// <summary>After a pause, the status of so many further entries is still compared.</summary>
     internal int StatusLookahead { get; init; }
@@ -31,6 +35,7 @@ internal sealed class ReplicaScrub(ReplicaFolder folder)
             return true; // the next copy reads all of it
         using var manifest = folder.Manifests.Find(digest);
         using var walker = new PrefetchingWalker(folder.Data, folder.Root);
+        beganWith = pausedAt is [] || beganWith == digest ? digest : null;
         string? damage;
         try
         {
@@ -47,6 +52,10 @@ internal sealed class ReplicaScrub(ReplicaFolder folder)
         {
             folder.Save(folder.Record with { Digest = null, Damage = ReplicationException.Printable(damage) });
             pausedAt = [];
+        }
+        else if (pausedAt is [])
+        {
+            Verified = beganWith;
         }
 
         return pausedAt is [];

@@ -34,12 +34,8 @@ public sealed class AncestryPlanTests
     }
 
     [Fact]
-    public void A_primary_without_a_proof_is_trusted_until_a_number_comes_again()
-    {
-        Assert.True(AncestryPlan.Supersedes(new("data", "id", 1), Standby, Mark(7, 70)));
-        Assert.False(AncestryPlan.Repeats(Mark(8, 80), Mark(7, 70)));
-        Assert.True(AncestryPlan.Repeats(Mark(7, 80), Mark(7, 70)));
-    }
+    public void A_primary_without_a_proof_replaces_no_replica() =>
+        Assert.False(AncestryPlan.Supersedes(new("data", "id", 1), Standby, Mark(7, 70)));
 
     [Fact]
     public void The_bound_for_a_standby_that_was_away_outlasts_later_epochs()

@@ -47,14 +47,33 @@ public sealed class ConfirmationPlanTests
     }
 
     [Fact]
-    public void A_node_without_data_is_not_taken_for_an_older_release()
+    public void A_node_of_0_15_confirms_nothing_until_it_is_upgraded()
     {
-        var role = new VolumeRole(Me, new() { Volume = Stored });
-        Assert.False(ConfirmationPlan.IsCovered(role, Source, Sent(new(null) { Held = new("id") }).Held));
-        Assert.True(ConfirmationPlan.IsCovered(role, Source, Sent(new(null)).Held));
-
-        static VolumePeerReply Sent(VolumePeerReply reply) => VolumeAgentJson.Read<VolumePeerReply>(VolumeAgentJson.Write(reply));
+        Assert.False(Judge(Source, new("id") { Active = Active })!.IsFinal);
+        Assert.Null(Judge(Source, new("id") { Active = Active, ReadsFiles = true }));
     }
+
+    [Theory]
+    [InlineData(false, false, false, null, false)]
+    [InlineData(false, true, false, null, false)]
+    [InlineData(false, false, true, "/rows", true)]
+    [InlineData(true, false, false, null, false)]
+    [InlineData(true, true, true, null, false)]
+    [InlineData(true, true, false, null, true)]
+    public void A_copy_stays_for_good_if_bytes_differ_or_a_failover_has_written_unread_data(
+        bool isEqual, bool hasChanged, bool wasRead, string? differs, bool stays)
+    {
+        var held = new HeldCopies("id")
+        {
+            Active = Active with { WasRead = wasRead }, ReadsFiles = true,
+            Comparison = new() { HasChanged = hasChanged, Differs = differs },
+        };
+        Assert.Equal(stays ? true : null, Judge(Source with { IsEqual = isEqual }, held)?.IsFinal);
+    }
+
+    private static CopyRefusal? Judge(RedundantCopy copy, HeldCopies held) => ConfirmationPlan.Judge(
+        new(Me, new() { Volume = Stored }), copy,
+        VolumeAgentJson.Read<VolumePeerReply>(VolumeAgentJson.Write(new VolumePeerReply(null) { Held = held })).Held);
 
     private static bool IsCovered(RedundantCopy copy, VolumePeerRequest? active, params string[] kept) =>
         ConfirmationPlan.IsCovered(new(Me, new() { Volume = Stored }), copy, new("id") { Active = active, Kept = kept });
