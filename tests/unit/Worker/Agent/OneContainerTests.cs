@@ -94,6 +94,7 @@ public sealed class OneContainerTests
             EditContainer(node, id, stored => stored with { Name = "other" });
 
         await using var again = new TestNode(node.Host);
+        again.Manager.Send(complete: true, [TestNode.Assign(1)]);
 
         await UntilAsync(again, status => status.State == (stays ? TaskState.Running : TaskState.Failed));
         var state = again.Host.Containers.TryFind(id)!.State;
@@ -109,6 +110,7 @@ public sealed class OneContainerTests
         var always = new ContainerRestartPolicy { Name = "always" };
         EditContainer(node, id, stored => stored with { HostConfig = stored.HostConfig with { RestartPolicy = always } });
         await using var again = new TestNode(node.Host);
+        again.Manager.Send(complete: true, [TestNode.Assign(1)]);
         await UntilAsync(again, status => status.State == TaskState.Running);
 
         again.Host.Runtime.Exit(id, 1);
