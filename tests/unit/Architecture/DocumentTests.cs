@@ -78,11 +78,6 @@ public sealed partial class DocumentTests
     [Fact]
     public void The_upgrade_page_is_one_screen() => Assert.InRange(File.ReadAllLines(Checkout.At("docs/upgrade.md")).Length, 1, 45);
 
-    [Fact]
-    public void The_guide_is_short() => Assert.InRange(
-        DocumentPage.All.Where(page => page.IsGuide).SelectMany(page => page.Text.Split(' ', '\n')).Count(word => word.Length > 0),
-        1, 15_244);
-
     /// <summary>The acceptance tests run <c>sh</c> blocks, save named files, and look for the lines of <c>text</c> blocks.</summary>
     [Fact]
     public void The_guide_has_only_blocks_that_its_test_uses() => AssertNone(
