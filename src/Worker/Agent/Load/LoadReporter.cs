@@ -109,10 +109,15 @@ internal sealed class LoadReporter(AgentOptions options, TimeProvider time, ILog
         }
         finally
         {
-            // The leader must see that the samples are missing, and not get the last one for ever.
-            lock (guard)
-                latest = null;
+            ForgetSample();
         }
+    }
+
+    /// <summary>The leader must see that the samples are missing, and not get the last one for ever.</summary>
+    private void ForgetSample()
+    {
+        lock (guard)
+            latest = null;
     }
 
     /// <summary>Returns the action that sends a heartbeat, if one is due.</summary>
