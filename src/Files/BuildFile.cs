@@ -7,7 +7,7 @@ namespace Orchestrator.Files;
 public static class BuildFile
 {
     /// <param name="name">The file's name in messages.</param>
-    /// <exception cref="ImageException">The file is too long, or is not text in an encoding that orch reads.</exception>
+    /// <exception cref="ImageException">The file is too long, or is not text.</exception>
     public static string Read(string path, string name)
     {
         using var file = File.OpenRead(path);
@@ -21,12 +21,12 @@ public static class BuildFile
         try
         {
             return bytes.Length <= InputFile.MaxBytes
-                ? TextFile.DecodeWithComments(bytes)
+                ? InputFile.Text(bytes, name)
                 : throw ImageException.Invalid(InputFile.TooLong(name, InputFile.MaxBytes));
         }
-        catch (TextFileException e)
+        catch (IOException e)
         {
-            throw ImageException.Invalid($"{name}:{e.Line}:{e.Column}: {e.Message}", e);
+            throw ImageException.Invalid(e.Message, e);
         }
     }
 }

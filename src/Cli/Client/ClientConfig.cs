@@ -99,8 +99,8 @@ internal sealed class ClientConfig(string folder)
     {
         if (!File.Exists(FilePath))
             return null;
-        var text = InputFile.Read(FilePath);
-        if (text.AsSpan().IndexOf(System.Text.Encoding.ASCII.GetBytes(word)) < 0)
+        var text = InputFile.ReadText(FilePath);
+        if (!text.Contains(word, StringComparison.Ordinal))
             return null;
         try
         {

@@ -79,7 +79,7 @@ public sealed record DaemonStartup
         try
         {
             if (ConfigFile is not null || File.Exists(path))
-                return FileSettings.Read(InputFile.Read(path), path, problems);
+                return FileSettings.Read(InputFile.ReadText(path), path, problems);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

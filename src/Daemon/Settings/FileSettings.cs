@@ -18,7 +18,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
 
     /// <param name="file">The file's path, for messages.</param>
     /// <param name="problems">Receives every problem, each with key, line and column.</param>
-    internal static FileSettings Read(ReadOnlySpan<byte> json, string file, List<Problem> problems)
+    internal static FileSettings Read(string json, string file, List<Problem> problems)
     {
         if (FileValue.Read(json, file, problems) is not { } root)
             return None;

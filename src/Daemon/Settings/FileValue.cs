@@ -24,10 +24,9 @@ internal sealed record FileValue(JsonTokenType Kind, FilePosition Position, stri
 
     /// <summary>Reads a file's text; null if it is empty.</summary>
     /// <param name="problems">Receives the syntax error, after which null is returned.</param>
-    internal static FileValue? Read(ReadOnlySpan<byte> json, string file, List<Problem> problems)
+    internal static FileValue? Read(string text, string file, List<Problem> problems)
     {
-        if (json.StartsWith(Encoding.UTF8.Preamble))
-            json = json[Encoding.UTF8.Preamble.Length..];
+        ReadOnlySpan<byte> json = Encoding.UTF8.GetBytes(text);
         if (json.Trim(" \t\r\n"u8).IsEmpty)
             return null;
         try
@@ -45,7 +44,7 @@ internal sealed record FileValue(JsonTokenType Kind, FilePosition Position, stri
             problems.Add(new($"{file}:{position}", $"is not valid JSON: {wrong.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal)}"));
             return null;
         }
-        catch (InvalidOperationException wrong) // a string that is not valid UTF-8
+        catch (InvalidOperationException wrong) // a string with half of a surrogate pair
         {
             problems.Add(new(file, $"is not valid JSON: {wrong.Message}"));
             return null;

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Orchestrator.Shared.Streams;
 
 /// <summary>
@@ -8,6 +10,9 @@ public static class InputFile
     public const int MaxBytes = 16 << 20;
 
     private const int ChunkBytes = 16 << 10;
+
+    /// <summary>It has a byte order mark, so that the reader keeps it for a file with that mark.</summary>
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     /// <exception cref="IOException">The file cannot be read, or is longer than the limit.</exception>
     public static byte[] Read(string path, int maxBytes = MaxBytes)
@@ -30,16 +35,35 @@ public static class InputFile
     public static async Task<string> ReadLineAsync(Stream source, string name, CancellationToken stop)
     {
         var bytes = await ReadUntilAsync(source, MaxBytes, static chunk => chunk.ContainsAny("\r\n"u8), stop);
-        return Text(Checked(bytes, name, MaxBytes)).Split(['\r', '\n'], 2)[0];
+        return Text(Checked(bytes, name, MaxBytes), name).Split(['\r', '\n'], 2)[0];
     }
 
     /// <summary>Reads a file as UTF-8, or in the encoding that its byte order mark names.</summary>
-    /// <exception cref="IOException">The file cannot be read, or is longer than <see cref="MaxBytes"/>.</exception>
-    public static string ReadText(string path) => Text(Read(path));
+    /// <exception cref="IOException">The file cannot be read, is longer than <see cref="MaxBytes"/>, or is not text.</exception>
+    public static string ReadText(string path) => Text(Read(path), path);
 
     /// <summary>The same for a stream.</summary>
     public static async Task<string> ReadTextAsync(Stream source, string name, CancellationToken stop) =>
-        Text(await ReadAsync(source, name, MaxBytes, stop));
+        Text(await ReadAsync(source, name, MaxBytes, stop), name);
+
+    /// <summary>Decodes UTF-8, or the encoding that the byte order mark names.</summary>
+    /// <param name="name">The file's name in the error message.</param>
+    /// <exception cref="IOException">The bytes are not text in that encoding.</exception>
+    public static string Text(ReadOnlySpan<byte> bytes, string name)
+    {
+        using var reader = new StreamReader(new MemoryStream(bytes.ToArray()), StrictUtf8, detectEncodingFromByteOrderMarks: true);
+        try
+        {
+            var text = reader.ReadToEnd();
+            // After another mark the reader takes an encoding that replaces invalid bytes. UTF-16 without a mark reads as UTF-8 with NULs.
+            var isExact = reader.CurrentEncoding is UTF8Encoding || bytes.EndsWith(reader.CurrentEncoding.GetBytes(text));
+            return isExact && !text.Contains('\0') ? text : throw new IOException(NotText(name));
+        }
+        catch (DecoderFallbackException invalid)
+        {
+            throw new IOException(NotText(name), invalid);
+        }
+    }
 
     /// <summary>Reads to the end of the stream, or until it has <paramref name="count"/> bytes.</summary>
     public static byte[] ReadUpTo(Stream source, int count)
@@ -73,10 +97,5 @@ public static class InputFile
     private static byte[] Checked(byte[] bytes, string name, int maxBytes) =>
         bytes.Length <= maxBytes ? bytes : throw new IOException(TooLong(name, maxBytes));
 
-    /// <summary>Decodes UTF-8, or the encoding that the byte order mark names.</summary>
-    public static string Text(byte[] bytes)
-    {
-        using var reader = new StreamReader(new MemoryStream(bytes));
-        return reader.ReadToEnd();
-    }
+    private static string NotText(string name) => $"{name} is not valid text: save it as UTF-8";
 }

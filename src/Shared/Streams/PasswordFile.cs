@@ -6,7 +6,7 @@ namespace Orchestrator.Shared.Streams;
 public static class PasswordFile
 {
     /// <summary>As restic reads it: in the encoding of its byte order mark, and without white space around it.</summary>
-    public static string Read(byte[] content) => InputFile.Text(content).Trim();
+    public static string Read(byte[] content) => StoredText.Decode(content).Trim();
 
     /// <summary>
     /// The passphrases that released versions have made of this content. Backups in a repository of 0.11.0 kept the byte order mark, and
@@ -14,7 +14,7 @@ public static class PasswordFile
     /// </summary>
     public static IReadOnlyList<string> Candidates(byte[] content) =>
     [
-        .. new[] { Read(content), InputFile.Text(content).TrimEnd('\r', '\n'), Encoding.UTF8.GetString(content).Trim() }
+        .. new[] { Read(content), StoredText.Decode(content).TrimEnd('\r', '\n'), Encoding.UTF8.GetString(content).Trim() }
             .Where(passphrase => passphrase.Length > 0).Distinct(StringComparer.Ordinal),
     ];
 }

@@ -15,17 +15,17 @@ public sealed class BuildEncodingTests
         await File.WriteAllTextAsync($"{context}/clé.pem", "private");
         await File.WriteAllTextAsync($"{context}/kept", "public");
         await File.WriteAllTextAsync($"{host.Root}/Outside", Dockerfile, Encoding.BigEndianUnicode);
-        await File.WriteAllBytesAsync($"{host.Root}/Outside.dockerignore", Encoding.Unicode.GetBytes("# keys\rclé.pem\r"));
+        await File.WriteAllTextAsync($"{host.Root}/Outside.dockerignore", "# keys\rclé.pem\r", Encoding.Unicode);
         Assert.Equal(["kept"], await FilesAsync($"-f {host.Root}/Outside {context}"));
 
-        await File.WriteAllBytesAsync($"{context}/Dockerfile", Encoding.Unicode.GetBytes(Dockerfile));
+        await File.WriteAllTextAsync($"{context}/Dockerfile", Dockerfile, Encoding.Unicode);
         await File.WriteAllTextAsync($"{context}/.dockerignore", "Dockerfile\r.dockerignore\rclé.pem\r");
         Assert.Equal(["kept"], await FilesAsync(context));
         Assert.Equal(["kept"], await FilesAsync($"-f - {context} <{context}/Dockerfile"));
         Assert.Equal(["kept"], await FilesAsync("-", $"tar -C {context} -c . |"));
         (await BuildAsync($"- <{context}/Dockerfile")).Succeeded();
 
-        const string refusal = ".dockerignore:1:3: the byte 0xE9 is not UTF-8";
+        const string refusal = ".dockerignore is not valid text";
         await File.WriteAllBytesAsync($"{context}/.dockerignore", Encoding.Latin1.GetBytes("clé.pem\n"));
         Assert.Contains(refusal, (await BuildAsync(context)).Error, StringComparison.Ordinal);
         Assert.Contains(refusal, (await BuildAsync("-", $"tar -C {context} -c . |")).Error, StringComparison.Ordinal);

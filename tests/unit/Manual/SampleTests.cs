@@ -30,7 +30,7 @@ public sealed class SampleTests
             from page in DocumentPage.All
             from block in page.Blocks
             where block.Language == "json" && block.Introduction.Contains("daemon.json", StringComparison.Ordinal)
-            select FileSettings.Read(Encoding.UTF8.GetBytes(block.Text), page.Name, problems)).ToList();
+            select FileSettings.Read(block.Text, page.Name, problems)).ToList();
 
         Assert.Empty(problems);
         Assert.NotEmpty(samples);

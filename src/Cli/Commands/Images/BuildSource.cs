@@ -95,7 +95,8 @@ internal sealed record BuildSource
         var head = new byte[TarHeader.BlockSize];
         head = head[..await input.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, stop)];
         var all = new PrefixedStream(head, input);
-        if (head is not ([0x1f, 0x8b, ..] or [(byte)'B', (byte)'Z', (byte)'h', ..]) && (!head.Contains((byte)0) || TextFile.IsWide(head)))
+        var isUtf16 = head is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]; // it has zeros, as an archive does
+        if (isUtf16 || (head is not ([0x1f, 0x8b, ..] or [(byte)'B', (byte)'Z', (byte)'h', ..]) && !head.Contains((byte)0)))
         {
             var extras = ModelJson.Write(new BuildExtras { Dockerfile = ReadDockerfile(all, "stdin") });
             return source with { Body = Sent(new ByteArrayContent([.. extras, .. new byte[1024]]), extras.Length) }; // an empty archive

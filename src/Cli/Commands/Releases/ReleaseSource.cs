@@ -102,7 +102,7 @@ internal sealed class ReleaseSource : IDisposable
         if (actual == expected)
             return path;
         file.Position = 0;
-        throw new CommandException(InputFile.Text(InputFile.ReadUpTo(file, 256)).TrimStart().StartsWith('<')
+        throw new CommandException(StoredText.Decode(InputFile.ReadUpTo(file, 256)).TrimStart().StartsWith('<')
             ? $"{name} of {origin} is a web page, not the file that {ReleaseIndex.Checksums} lists"
             : $"{name} of {origin} is damaged or was changed: its SHA-256 is {actual}, but should be {expected}");
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
@@ -49,7 +50,9 @@ internal sealed class SwarmSnapshots
         {
             Repository = call.Get(from)!,
             Password = password ?? throw new CommandException("--from needs the repository's password, not --key"),
-            Env = call.Get(envFile) is { } path ? InputFile.Read(Path.GetFullPath(path, call.Shell.Folder)) : [],
+            Env = call.Get(envFile) is { } path
+                ? Encoding.UTF8.GetBytes(InputFile.ReadText(Path.GetFullPath(path, call.Shell.Folder)))
+                : [],
         };
         var read = await call.Client.SendAsync<SwarmSnapshotRequest, SwarmSnapshotReply>(
             HttpMethod.Post, "/orch/swarm/snapshots/read", new(access, call.Get(snapshot)), stop);

@@ -1,10 +1,9 @@
-using Orchestrator.Files;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 
-/// <summary>Decodes stack files and env files.</summary>
+/// <summary>Reads stack files and env files, up to their limit.</summary>
 internal static class FileText
 {
     /// <summary>No stack file or env file is that long. A longer file was probably named by mistake.</summary>
@@ -19,12 +18,12 @@ internal static class FileText
         try
         {
             if (bytes.Length <= MaxBytes)
-                return TextFile.Decode(bytes);
+                return InputFile.Text(bytes, "the file");
             problems.Add(new SourceLocation(file, 1, 1), InputFile.TooLong("the file", MaxBytes));
         }
-        catch (TextFileException e)
+        catch (IOException e)
         {
-            problems.Add(new SourceLocation(file, e.Line, e.Column), e.Message);
+            problems.Add(new SourceLocation(file, 1, 1), e.Message);
         }
 
         return null;

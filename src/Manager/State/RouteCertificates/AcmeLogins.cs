@@ -9,7 +9,7 @@ internal static class AcmeLogins
     /// <summary>Some authorities print the key in plain base64.</summary>
     /// <exception cref="InvalidDataException">The secret is no key.</exception>
     internal static byte[] ReadBindingKey(byte[]? secret) =>
-        InputFile.Text(secret ?? []).Trim().TrimEnd('=').Replace('+', '-').Replace('/', '_') is { Length: > 0 } text
+        StoredText.Decode(secret ?? []).Trim().TrimEnd('=').Replace('+', '-').Replace('/', '_') is { Length: > 0 } text
             && Base64Url.IsValid(text)
             ? Base64Url.DecodeFromChars(text)
             : throw new InvalidDataException("the secret of the external account binding must hold the authority's HMAC key, in base64url");

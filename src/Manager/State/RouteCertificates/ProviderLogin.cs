@@ -62,7 +62,7 @@ internal sealed class ProviderLogin
 
     /// <exception cref="InvalidDataException">A line is invalid, or the provider needs one that is missing.</exception>
     internal static ProviderLogin Read(string? provider, byte[]? secret) => new(provider, VariableLines.Read(
-        InputFile.Text(secret ?? []), FindMistake,
+        StoredText.Decode(secret ?? []), FindMistake,
         (line, problem) => new InvalidDataException($"line {line} of the secret with the DNS provider's login {problem}")));
 
     /// <exception cref="InvalidDataException">The text is no address.</exception>

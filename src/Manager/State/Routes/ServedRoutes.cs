@@ -33,7 +33,7 @@ internal static class ServedRoutes
         }
 
         var pages = service.PageNames.Select(state.ConfigNamed).OfType<Config>()
-            .ToDictionary(config => config.Spec.Name, config => InputFile.Text(config.Spec.Data ?? []), StringComparer.Ordinal);
+            .ToDictionary(config => config.Spec.Name, config => StoredText.Decode(config.Spec.Data ?? []), StringComparer.Ordinal);
         return service.ToTable() with
         {
             Routes = routes, Extended = extended, Withheld = withheld, ErrorPages = pages.Count > 0 ? pages : null,
@@ -51,7 +51,7 @@ internal static class ServedRoutes
     internal static IReadOnlyList<string> UsersOf(ClusterState state, BasicAuthConfig config) =>
     [
         .. config.Users,
-        .. InputFile.Text(state.SecretData(config.Secret) ?? []).Split('\n', StringSplitOptions.TrimEntries)
+        .. StoredText.Decode(state.SecretData(config.Secret) ?? []).Split('\n', StringSplitOptions.TrimEntries)
             .Where(line => line.IndexOf(':', StringComparison.Ordinal) > 0 && line[0] != '#'),
     ];
 

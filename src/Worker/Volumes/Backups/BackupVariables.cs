@@ -34,7 +34,7 @@ internal static class BackupVariables
     internal static Dictionary<string, string> Read(BackupAccess access)
     {
         var variables = VariableLines.Read(
-            InputFile.Text(access.Env), Refuse,
+            StoredText.Decode(access.Env), Refuse,
                 (line, problem) => new ResticException($"line {line} of the secret that 'env' names {problem}"));
 
         // Without them, restic and ssh would use the identity of the host.

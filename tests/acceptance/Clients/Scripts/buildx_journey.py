@@ -127,7 +127,7 @@ def files_of_other_systems_are_read_or_refused():
     with open(f"{folder}/saved/.dockerignore", "wb") as file:
         file.write("clé.pem\n".encode("cp1252"))
     text = build("--build-context", "named=named", "saved", code=1)
-    assert ".dockerignore:1:3: the byte 0xE9 is not UTF-8" in text, text
+    assert ".dockerignore is not valid text" in text, text
 
 
 @step

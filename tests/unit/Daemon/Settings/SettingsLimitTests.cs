@@ -1,4 +1,3 @@
-using System.Text;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Model;
 
@@ -23,7 +22,7 @@ public sealed class SettingsLimitTests
     private static Problem Problem(string json)
     {
         var problems = new List<Problem>();
-        FileSettings.Read(Encoding.UTF8.GetBytes(json), "daemon.json", problems);
+        FileSettings.Read(json, "daemon.json", problems);
         return Assert.Single(problems);
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Model;
 
@@ -10,7 +9,7 @@ public sealed class SettingsTests
     private static LoadedSettings Load(string json, params (string Key, string[] Values)[] flags)
     {
         var problems = new List<Problem>();
-        var file = FileSettings.Read(Encoding.UTF8.GetBytes(json), "daemon.json", problems);
+        var file = FileSettings.Read(json, "daemon.json", problems);
         return SettingsPlan.Merge(
             flags.ToImmutableSortedDictionary(f => f.Key, f => f.Values.ToImmutableArray(), StringComparer.Ordinal), file, problems);
     }
@@ -311,7 +310,7 @@ public sealed class SettingsTests
     [InlineData("")]
     [InlineData(" \n")]
     [InlineData("{}")]
-    [InlineData("\uFEFF{\"labels\": null, \"features\": {}}")]
+    [InlineData("{\"labels\": null, \"features\": {}}")]
     public void A_file_without_settings_changes_nothing(string json)
     {
         var loaded = Load(json);

@@ -20,7 +20,7 @@ internal static class SecurityFlag
             throw new CommandException($"opening seccomp profile ({path}) failed: open {path}: no such file or directory");
         try
         {
-            using var json = JsonDocument.Parse(InputFile.Read(full));
+            using var json = JsonDocument.Parse(InputFile.ReadText(full));
             return json.RootElement.GetRawText();
         }
         catch (JsonException e)

@@ -206,9 +206,6 @@ internal sealed class DockerfileParser
                 }
                 if ((document.Chomps ? lines[index].TrimStart('\t') : lines[index]) == document.Name)
                     break;
-                // The decoder accepts other encodings in lines that look like comments, but here such a line is content.
-                if (lines[index].Contains('\uFFFD') && lines[index].AsSpan().TrimStart() is ['#', ..])
-                    problems.Add(index + 1, "this line of a here-document is not UTF-8: save the file as UTF-8", "\uFFFD");
                 body.Append(lines[index]).Append('\n');
             }
             documents = documents.SetItem(i, document with { Lines = body.ToString() });
