@@ -52,7 +52,6 @@ jobs:
       - name: Test
         env:
           COMMAND: ${{ inputs.command }}
-          ORCH_CI_BASE: ${{ github.event.pull_request.base.sha }}
         run: sh -c "$COMMAND"
       - if: always()
         uses: actions/upload-artifact@v4

@@ -2,6 +2,9 @@
 # The phases of .ci/run and .ci/full. Each runs only if it is in $wanted, and takes what earlier runs have built otherwise.
 : "${root:?}"
 wanted=()
+# The gate sets these: classes of the integration tests that it does not run, and NAME=VALUE for its acceptance tests.
+omitted_classes=()
+acceptance_variables=()
 
 wants() { [[ " ${wanted[*]} " = *" $1 "* ]]; }
 
@@ -16,18 +19,24 @@ want_phases() {
     plan_steps "${wanted[@]}"
 }
 
-# Builds all with the analyzers. Meanwhile it installs the tests' packages and runs the linters.
-build_sources() {
-    local job=''
+# Starts the build with the analyzers, and meanwhile installs the suites' packages.
+begin_solution() {
     # shellcheck disable=SC2034 # the suites run from there
     parts=${solution_parts:?}
+    builder=''
     if wants build; then
         in_background build_solution
-        job=$!
+        builder=$!
     fi
+    begin_step packages
     prepare "${wanted[@]}"
+    end_step packages installed
+}
+
+# The linters run beside that build.
+finish_solution() {
     ! wants lint || run_lint
-    [ -z "$job" ] || wait $job || abort "the build failed"
+    [ -z "$builder" ] || wait "$builder" || abort "the build failed"
 }
 
 # The suites that need no release binary.
@@ -38,9 +47,10 @@ test_sources() {
         niceness=19 in_background run_suite simulation
         job=$!
     fi
-    ! wants unit || run_suite unit
+    # The integration tests often wait, so they come first, while the native compiler can use that time.
     mapfile -t classes < <(release_classes)
-    ! wants integration || run_suite integration "${classes[@]/#/-class-=}"
+    ! wants integration || run_suite integration "${classes[@]/#/-class-=}" "${omitted_classes[@]/#/-class-=}"
+    ! wants unit || run_suite unit
     [ -z "$job" ] || wait $job
 }
 
@@ -70,14 +80,8 @@ test_shipped() {
     # One suite after the other: the kernel gives each lab's cgroup as much CPU time as all daemons of the integration tests together.
     if wants integration-release; then
         mapfile -t classes < <(release_classes)
-        retries=yes label=integration-release run_suite integration "${classes[@]/#/-class=}"
+        retries=yes label=integration-release run_suite integration "${classes[@]/#/-class=}" "${omitted_classes[@]/#/-class-=}"
     fi
+    [ ${#acceptance_variables[@]} = 0 ] || local -x "${acceptance_variables[@]}"
     ! wants acceptance || run_suite acceptance "${methods[@]}"
-}
-
-# choose_acceptance ARGUMENT… passes the built tests to scripts/test/choose, and writes its choice to $plan.
-plan="$root/build/test-plan"
-choose_acceptance() {
-    list_methods acceptance | cut -d . -f 4- | "$root/scripts/test/choose" "$@" >"$plan" ||
-        abort "no acceptance tests were chosen: the phase build has to run first"
 }

@@ -2,6 +2,7 @@
 # Installs and builds what the tests run: Debian's packages, the suites, the release binary, and the last released version.
 solution_parts="${root:?}/build/solution.parts"
 released_commit=4f060e5a3838c30a5276dc9f18b2fd900c3bbf76 # 0.15.0
+unused_packages=() # those of the folders of acceptance tests that a run does not install
 
 # prepare SUITE… provides the packages of these suites. "sample" stands for the integration tests of a plain ./test.
 prepare() {
@@ -27,17 +28,22 @@ provide() {
 
 # prepare_acceptance OPTION… provides what the chosen tests and their folders need.
 prepare_acceptance() {
-    local classes folders packages job
+    local classes job
     mapfile -t classes < <(list_methods acceptance "$@" | sed -E 's/\.[^.]*$//' | cut -d . -f 4- | tr . / | sort -u)
     [ ${#classes[@]} -gt 0 ] || abort "no acceptance test matches $*"
-    mapfile -t folders < <(printf 'tests/acceptance/%s\n' "${classes[@]%%/*}" | sort -u)
-    mapfile -t packages < <(find "${folders[@]}" -name packages.txt -exec grep -h '^[a-z0-9]' {} + | sort -u)
-    in_background provide "${packages[@]}"
+    in_background provide_folders "${classes[@]%%/*}"
     job=$!
-    [[ ${folders[*]} != */Clients* || $parts = "$solution_parts" ]] || build_suites acceptance/Clients/DockerDotNet
+    [[ ${classes[*]} != *Clients/* || $parts = "$solution_parts" ]] || build_suites acceptance/Clients/DockerDotNet
     ! needs_released_version "${classes[@]}" || use_released_version
     wait $job || exit
     use_release_binary
+}
+
+provide_folders() { # FOLDER…
+    local packages
+    mapfile -t packages < <(find "${@/#/tests/acceptance/}" -name packages.txt -exec grep -h '^[a-z0-9]' {} + | sort -u |
+        grep -vxFf <(printf '%s\n' "${unused_packages[@]}"))
+    provide "${packages[@]}"
 }
 
 # The tests in Upgrade and Oracle all need it, and others name it.

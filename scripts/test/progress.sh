@@ -12,7 +12,7 @@ plan_steps() {
 begin_step() {
     : >"$root/build/test-$1.log"
     echo "$SECONDS ${*:2}" >"$steps/$1"
-    say "$1: started"
+    say "$1: started at second $SECONDS"
 }
 
 end_step() { # NAME RESULT

@@ -68,9 +68,19 @@ run_once() {
     [ $((passed + failed + skipped + errors)) -gt 0 ] || count_error "$name ran no test"
     record_failed "$1" "$results"
     record_skips "$results"
+    list_times "$1" "$results" >"$root/build/test-$name.times"
     [ $((failed + errors)) -eq 0 ] || messages
     [ "$errors" -gt 0 ] || grep -aoE '[a-z-]+: measured [0-9,]+ budget [0-9,]+' "$results" | sort -u
     end_step "$name" "$passed passed, $((failed + errors)) failed, $skipped skipped"
+}
+
+# list_times SUITE XML prints the seconds of each class, or of each method of the acceptance tests, the slowest first.
+list_times() {
+    local name='\2'
+    [ "$1" != acceptance ] || name='\2.\3'
+    sed 's/<test /\n&/g' "$2" |
+        sed -nE "s/^<test [^>]* time=\"([0-9.]+)\".* type=\"Orchestrator\.Tests\.[^.]*\.([^\"]*)\" method=\"([^\"]*)\".*/\1 $name/p" |
+        awk '{ sum[$2] += $1 } END { for (name in sum) printf "%5.0f %s\n", sum[name], name }' | sort -rn
 }
 
 # run_program PROJECT OPTION… adds to the log, the results and the counts of run_once.

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Orchestrator.Tests.Acceptance.Dashboard;
 
-/// <summary>The dashboard of <c>swarm update --dashboard</c>, from outside of a cluster of three managers.</summary>
+/// <summary>The dashboard of <c>swarm update --dashboard</c>, from outside of the cluster.</summary>
 public sealed class RouteTests
 {
     private const string Url = "https://orch.test";
@@ -16,6 +16,21 @@ public sealed class RouteTests
             deploy: {placement: {constraints: [node.hostname == host1]}, resources: {limits: {memory: 64m}}}
             x-orch: {routes: [{host: shop.test, tls: false, port: 80}]}
         """;
+
+    [Fact]
+    public async Task A_viewer_logs_in_and_sees_the_services_but_cannot_remove_one()
+    {
+        using var work = new ScratchFolder();
+        await using var lab = await LabCluster.UpAsync(1);
+        await lab.DeployAsync("host1", "shop", Stack);
+        await lab.Orch().RunAsync("swarm update --dashboard orch.test");
+        var (browser, token) = (Browser(lab, "host1", work.At("cookies")), await lab.Orch().RunAsync("user create eve --role viewer"));
+
+        await Wait.UntilAsync(() => browser.RefusedAsync($"{Url}/api/services", "401"));
+        await browser.EventuallyAsync($"--data-binary {token} {Url}/login");
+        await browser.ShowsAsync($"{Url}/api/services", "shop_web");
+        await browser.RefusedAsync($"-X DELETE {Url}/api/services/shop_web", "403");
+    }
 
     [Fact]
     public async Task A_user_searches_the_log_and_reads_the_history_and_stays_logged_in_when_any_manager_is_lost()
@@ -46,9 +61,11 @@ public sealed class RouteTests
 
         await ShowsHistoryAsync(browser);
 
-        CommandRunner Through(string host, string jar = "cookies") => lab.Inside("switch").With(
-            $"curl -fsSk --noproxy * --max-time 5 -b {work.At(jar)} -c {work.At(jar)} --resolve orch.test:443:{lab.Address(host)}");
+        CommandRunner Through(string host, string jar = "cookies") => Browser(lab, host, work.At(jar));
     }
+
+    private static CommandRunner Browser(LabCluster lab, string host, string jar) =>
+        lab.Inside("switch").With($"curl -fsSk --noproxy * --max-time 5 -b {jar} -c {jar} --resolve orch.test:443:{lab.Address(host)}");
 
     private static Task ShowsHistoryAsync(CommandRunner browser) => Wait.UntilAsync(async () =>
     {

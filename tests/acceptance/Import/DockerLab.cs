@@ -14,7 +14,7 @@ internal sealed class DockerLab : IAsyncDisposable
 
     private DockerLab(string programs, LabCluster lab)
     {
-        (Lab, Manager) = (lab, lab.Hosts[^3]);
+        (Lab, Manager) = (lab, lab.Hosts.TakeLast(3).First());
         SearchPath = $"{Work.Path}:{programs}/usr/bin:{programs}/usr/sbin:/usr/sbin:/usr/bin";
     }
 
@@ -35,13 +35,19 @@ internal sealed class DockerLab : IAsyncDisposable
     internal string ImportSwarm => $"swarm import --from {Socket("host1")} --node host2={Socket("host2")} --node host3={Socket("host3")}";
 
     /// <param name="hosts">3 for an import on the same hosts, 6 for one into other hosts.</param>
-    internal static async Task<DockerLab> UpAsync(int hosts)
+    internal static Task<DockerLab> UpAsync(int hosts) => UpAsync(hosts, site => site.StartSwarmAsync());
+
+    /// <summary>One host with Docker, which is in no Swarm, and with a cluster of orch.</summary>
+    internal static Task<DockerLab> UpAloneAsync() => UpAsync(1, site => site.StartAloneAsync());
+
+    private static async Task<DockerLab> UpAsync(int hosts, Func<DockerLab, Task> start)
     {
         string[] flags = ["--apart", "--no-firewall", $"--daemon-arg=--insecure-registry={Registry}"];
         var site = new DockerLab(await Unpacked.Value, await LabCluster.UpAsync(hosts, flags));
         try
         {
-            await site.StartAsync();
+            site.WriteFiles();
+            await start(site);
             return site;
         }
         catch
@@ -66,15 +72,28 @@ internal sealed class DockerLab : IAsyncDisposable
         Work.Dispose();
     }
 
-    private async Task StartAsync()
+    private void WriteFiles()
     {
         foreach (var file in Directory.EnumerateFiles(Checkout.At("tests/acceptance/Import/Files")))
             File.Copy(file, Work.At(Path.GetFileName(file)));
         File.WriteAllText(Work.At("password"), Password);
         var certificates = new ApiCertificates();
-        certificates.Issue(Work.At("server"), "docker", [.. Hosts.Select(Lab.Address)]);
+        certificates.Issue(Work.At("server"), "docker", [.. Lab.Hosts.Take(3).Select(Lab.Address)]);
         certificates.Issue(Work.At("tls"), "client");
+    }
 
+    private async Task StartAloneAsync()
+    {
+        var orch = Lab.Orch();
+        await orch.RunAsync("tag busybox:latest site:1");
+        await orch.RunAsync($"save --output {Work.At("images.tar")} site:1");
+        await orch.RunAsync("rmi site:1");
+        await StartDockerAsync(Manager);
+        await JoinAsync(Lab.Orch, [Manager], 2387, 4791);
+    }
+
+    private async Task StartSwarmAsync()
+    {
         // The images are removed again, so that orch gets them only by the import.
         var builder = Lab.Orch("host3");
         await Lab.MakeImageAsync("host3", "postgres");

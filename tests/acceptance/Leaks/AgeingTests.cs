@@ -13,6 +13,18 @@ public sealed class AgeingTests(ITestOutputHelper output)
     private const int DeploysInRound = 5, Jobs = 2, RunsInRound = 50;
 
     [Fact]
+    public async Task A_removed_stack_leaves_no_links_rules_or_routes_whatever_its_network()
+    {
+        await using var lab = await LabCluster.UpAsync(3, "--managers", "1", "--ipv6", "dual");
+        await Task.WhenAll(lab.Hosts.Select(host => SettleAsync(lab, host)));
+        var unused = await NetworkStacks.ReadKernelStateAsync(lab);
+
+        await NetworkStacks.DeployAndRemoveAsync(lab.Orch(), count: 4);
+
+        await Wait.UntilAsync(async () => Assert.Equal(unused, await NetworkStacks.ReadKernelStateAsync(lab)));
+    }
+
+    [Fact]
     public async Task Disk_memory_and_descriptors_level_off_and_removed_stacks_leave_no_links_rules_or_routes()
     {
         var rounds = int.Parse(Environment.GetEnvironmentVariable("ORCH_AGEING_ROUNDS") ?? "9", CultureInfo.InvariantCulture);
@@ -30,7 +42,7 @@ public sealed class AgeingTests(ITestOutputHelper output)
         var memory = new MemoryTrend(lab, output);
         foreach (var third in Enumerable.Range(1, rounds).GroupBy(round => (round - 1) * 3 / rounds))
         {
-            await NetworkStacks.DeployAndRemoveAsync(orch);
+            await NetworkStacks.DeployAndRemoveAsync(orch, count: 50);
             foreach (var round in third)
             {
                 await Task.WhenAll(ReleaseAsync(orch, folder, round), RunJobsAsync(orch), PreviewAsync(orch, folder, round));

@@ -1,16 +1,14 @@
 namespace Orchestrator.Tests.Acceptance.Leaks;
 
-/// <summary>Fifty stacks, each with a network, a published port and a task on each of three hosts.</summary>
+/// <summary>Stacks, each with a network, a published port and a task on each of three hosts.</summary>
 internal static class NetworkStacks
 {
-    private const int Count = 50;
-
     private static readonly string[] Networks =
         ["{}", "{driver_opts: {multicast: 'true'}}", "{driver_opts: {routed: 'true'}}", "{enable_ipv6: true}"];
 
-    internal static async Task DeployAndRemoveAsync(CommandRunner orch)
+    internal static async Task DeployAndRemoveAsync(CommandRunner orch, int count)
     {
-        for (var number = 0; number < Count; number++)
+        for (var number = 0; number < count; number++)
         {
             await orch.WithInput($$"""
                 services:
@@ -20,8 +18,8 @@ internal static class NetworkStacks
                 """).RunAsync($"stack deploy --detach -c - net{number}");
         }
 
-        await orch.EventuallyAsync("service ls --filter mode=global --format {{.Replicas}}", $@"^(3/3\s*){{{Count}}}$");
-        await orch.RunAsync("stack rm " + string.Join(' ', Enumerable.Range(0, Count).Select(number => $"net{number}")));
+        await orch.EventuallyAsync("service ls --filter mode=global --format {{.Replicas}}", $@"^(3/3\s*){{{count}}}$");
+        await orch.RunAsync("stack rm " + string.Join(' ', Enumerable.Range(0, count).Select(number => $"net{number}")));
         await orch.EventuallyAsync("network ls --format {{.Name}}", @"(?s)^(?!.*net\d+_default)");
     }
 

@@ -9,7 +9,8 @@ public sealed class ExampleTests
 
     private static readonly string Folder = Checkout.At("examples/stacks");
 
-    public static TheoryData<string> Files => [.. ListFiles().Where(file => ReadCommands(file).Count > 0)];
+    public static TheoryData<string> Files =>
+        [.. Environment.GetEnvironmentVariable("ORCH_EXAMPLES")?.Split(',') ?? ListFiles().Where(file => ReadCommands(file).Count > 0)];
 
     [Fact]
     public void Every_file_is_deployed_by_a_head_and_every_step_fits_its_head()

@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Members;
 
-/// <summary>The examples of clustered programs on four hosts, under writes. Their images are made from Debian's packages.</summary>
+/// <summary>Services whose replicas are members. The examples run on four hosts, under writes, with images of Debian's packages.</summary>
 public sealed class MemberTests(ITestOutputHelper output)
 {
     [Fact]
@@ -11,6 +11,32 @@ public sealed class MemberTests(ITestOutputHelper output)
 
     [Fact]
     public Task Redis_keeps_every_acknowledged_write_and_its_addresses() => RunAsync("redis", lab => new Redis(lab));
+
+    [Fact]
+    public async Task Each_member_keeps_its_name_and_its_volume_through_a_drain()
+    {
+        await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
+        var orch = lab.Orch();
+        await lab.DeployAsync("host1", "kv", """
+            services:
+              store:
+                image: busybox:latest
+                init: true
+                command: [sh, -c, "hostname >>/data/starts; exec httpd -f -h /data"]
+                hostname: store-{{.Task.Slot}}
+                volumes: [member:/data]
+                deploy: {replicas: 2}
+            volumes:
+              member: {name: "{{.Service.Name}}-{{.Task.Slot}}"}
+            """);
+        var moved = (await lab.LiveTasksAsync()).Single(task => task.Slot == 2);
+        await orch.EventuallyAsync("exec kv_store.1 timeout 2 wget -qO- http://store-2/starts", "^store-2$");
+
+        await orch.RunAsync($"node update --availability drain {moved.NodeId}");
+
+        await orch.EventuallyAsync("exec kv_store.1 timeout 2 wget -qO- http://store-2/starts", "^store-2\nstore-2$");
+        await orch.EventuallyAsync("exec kv_store.2 timeout 2 wget -qO- http://store-1/starts", "^store-1$");
+    }
 
     private async Task RunAsync(string image, Func<LabCluster, ClusteredProgram> create)
     {

@@ -1,9 +1,19 @@
 namespace Orchestrator.Tests.Acceptance.Multicast;
 
-/// <summary>The example of multicast on three hosts, with keepalived in the network namespace of a task on each.</summary>
+/// <summary>The example of multicast, alone and with keepalived in the network namespace of a task on each host.</summary>
 public sealed class MulticastTests
 {
     private const string Address = "10.77.0.200";
+
+    [Fact]
+    public async Task A_broadcast_reaches_the_tasks_of_another_node()
+    {
+        await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
+        await lab.Orch().DeployFileAsync("examples/stacks/multicast.yml", "multicast");
+
+        await lab.Orch().EventuallyAsync("service logs --raw --tail 1 multicast_peer", @"^(4 answer\s*){4}$");
+        Assert.Equal(2, (await lab.LiveTasksAsync()).DistinctBy(task => task.NodeId).Count());
+    }
 
     [Fact]
     public async Task Broadcasts_reach_all_tasks_and_all_follow_the_address_of_keepalived()

@@ -6,6 +6,16 @@ namespace Orchestrator.Tests.Acceptance.PrivateNetwork;
 public sealed class ProviderTests
 {
     [Fact]
+    public async Task Tasks_at_three_providers_reach_each_other_without_clear_text()
+    {
+        await using var lab = await EncryptedSite.UpAsync("--mtu host3=1280");
+        await lab.EncryptAndDeployAsync();
+        await Wait.UntilAsync(lab.AllFetchAsync);
+
+        Assert.DoesNotContain("secret-re", await CaptureAsync(lab, lab.AllFetchAsync), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_host_behind_NAT_and_one_with_a_small_MTU_are_full_workers()
     {
         await using var lab = await EncryptedSite.UpAsync("--nat host2 --mtu host3=1280");

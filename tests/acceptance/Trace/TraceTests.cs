@@ -1,8 +1,22 @@
 namespace Orchestrator.Tests.Acceptance.Trace;
 
-/// <summary>Faults that are made by hand in a lab of three hosts, one after the other.</summary>
+/// <summary>Faults that are made by hand in a lab, one after the other.</summary>
 public sealed class TraceTests
 {
+    [Fact]
+    public async Task A_trace_follows_a_connection_to_another_node_and_finds_a_closed_port()
+    {
+        await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
+        var (create, network) = (lab.Orch().With("service create --init --network front"), lab.Orch().With("network"));
+        await network.RunAsync("create --driver overlay front");
+        await Task.WhenAll(
+            create.RunAsync("--name client --constraint node.hostname==host1 busybox sleep 1d"),
+            create.RunAsync("--name web --constraint node.hostname==host2 busybox httpd -f"));
+
+        await network.RunAsync("trace client web:80");
+        await network.ExitsAsync("trace client web:8080", 3, @"fails \(socket on host2\)");
+    }
+
     [Fact]
     public async Task A_trace_names_the_kind_and_the_node_of_each_fault()
     {

@@ -12,7 +12,8 @@ public sealed class PredictionTests(ITestOutputHelper output)
 {
     private const int LostAfter = 5;
 
-    public static TheoryData<int> Seeds { get; } = new(Enumerable.Range(1, 10));
+    public static TheoryData<int> Seeds { get; } =
+        new(Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("ORCH_WHAT_IF_SEEDS") ?? "10")));
 
     [Theory, MemberData(nameof(Seeds))]
     public async Task Tasks_and_volumes_end_on_the_predicted_nodes_or_wait_for_the_predicted_reasons(int seed)

@@ -3,11 +3,10 @@ namespace Orchestrator.Tests.Integration.Lab;
 public sealed class SlowestFirstOrdererTests
 {
     [Fact]
-    public void Acceptance_tests_start_by_the_seconds_of_their_whole_class()
+    public void Slow_acceptance_tests_start_first()
     {
-        Assert.True(Rank("Manual.OperationPageTests") < Rank("Volumes.MoveTests"));
-        Assert.True(Rank("Volumes.MoveTests") < Rank("Volumes.DatabaseMoveTests"));
-        Assert.True(Rank("Volumes.DatabaseMoveTests") < Rank("Routes.CanaryTests"));
+        Assert.True(Rank("Manual.OperationPageTests") < Rank("Chaos.ChaosTests"));
+        Assert.True(Rank("Chaos.ChaosTests") < Rank("Routes.CanaryTests"));
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Support;
 /// </summary>
 internal sealed class LabBudget(int maxHosts)
 {
-    internal const int HostsPerCpu = 6;
+    internal const int HostsPerCpu = 5;
 
     /// <summary>A cluster that was never disposed must not stop the whole run.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(15);

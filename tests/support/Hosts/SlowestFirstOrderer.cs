@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Xunit.Sdk;
@@ -14,16 +13,19 @@ namespace Orchestrator.Tests.Support;
 /// </summary>
 public sealed class SlowestFirstOrderer : ITestCollectionOrderer
 {
-    private const int SlowSeconds = 100;
-
     private static readonly string[] SlowestIntegrationTests =
     [
         "labs", "hosts", "TlsApiTests", "ReleasedClusterTests", "OneHostTests", "HealthTests", "RoleCrashTests", "BuiltImageTests",
         "OverlayTests", "SecretTests", "GossipTests",
     ];
 
-    /// <summary>Integration tests also run in virtual machines, which need no checkout.</summary>
-    private static readonly Lazy<string[]> SlowestAcceptanceTests = new(() => [.. ReadSlowest()]);
+    /// <summary>The longest of a full run, and then the longest of the gate.</summary>
+    private static readonly string[] SlowestAcceptanceTests =
+    [
+        "Oracle.HistoryTests", "Oracle.GuideTests", "Volumes.StackInstantTests", "Manual.OperationPageTests", "Manual.PageTests",
+        "Histories.HistoryTests", "Chaos.ChaosTests", "Watches.StackWatchTests", "Oracle.CaseTests", "Promises.ReleasedFileTests",
+        "Setup.LoginTests", "SharedFolders.SharedFolderTests", "Clients.DockerPyTests", "Volumes.StandbyTests", "Manual.ExampleTests",
+    ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections) where T : ITestCollection
     {
@@ -37,18 +39,8 @@ public sealed class SlowestFirstOrderer : ITestCollectionOrderer
 
     /// <summary>The lower, the earlier. All collections that are not slow have the same rank.</summary>
     internal static int Rank(string collection) => collection.Split(".Acceptance.") is [_, var type]
-        ? SlowestAcceptanceTests.Value.TakeWhile(name => name != type).Count()
+        ? SlowestAcceptanceTests.TakeWhile(name => name != type).Count()
         : SlowestIntegrationTests.TakeWhile(name => name != collection.Split('.')[^1]).Count();
-
-    /// <summary>A row is "TIER SECONDS FOLDER.CLASS[.METHOD]". The methods of a class run one after the other.</summary>
-    private static IEnumerable<string> ReadSlowest() =>
-        from line in File.ReadLines(Checkout.At("scripts/test/acceptance.txt"))
-        where line is [not '#', ..]
-        let row = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-        group int.Parse(row[1], CultureInfo.InvariantCulture) by string.Join('.', row[2].Split('.').Take(2)) into type
-        where type.Sum() >= SlowSeconds
-        orderby type.Sum() descending
-        select type.Key;
 
     /// <summary>A class's own collection is called "Test collection for CLASS (id: …)", and its id differs between checkouts.</summary>
     private static string Name(ITestCollection collection) => collection.TestCollectionDisplayName.Split(" (id: ")[0];

@@ -39,7 +39,7 @@ public sealed class QuickTableTests
 
     internal static string[][] Read(string table) =>
     [
-        .. File.ReadLines(Checkout.At($"scripts/test/{table}")).Where(line => !line.StartsWith('#'))
+        .. File.ReadLines(Checkout.At($"scripts/test/{table}")).Where(line => line is [not '#', ..])
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
     ];
 
