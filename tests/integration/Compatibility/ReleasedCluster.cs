@@ -24,10 +24,14 @@ internal sealed class ReleasedCluster(LabCluster lab, ReleasedFixture fixture) :
     {
         await lab.PowerOffAsync([.. lab.Hosts]);
         foreach (var host in lab.Hosts)
-        {
-            FileTree.Delete(At(host));
-            await fixture.UnpackAsync($"cluster/{host}.tar.gz", At(host));
-        }
+            await ReplaceDiskAsync(host, $"cluster/{host}.tar.gz");
+    }
+
+    /// <summary>The host must be powered off.</summary>
+    internal Task ReplaceDiskAsync(string host, string archive)
+    {
+        FileTree.Delete(At(host));
+        return fixture.UnpackAsync(archive, At(host));
     }
 
     internal async Task PowerOnAsync(string host)
@@ -53,11 +57,14 @@ internal sealed class ReleasedCluster(LabCluster lab, ReleasedFixture fixture) :
         (await lab.OrchAsync("host1", "problems", "--all", "--format", "{{.Code}} {{.Subject}} {{.Severity}}")).Output.Split('\n');
 
     /// <summary>Waits until a host's proxy serves the file to a client that trusts only the fixture's certificates.</summary>
-    internal Task ServesAsync(string host, string site, string file, string content) => Shell.EventuallyAsync(
-        $"'{content}' from {site} at {host}",
+    internal Task ServesAsync(string host, string site, string file, string content) =>
+        ServesAtAsync(lab.Address(host), site, file, content);
+
+    internal Task ServesAtAsync(string address, string site, string file, string content) => Shell.EventuallyAsync(
+        $"'{content}' from {site} at {address}",
         () => lab.InsideAsync(
             LabPaths.Switch, "curl", "-sS", "--noproxy", "*", "--max-time", "10", "--cacert", fixture.At("cluster/trusted.pem"),
-            "--resolve", $"{site}:443:{lab.Address(host)}", $"https://{site}/{file}"),
+            "--resolve", $"{site}:443:{address}", $"https://{site}/{file}"),
         response => response.Output == content);
 
     public ValueTask DisposeAsync() => lab.DisposeAsync();

@@ -35,6 +35,8 @@ public sealed class ReleasedClusterTests
 
         if (cluster.Fixture.HasFailoverAndPreview)
             await Task.WhenAll(ReleasedFailover.AssertAsync(cluster), ReleasedPreview.AssertAsync(cluster));
+        if (cluster.Fixture.HasMediaAndTakeover)
+            await ReleasedMedia.AssertAsync(cluster);
 
         await cluster.OrchAsync("stack", "rollback", "--to", "1", "shop");
         await cluster.ServesAsync("host2", "shop.example", "edition", "first");
@@ -58,19 +60,10 @@ public sealed class ReleasedClusterTests
     {
         await using var cluster = await ReleasedCluster.CreateAsync(version, hosts: 2);
         await cluster.ReplaceDisksAsync();
-        await cluster.PowerOnAsync("host1");
-
-        // Only a node that stays off keeps its key: each boot makes a new one.
-        const string Format = "{{.Status.State}} {{.WireGuardAddr}},{{.Description.WireGuard.Current.PublicKey}}";
-        await Shell.EventuallyAsync(
-            "the lost primary", () => cluster.Lab.OrchAsync("host1", "node", "inspect", "--format", Format, "host2"),
-            node => node.Output.Trim() == $"down {cluster.Fixture.Id("wireguard")}");
-        await cluster.OrchAsync("volume", "promote", "shop_data"); // the copy is years old
-
-        await AssertVolumeAsync(cluster, "host1", "backed up\ncopied\n");
-        Assert.Equal("backed up\ncopied\n", await File.ReadAllTextAsync(cluster.At("host1", "volumes/shop_log/_data/rows")));
-        if (cluster.Fixture.HasMounts)
-            await ReleasedMounts.AssertStandbyAsync(cluster);
+        if (cluster.Fixture.HasMediaAndTakeover)
+            await ReleasedTakeover.AssertAsync(cluster, () => AssertStandbyAsync(cluster));
+        else
+            await AssertStandbyAsync(cluster);
     }
 
     [Theory]
@@ -108,6 +101,27 @@ public sealed class ReleasedClusterTests
             await ReleasedFailover.AssertLayerAsync(cluster, "host1");
             await ReleasedPreview.AssertSuspendedAsync(cluster);
         }
+
+        if (cluster.Fixture.HasMediaAndTakeover)
+            await ReleasedMedia.AssertRestoreAsync(cluster);
+    }
+
+    /// <summary>The manager starts, and does not reach host2.</summary>
+    private static async Task AssertStandbyAsync(ReleasedCluster cluster)
+    {
+        await cluster.PowerOnAsync("host1");
+
+        // Only a node that stays away keeps its key: each boot makes a new one.
+        const string Format = "{{.Status.State}} {{.WireGuardAddr}},{{.Description.WireGuard.Current.PublicKey}}";
+        await Shell.EventuallyAsync(
+            "the lost primary", () => cluster.Lab.OrchAsync("host1", "node", "inspect", "--format", Format, "host2"),
+            node => node.Output.Trim() == $"down {cluster.Fixture.Id("wireguard")}");
+        await cluster.OrchAsync("volume", "promote", "shop_data"); // the copy is years old
+
+        await AssertVolumeAsync(cluster, "host1", "backed up\ncopied\n");
+        Assert.Equal("backed up\ncopied\n", await File.ReadAllTextAsync(cluster.At("host1", "volumes/shop_log/_data/rows")));
+        if (cluster.Fixture.HasMounts)
+            await ReleasedMounts.AssertStandbyAsync(cluster);
     }
 
     private static async Task AssertVolumeAsync(ReleasedCluster cluster, string primary, string rows)

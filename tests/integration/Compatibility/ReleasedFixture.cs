@@ -12,7 +12,8 @@ internal sealed class ReleasedFixture(string version)
     internal const string Image = "image.tar.gz";
 
     private static readonly string Released = Checkout.At("tests/integration/Compatibility/Released");
-    private static readonly Version Release12 = new(0, 12, 0), Release13 = new(0, 13, 0), Release14 = new(0, 14, 0);
+    private static readonly Version Release12 = new(0, 12, 0), Release13 = new(0, 13, 0);
+    private static readonly Version Release14 = new(0, 14, 0), Release15 = new(0, 15, 0);
 
     /// <summary>The versions whose fixtures have the file.</summary>
     internal static TheoryData<string> Versions(string file) =>
@@ -32,6 +33,9 @@ internal sealed class ReleasedFixture(string version)
 
     /// <summary>The cluster has the content of <c>failover.sh</c> and <c>previews.sh</c>.</summary>
     internal bool HasFailoverAndPreview => Version.Parse(version) >= Release14;
+
+    /// <summary>The cluster has the content of <c>media.sh</c> and <c>takeover.sh</c>.</summary>
+    internal bool HasMediaAndTakeover => Version.Parse(version) >= Release15;
 
     internal bool HasImagesInBackup => Version.Parse(version) >= Release12;
 

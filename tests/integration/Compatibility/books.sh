@@ -1,4 +1,4 @@
-# The part of make-fixtures that writes what 0.12.0 has added beside deploys. The tasks of the stack books run on host2.
+# The part of make-fixtures that writes stored variables, kept logs, dumps, a registry and owners. The tasks of books run on host2.
 # shellcheck shell=bash disable=SC2154 # the variables of make-fixtures
 
 deploy_books() { # TITLE COMMIT

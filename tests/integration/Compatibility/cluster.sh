@@ -8,14 +8,17 @@ append_row() { echo "$1" | tee -a "$hosts"/host2/data/volumes/shop_{data,log}/_d
 standby_has() { [ "$(grep -lx "$1" "$hosts"/host1/data/volumes/.owned/shop_{data,log}/replica/data/rows | wc -l)" = 2 ]; }
 copies_are_recorded() { [ "$(on host1 volume ls | grep -c ' shop_.* 1/1 (')" = 2 ]; }
 
+# host2 stays off until the volumes of shop are on host1.
 start_cluster() {
     lab up 2 --apart >/dev/null
     on host1 rmi busybox:latest # it is larger than all the rest
     on host2 rmi busybox:latest
     on host1 load --input "$out/image.tar.gz"
-    on host1 swarm init --advertise-addr 192.168.200.11 >/dev/null
-    on host1 swarm update --cert-expiry 876000h --node-lost-after 10s --encrypt --encrypt-key-expiry 876000h
-    on host1 swarm ca --rotate --quiet --ca-cert ca.pem --ca-key ca.key >/dev/null
+    on host2 swarm init --advertise-addr 192.168.200.12 >/dev/null
+    on host2 swarm update --cert-expiry 876000h --node-lost-after 10s --encrypt --encrypt-key-expiry 876000h
+    on host2 swarm ca --rotate --quiet --ca-cert ca.pem --ca-key ca.key >/dev/null
+    on host1 swarm join --token "$(on host2 swarm join-token --quiet worker)" 192.168.200.12:2377
+    take_over
 }
 
 # Two versions of the stack, a run of its job, and two users.
@@ -36,8 +39,8 @@ fill_volumes() {
     seq 3000 | install -D -m 640 -o 999 -g 998 /dev/stdin "$data/base/table"
     ln "$data/base/table" "$data/hard"
     ln -s base/table "$data/soft"
-    on host2 swarm join --token "$(on host1 swarm join-token --quiet worker)" 192.168.200.11:2377
-    if is_at_least 0.14.0; then write_failover; fi
+    rejoin
+    write_failover
     wait_until copies_are_recorded
     on host1 volume move shop_data host2
     append_row "backed up"
@@ -53,15 +56,14 @@ write_cluster() {
     start_cluster
     deploy_stack
     fill_volumes
-    if is_at_least 0.12.0; then write_books; fi
-    if is_at_least 0.13.0; then
-        write_mounts
-        write_address_records
-        wait_until note_usage
-    fi
-    if is_at_least 0.14.0; then write_preview; fi
-    if is_at_least 0.12.0; then write_deploys; fi
-    if is_at_least 0.14.0; then note_sources; fi
+    write_books
+    write_mounts
+    write_address_records
+    write_preview
+    write_media
+    wait_until note_usage
+    write_deploys
+    note_sources
     printf %s "$passphrase" | on host1 secret create swarm_password -
     on host1 swarm update --backup-to /run/backups/swarm --backup-password swarm_password
     on host1 swarm backup
@@ -72,6 +74,7 @@ write_cluster() {
         echo "snapshot $(on host1 volume inspect --format '{{.Owned.Volume.Status.Backup.Snapshot}}' shop_data)"
         echo "wireguard $(on host1 node inspect --format '{{.WireGuardAddr}},{{.Description.WireGuard.Current.PublicKey}}' host2)"
     } >>"$out/ids.txt"
+    prepare_successor host1 host2
     for host in host1 host2; do lab exec "$host" -- cp -a /run/backups "$work"; done
     lab stop host1 host2
     append_row "not copied"

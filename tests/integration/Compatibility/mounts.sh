@@ -54,7 +54,7 @@ write_mounts() {
     deploy_checkout stopped.yml stopped
     task_writes stopped_db.1 /m/seed/rows
     on host1 stack stop stopped
-    if is_at_least 0.14.0; then write_renamed; fi
+    write_renamed
     lab exec host2 -- cp -a /run/paths "$work"
     archive paths >"$out/cluster/paths.tar.gz"
     archive "$checkout" >"$out/cluster/checkout.tar.gz"
