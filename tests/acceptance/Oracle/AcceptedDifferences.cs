@@ -2,15 +2,12 @@ using Orchestrator.Tests.Acceptance.BesideCompose;
 
 namespace Orchestrator.Tests.Acceptance.Oracle;
 
-/// <summary>The lines of <c>differences.txt</c>. Each is one observation of one scenario, below the harm that it removes.</summary>
+/// <summary>The lines of <c>differences.txt</c>. Each is one observation of one scenario, below what users gain from it.</summary>
 internal sealed class AcceptedDifferences(IReadOnlyList<Section> sections)
 {
     internal const string Folder = "tests/acceptance/Oracle", Separator = " | ";
 
-    private const string FileName = $"{Folder}/differences.txt", Placeholder = "WHAT THE RELEASE DID TO ITS USER";
-
-    private static readonly string[] Harms =
-        ["harmed data", "stopped a healthy program", "reported something false", "broke what an earlier release did"];
+    private const string FileName = $"{Folder}/differences.txt", Placeholder = "WHAT USERS GAIN";
 
     internal static AcceptedDifferences Read() => new([.. Section.Read(Checkout.At(FileName))]);
 
@@ -24,11 +21,11 @@ internal sealed class AcceptedDifferences(IReadOnlyList<Section> sections)
     /// <summary>The errors that no run is needed for.</summary>
     internal IEnumerable<string> Check(IEnumerable<string> scenarios)
     {
-        var harmless = from section in sections
-                       where !Harms.Contains(section.Name) || section is not { Fields: [not ("" or Placeholder)], Lines: not [] }
-                       select $"an entry needs a harm ({string.Join(", ", Harms)}), a sentence about it, and differences:\n{section}";
+        var incomplete = from section in sections
+                         where string.IsNullOrWhiteSpace(section.Name) || section is { Name: Placeholder } or { Lines: [] }
+                         select $"an entry needs a sentence that says what users gain, and differences:\n{section}";
         var unknown = sections.SelectMany(section => section.Lines).Except(scenarios.SelectMany(scenario => Find(scenario)));
-        return harmless.Concat(unknown.Select(line => $"this line names no scenario: {line}"));
+        return incomplete.Concat(unknown.Select(line => $"this line names no scenario: {line}"));
     }
 
     /// <summary>The errors of one scenario's run, with the lines to add and to remove.</summary>
@@ -37,9 +34,9 @@ internal sealed class AcceptedDifferences(IReadOnlyList<Section> sections)
         if (found.Except(Find(scenario)).ToArray() is [_, ..] unlisted)
         {
             yield return $"""
-                Today's program differs from the released one. Give the new behaviour a key or a flag. Only if the release has
-                {string.Join(", or ", Harms)}, add this to {FileName}:
-                {new Section("HARM", [Placeholder], unlisted)}
+                Today's program differs from the released one. Mend it, unless users gain from the difference. Then say what they gain, and
+                add this to {FileName}:
+                {new Section(Placeholder, [], unlisted)}
                 """;
         }
 

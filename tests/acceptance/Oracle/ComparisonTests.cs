@@ -5,14 +5,14 @@ namespace Orchestrator.Tests.Acceptance.Oracle;
 
 public sealed class ComparisonTests
 {
-    private const string Rerun = "seed | deploy | runs: 2 -> 1";
+    private const string Rerun = "seed | deploy | runs: 2 -> 1", Gain = "A seed no longer deletes rows.";
 
-    private static readonly Section Entry = new("harmed data", ["A seed ran again."], [Rerun]);
+    private static readonly Section Entry = new(Gain, [], [Rerun]);
 
     private static readonly ImmutableDictionary<string, string> Nothing = ImmutableDictionary<string, string>.Empty;
 
     [Fact]
-    public void Every_accepted_difference_has_a_harm_and_a_scenario()
+    public void Every_accepted_difference_has_a_gain_and_a_scenario()
     {
         List<string> scenarios = [.. CaseLab.All.Select(one => one.Name), .. HistoryTests.Scenarios, .. GuideTests.Scenarios];
         Assert.Distinct(scenarios);
@@ -20,14 +20,14 @@ public sealed class ComparisonTests
     }
 
     [Theory]
-    [InlineData("HARM", "A seed ran again.", Rerun)]
-    [InlineData("is nicer", "A seed ran again.", Rerun)]
-    [InlineData("harmed data", "WHAT THE RELEASE DID TO ITS USER", Rerun)]
-    [InlineData("harmed data", "A seed ran again.", "gone | deploy | runs: 2 -> 1")]
-    public void An_entry_without_a_harm_a_sentence_or_a_scenario_is_refused(string harm, string sentence, string line)
+    [InlineData("WHAT USERS GAIN", Rerun)]
+    [InlineData(" ", Rerun)]
+    [InlineData(Gain)]
+    [InlineData(Gain, "gone | deploy | runs: 2 -> 1")]
+    public void An_entry_without_a_gain_a_difference_or_a_scenario_is_refused(string gain, params string[] lines)
     {
         Assert.Empty(new AcceptedDifferences([Entry]).Check(["seed"]));
-        Assert.Single(new AcceptedDifferences([new(harm, [sentence], [line])]).Check(["seed"]));
+        Assert.Single(new AcceptedDifferences([new(gain, [], lines)]).Check(["seed"]));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class ComparisonTests
         var stopped = Deploy("1") with { Seen = Nothing, Stop = "C:src" };
         var errors = await CompareAsync([stopped], [Deploy("1"), Deploy("2")]);
 
-        Assert.EndsWith("USER\nseed | deploy | stop: C:src -> none", Assert.Single(errors));
+        Assert.EndsWith("GAIN\nseed | deploy | stop: C:src -> none", Assert.Single(errors));
         Assert.Contains("does not come to its end", Assert.Single(await CompareAsync([stopped], [stopped])));
     }
 
@@ -75,7 +75,7 @@ public sealed class ComparisonTests
     {
         var errors = await CompareAsync([WithProblem("deploy"), WithProblem("pause")], [Deploy("1"), Deploy("1") with { Step = "pause" }]);
 
-        Assert.EndsWith("USER\nseed | deploy | problem TaskExited: listed -> none", Assert.Single(errors));
+        Assert.EndsWith("GAIN\nseed | deploy | problem TaskExited: listed -> none", Assert.Single(errors));
     }
 
     [Fact]

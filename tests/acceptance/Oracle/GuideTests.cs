@@ -51,7 +51,7 @@ public sealed class GuideTests
 
     private static async Task<Checkpoint> FollowAsync(ReaderLab reader, string page, string release, string observations)
     {
-        var commit = ReleaseRecord.ReadAll()[^1].Commit;
+        var commit = ReleaseRecord.Read().Commit;
         var text = await CommandRunner.Machine.RunAsync($"git -C '{Checkout.At("")}' show {commit}:docs/guide/{page}.md");
         var ran = await reader.TryAsync(
             $"<!-- test: . '{Checkout.At(AcceptedDifferences.Folder)}/Scripts/record-page.sh' {observations} -->\n{text}\n",

@@ -33,7 +33,7 @@ public sealed class HistoryTests
     {
         LabStack? stack = null;
         return HistoryRun.RunAsync(
-            history, async workers => stack = await LabStack.StartAsync(program, workers), new SiteModel(KnownFaults.Released),
+            history, async workers => stack = await LabStack.StartAsync(program, workers), new SiteModel(KnownFaults.All),
             result => report(TakeCheckpoint(stack!, result)));
     };
 

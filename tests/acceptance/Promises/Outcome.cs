@@ -83,7 +83,7 @@ internal sealed class Outcome
 
     private void AddText(string subject, string key, string text)
     {
-        // Releases differ in whether a response shows a default.
+        // In the model, absent and empty mean the same.
         if (text is not ("" or "0" or "false"))
             facts[(subject, key)] = text.Length > MaxValueLength || text.Any(char.IsControl) ? $"#{ReleasedFile.Hash(text)}" : text;
     }

@@ -14,7 +14,7 @@ internal sealed class ReleasedFile(string name, IReadOnlyList<string> paths)
     /// <summary>Without the lines of comments.</summary>
     internal string Text { get; } = string.Join('\n', paths.SelectMany(File.ReadLines).Where(line => !line.TrimStart().StartsWith('#')));
 
-    /// <summary>It is equal for the files that several releases have.</summary>
+    /// <summary>It is equal for a file that several pages or folders have.</summary>
     internal string Digest => Hash(Text);
 
     /// <summary>Its tasks are run, and report what they see.</summary>

@@ -11,7 +11,6 @@ internal static partial class ReleasedTree
     /// <summary>Unpacks the commit into the folder. Its files are followed by today's probes.</summary>
     internal static async Task<List<ReleasedFile>> UnpackAsync(string commit, string folder)
     {
-        Directory.CreateDirectory(folder);
         var archive = $"git -C '{Checkout.At("")}' archive {commit} -- . ':!src' ':!*.cs' ':!*/Released/*' | tar -x -C {folder}";
         (await Shell.RunAsync("bash", ["-o", "pipefail", "-c", archive])).Succeeded();
         var names = Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(path => Path.GetRelativePath(folder, path))

@@ -5,11 +5,11 @@ using System.Text.RegularExpressions;
 namespace Orchestrator.Tests.Acceptance.Promises;
 
 /// <summary>
-/// Deploys one file after the other to a lab of one host, each as a new stack. It uses only what every release has, and none of today's
-/// types. The node takes tasks only for a probe.
+/// Deploys one file after the other to a lab of one host, each as a new stack. It also runs against the last release, so it uses none of
+/// today's types. The node takes tasks only for a probe.
 /// </summary>
-/// <param name="trees">The folder with a folder for each release.</param>
-internal sealed partial class TrialCluster(LabCluster lab, string trees) : IDisposable
+/// <param name="tree">The folder with the release's files.</param>
+internal sealed partial class TrialCluster(LabCluster lab, string tree) : IDisposable
 {
     private readonly HttpClient api = new(
         new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, stop) => ConnectAsync(lab, stop) })
@@ -159,7 +159,7 @@ internal sealed partial class TrialCluster(LabCluster lab, string trees) : IDisp
         [.. JsonNode.Parse(await api.GetStringAsync(new Uri(path, UriKind.Relative)))!.AsArray().OfType<JsonNode>()];
 
     private string Normalize(string text, string stack) =>
-        Varying().Replace(Regex.Replace(text, $"{Regex.Escape(trees)}/[^/]+", "/tree"), "")
+        Varying().Replace(text.Replace(tree, "/tree", StringComparison.Ordinal), "")
             .Replace(Checkout.At(""), "/tree", StringComparison.Ordinal).Replace(stack, "app", StringComparison.Ordinal);
 
     /// <summary>Digests, ids, and the labels that only repeat the stack's name and the image.</summary>
