@@ -50,9 +50,8 @@ public sealed class TrafficTests
         await UpdateAsync(lab, times: 1);
     });
 
-    /// <summary>Also with the binary of 0.10.0, which keeps the labels of a route as plain ones.</summary>
     [Fact]
-    public async Task A_route_reaches_tasks_on_a_node_of_an_earlier_release_through_updates_and_its_upgrade()
+    public async Task A_route_reaches_tasks_on_a_node_of_the_last_release_through_updates_and_its_upgrade()
     {
         await using var lab = await LabCluster.PlanAsync();
         await new CommandRunner([ReleasedBinary.Path, .. lab.Command("up")[1..]]).RunAsync("3 --managers 1");

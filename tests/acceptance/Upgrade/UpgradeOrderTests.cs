@@ -3,10 +3,7 @@ using System.Text;
 
 namespace Orchestrator.Tests.Acceptance.Upgrade;
 
-/// <summary>
-/// Upgrades the managers host1 to host3 and the workers host4 and host5. It uses only features of 0.1.0, so <c>ORCH_RELEASED_BINARY</c> may
-/// name any release.
-/// </summary>
+/// <summary>Upgrades the managers host1 to host3 and the workers host4 and host5 from the last release.</summary>
 public sealed class UpgradeOrderTests(ITestOutputHelper output)
 {
     private const string Server = "mkdir /www; hostname >/www/index.html; exec httpd -f -p 80 -h /www";
