@@ -29,7 +29,7 @@ public sealed class DashboardServer : IAsyncDisposable
     private HttpHost? host;
     private IPEndPoint bound;
 
-    /// <summary>The rights of the command's own client. A daemon that knows no users serves every client as an admin.</summary>
+    /// <summary>The rights of the command's own client. Docker's daemon knows no users, and serves every client as an admin.</summary>
     private UserSpec self = new() { Role = UserRole.Admin };
 
     private DashboardServer(DashboardOptions options, DaemonClient daemon, TimeProvider time)

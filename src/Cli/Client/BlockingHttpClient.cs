@@ -76,4 +76,4 @@ internal sealed class BlockingHttpClient(Func<CancellationToken, DaemonConnectio
 }
 
 /// <summary>A complete response. After it, the connection can be used again if <paramref name="KeepAlive"/> is true.</summary>
-internal readonly record struct BufferedResponse(int Status, string Reason, byte[] Body, bool KeepAlive);
+internal readonly record struct BufferedResponse(int Status, string Reason, byte[] Body, bool KeepAlive, string? Server = null);

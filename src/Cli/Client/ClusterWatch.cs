@@ -6,10 +6,7 @@ using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Client;
 
-/// <summary>
-/// Services, tasks and nodes that a command waits for or shows. One request (<c>GET /orch/watch</c>) keeps them up to date. Daemons of
-/// release 0.1.0 do not have it, and are asked for the lists again and again.
-/// </summary>
+/// <summary>Services, tasks and nodes that a command waits for or shows. <c>GET /orch/watch</c> keeps them up to date.</summary>
 /// <param name="client">Sends the request.</param>
 /// <param name="services">The filters of <c>GET /services</c>; null: no services.</param>
 /// <param name="tasks">The filters of <c>GET /tasks</c>; null: no tasks.</param>
@@ -18,19 +15,15 @@ internal sealed class ClusterWatch(
     IReadOnlyDictionary<string, IReadOnlyList<string>>? services,
     IReadOnlyDictionary<string, IReadOnlyList<string>>? tasks) : IAsyncDisposable
 {
-    /// <summary>The interval at which a daemon without the watch API is polled.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
-
     private readonly Dictionary<string, Service> knownServices = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ServiceTask> knownTasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Node> knownNodes = new(StringComparer.Ordinal);
     private WatchStream? stream;
-    private bool isPolling;
 
     /// <summary>Whether to watch all nodes too.</summary>
     internal bool WithNodes { get; init; }
 
-    /// <summary>Nodes without a condition may be left out. A daemon that has to be polled knows none, and is not asked for nodes.</summary>
+    /// <summary>Nodes without a condition may be left out.</summary>
     internal bool NodesOnlyForConditions { get; init; }
 
     /// <summary>Tasks come without their specs and networks, which are most of their text.</summary>
@@ -41,13 +34,13 @@ internal sealed class ClusterWatch(
     /// <summary>The change whose verdicts the services are to have.</summary>
     internal ChangeScope? Change { get; init; }
 
-    /// <summary>Null unless they are watched at a manager that finds them.</summary>
+    /// <summary>Null unless they are watched.</summary>
     internal IReadOnlyList<ClusterProblem>? Problems { get; private set; }
 
     /// <summary>The stack whose deploys are watched too. Set it before the first wait.</summary>
     internal string? DeploysOf { get; set; }
 
-    /// <summary>Newest first, and from the same state as the services. Null unless they are watched at a manager that sends them.</summary>
+    /// <summary>Newest first, and from the same state as the services. Null unless they are watched.</summary>
     internal IReadOnlyList<DeployStatus>? Deploys { get; private set; }
 
     internal IReadOnlyCollection<Service> Services => knownServices.Values;
@@ -63,13 +56,6 @@ internal sealed class ClusterWatch(
     /// <exception cref="EngineUnreachableException">The daemon does not answer.</exception>
     internal async Task WaitForChangeAsync(TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
-        if (isPolling)
-        {
-            await Task.Delay(timeout == Timeout.InfiniteTimeSpan || timeout > PollInterval ? PollInterval : timeout, time, stop);
-            await PollAsync(stop);
-            return;
-        }
-
         if (stream is null)
         {
             await ConnectAsync(stop);
@@ -107,36 +93,9 @@ internal sealed class ClusterWatch(
             ("change", Change switch { null => null, { IsRollback: true } => "rollback", { IsScaling: true } => "scale", _ => "update" }),
             ("since", Change?.Since?.ToString(CultureInfo.InvariantCulture)),
             ("monitor", Milliseconds(Change?.Monitor)), ("deploys", DeploysOf));
-        WatchStream begun;
-        try
-        {
-            begun = new(await client.OpenAsync(HttpMethod.Get, path, null, stop));
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            isPolling = true;
-            await PollAsync(stop);
-            return;
-        }
-
-        stream = begun;
-        var everything = await begun.TakeAsync() ?? throw new EngineUnreachableException(
+        stream = new(await client.OpenAsync(HttpMethod.Get, path, null, stop));
+        var everything = await stream.TakeAsync() ?? throw new EngineUnreachableException(
             $"the daemon at {client.Address.Url} closed its response to {path} before sending any data");
-        Replace(everything);
-    }
-
-    private async Task PollAsync(CancellationToken stop) => Replace(new()
-    {
-        Services = services is null ? []
-            : await client.GetAsync<IReadOnlyList<Service>>(
-                EngineClient.Query("/services", ("status", "true"), ("filters", EngineClient.Filters(services))), stop),
-        Tasks = tasks is null ? [] : await client.GetAsync<IReadOnlyList<ServiceTask>>(
-            EngineClient.Query("/tasks", ("filters", EngineClient.Filters(tasks))), stop),
-        Nodes = WithNodes && !NodesOnlyForConditions ? await client.GetAsync<IReadOnlyList<Node>>("/nodes", stop) : [],
-    });
-
-    private void Replace(WatchedChanges everything)
-    {
         knownServices.Clear();
         knownTasks.Clear();
         knownNodes.Clear();

@@ -1,10 +1,11 @@
-using Orchestrator.Cli.Client.Ssh;
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using Orchestrator.Cli.Client.Ssh;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Client;
@@ -60,6 +61,9 @@ internal sealed class EngineClient : IDisposable
 
     /// <summary>Every call asks the daemon to hide what it hides from viewers.</summary>
     internal bool IsRedacted { get; set; }
+
+    /// <summary>A daemon before <see cref="OldestRelease"/> is not refused. Only an upgrade has a reason to call one.</summary>
+    internal bool AcceptsOutdated { get; set; }
 
     private string? Authorization => (ActingToken ?? Address.Token?.Text) is { } token ? $"Bearer {token}" : null;
 
@@ -228,9 +232,28 @@ internal sealed class EngineClient : IDisposable
         var wireResponse = prefetched.Take(method, new(path, credentials))
             ?? TranslateErrors(() => wire.Send(method, path, body, stop, AccessLines + credentials?.Line));
         Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
+        if (FindOutdated(wireResponse.Server, method, path, wireResponse.Status) is { } outdated)
+            throw outdated;
         return wireResponse.Status is (>= 200 and < 300) or 304
             ? wireResponse.Body
             : throw Error(wireResponse.Status, wireResponse.Reason, wireResponse.Body);
+    }
+
+    /// <summary>
+    /// An older daemon would drop the settings that it does not know. Every response names its release, and a command that sends settings
+    /// mostly reads first, so the refusal needs no request of its own.
+    /// </summary>
+    /// <param name="server">The header <c>Server</c>, such as <c>orch/0.15.0 (linux)</c>.</param>
+    private OutdatedDaemonException? FindOutdated(string? server, HttpMethod method, string path, int status)
+    {
+        if (AcceptsOutdated || path is "/version" or "/info" or "/_ping")
+            return null;
+        if (server?.Split(['/', ' ']) is not ["orch", var release, ..] || !OldestRelease.IsAfter(release))
+            return null;
+        var hasActed = method != HttpMethod.Get && method != HttpMethod.Head && status < 300;
+        return new($"the daemon at {Address.Url} runs orch {release}, which this client does not support: {OldestRelease.Advice}. "
+            + $"Until then, use the client of {OldestRelease.Version}"
+            + (hasActed ? $"\nThe daemon has accepted {method} {path}, but may have ignored a part of it." : ""));
     }
 
     private T TranslateErrors<T>(Func<T> call)
@@ -278,6 +301,13 @@ internal sealed class EngineClient : IDisposable
             throw BrokenOff(e.InnerException ?? e);
         }
         Trace?.Invoke($"{method} {path}: {(int)response.StatusCode}");
+        var server = response.Headers.NonValidated.TryGetValues("Server", out var values) ? values.ToString() : null;
+        if (FindOutdated(server, method, path, (int)response.StatusCode) is { } outdated)
+        {
+            response.Dispose();
+            throw outdated;
+        }
+
         if (response.IsSuccessStatusCode || (int)response.StatusCode == 304)
             return response;
         using (response)

@@ -20,7 +20,7 @@ internal sealed class HttpResponseReader(Stream stream)
     {
         var head = ReadHead();
         return !hasBody || head.Status is 101 or 204 or 304
-            ? new BufferedResponse(head.Status, head.Reason, [], head.KeepAlive)
+            ? new BufferedResponse(head.Status, head.Reason, [], head.KeepAlive, head.Server)
             : ReadRest(head);
     }
 
@@ -31,7 +31,7 @@ internal sealed class HttpResponseReader(Stream stream)
         new ResponseBodyStream(this, head).CopyTo(body);
         return new BufferedResponse(
             head.Status, head.Reason, body.Length == body.Capacity ? body.GetBuffer() : body.ToArray(),
-            head.KeepAlive && (head.Chunked || head.Length is not null));
+            head.KeepAlive && (head.Chunked || head.Length is not null), head.Server);
     }
 
     /// <summary>Reads the header of the response, and skips interim responses.</summary>
@@ -114,7 +114,7 @@ internal sealed class HttpResponseReader(Stream stream)
 }
 
 /// <summary>The header of a response. The length is that of the body in bytes, or null if the header does not state it.</summary>
-internal readonly record struct HttpResponseHead(int Status, string Reason, int? Length, bool Chunked, bool KeepAlive)
+internal readonly record struct HttpResponseHead(int Status, string Reason, int? Length, bool Chunked, bool KeepAlive, string? Server)
 {
     /// <exception cref="IOException">The lines are not valid HTTP.</exception>
     internal static HttpResponseHead Parse(string[] lines)
@@ -124,6 +124,7 @@ internal readonly record struct HttpResponseHead(int Status, string Reason, int?
             || !int.TryParse(first[1], NumberStyles.None, CultureInfo.InvariantCulture, out var status))
             throw new IOException($"the daemon answered '{lines[0]}', which is not HTTP");
         int? length = null;
+        string? server = null;
         var (chunked, keepAlive) = (false, first[0] == "HTTP/1.1");
         for (var i = 1; i < lines.Length; i++)
         {
@@ -140,7 +141,9 @@ internal readonly record struct HttpResponseHead(int Status, string Reason, int?
                 chunked = value.Contains("chunked", StringComparison.OrdinalIgnoreCase);
             else if (name.Equals("Connection", StringComparison.OrdinalIgnoreCase))
                 keepAlive = !value.Contains("close", StringComparison.OrdinalIgnoreCase);
+            else if (name.Equals("Server", StringComparison.OrdinalIgnoreCase))
+                server = value.ToString();
         }
-        return new HttpResponseHead(status, first.Length > 2 ? first[2] : "", length, chunked, keepAlive);
+        return new HttpResponseHead(status, first.Length > 2 ? first[2] : "", length, chunked, keepAlive, server);
     }
 }

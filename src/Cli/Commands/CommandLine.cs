@@ -50,7 +50,7 @@ internal static class CommandLine
         {
             return await FailAsync(shell, failure.Message, failure.ExitCode);
         }
-        catch (EngineUnreachableException e)
+        catch (Exception e) when (e is EngineUnreachableException or OutdatedDaemonException)
         {
             return await FailAsync(shell, e.Message, 1);
         }

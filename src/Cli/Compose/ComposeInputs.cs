@@ -46,11 +46,14 @@ internal sealed record ComposeInputs
     /// <summary>Gives the permission bits of a file by its absolute path; null if they are not known.</summary>
     public Func<string, UnixFileMode?> FindMode { get; init; } = static _ => null;
 
-    /// <summary><see cref="ComposeReader"/> chooses it for the stack.</summary>
+    /// <summary>Only <see cref="FormerReadingPlan"/> changes this and the next two.</summary>
     internal EnvSyntax EnvSyntax { get; init; } = EnvSyntax.Compose;
 
-    /// <summary>Whether <c>env_file: .env</c> adds the stored variables. <see cref="ComposeReader"/> chooses it for the stack.</summary>
+    /// <summary>Whether <c>env_file: .env</c> adds the stored variables.</summary>
     internal bool PassesStored { get; init; } = true;
+
+    /// <summary>Whether <see cref="ProjectName"/> supplies its variable.</summary>
+    internal bool HasProjectName { get; init; } = true;
 
     /// <summary>Leaves variables as they are in the files.</summary>
     public bool KeepsVariables { get; init; }

@@ -6,7 +6,6 @@ using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Previews;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Masking;
 
@@ -33,11 +32,8 @@ internal static class ComposeReader
 
     private static ComposeResult ReadWithProjectName(ComposeInputs inputs)
     {
-        var keepsReading = !Follows(inputs, ReleaseRule.ReadsAsCompose);
-        if (keepsReading)
-            inputs = inputs with { EnvSyntax = EnvSyntax.Basic };
-        var hasPassedStored = inputs.Deployed?.Inputs?.Fields.Any(field => field.Key == VariableField.EnvFileKey) == true;
-        inputs = inputs with { PassesStored = hasPassedStored || Follows(inputs, ReleaseRule.PassesStoredVariables) };
+        if (!inputs.HasProjectName)
+            return Read(inputs, project: null);
         var project = new ProjectName(inputs);
         var named = Read(inputs, project);
         if (!project.IsSupplied || inputs.Deployed is not { } stack)
@@ -47,20 +43,7 @@ internal static class ComposeReader
             return unnamed;
         if (unnamed.File is null)
             return named;
-        if (keepsReading)
-            return unnamed with { Warnings = [.. unnamed.Warnings, ProjectName.DescribeUnset(stack)] };
         return named.File is { } file ? named with { File = ProjectName.WithOtherMounts(file, unnamed.File, stack) } : named;
-    }
-
-    /// <summary>
-    /// Whether the files are read by the rule. An unchanged file must not give an older stack other volumes or passwords, so only a stated
-    /// dialect gives it a newer rule.
-    /// </summary>
-    internal static bool Follows(ComposeInputs inputs, ReleaseRule rule)
-    {
-        if (inputs.Deployed is not { } stack || rule.AppliesTo(stack.Release))
-            return true;
-        return ListDocuments(inputs).Any(file => (file.Find(ComposeNames.Extension)?.Value as MappingNode)?.Find("dialect") is not null);
     }
 
     /// <summary>Only merges the files. What they mean may depend on variables that are not filled in, so it is not checked.</summary>

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose;
@@ -13,11 +12,6 @@ internal sealed record DeployedStack(string Name, IReadOnlyList<ServiceSpec> Ser
     /// <summary>Whether a deploy without <c>-c</c> reads the override file. A deploy beside such a file sets it for the next.</summary>
     internal bool ReadsOverride { get; init; } =
         Services.Count == 0 || Services.Any(service => ComposeRules.Has(service.Labels, ComposeRules.Override));
-
-    internal StackRelease Release { get; } = StackReleases.FromServices(Services);
-
-    /// <summary>The inputs of its last deploy. They are fetched only where they can override a rule of <see cref="Release"/>.</summary>
-    internal StackInputs? Inputs { get; init; }
 
     /// <summary>The service with this key in the file; null if it is new.</summary>
     internal ServiceSpec? Find(string key) => byName[$"{Name}_{key}"].FirstOrDefault();

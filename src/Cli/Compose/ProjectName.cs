@@ -12,10 +12,6 @@ internal sealed class ProjectName(ComposeInputs inputs)
     /// <summary>The files have asked for the variable, and the user has not set it.</summary>
     internal bool IsSupplied { get; private set; }
 
-    internal static string DescribeUnset(DeployedStack stack) =>
-        $"WARNING: {Variable} is not set, because stack {stack.Name} was deployed without it, so resources named after it may be "
-        + $"shared with other stacks. To set it: orch stack env set {stack.Name} {Variable}={stack.Name}";
-
     /// <summary>Only new services count: for the others, the manager refuses a change that leaves data behind.</summary>
     /// <param name="unnamed">The same file, read without the variable.</param>
     internal static ComposeFile WithOtherMounts(ComposeFile file, ComposeFile unnamed, DeployedStack stack)

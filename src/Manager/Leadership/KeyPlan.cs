@@ -161,9 +161,8 @@ internal static class KeyPlan
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 
     /// <summary>Labels and routes decide these, and leave the template as it is.</summary>
-    private static (bool FollowsCompose, bool IsOneShot, bool MayLoop, StackRelease Release) RestartRules(Service service) => (
-        RestartRule.FollowsCompose(service), OneShotRule.AppliesTo(service), Completion.MayLoop(service.Spec),
-        StackReleases.FromLabels(service.Spec.Labels));
+    private static (bool FollowsCompose, bool IsOneShot, bool MayLoop) RestartRules(Service service) =>
+        (RestartRule.FollowsCompose(service), OneShotRule.AppliesTo(service), Completion.MayLoop(service.Spec));
 
     /// <summary>The part of a job's runs that its slots read.</summary>
     private static (int? Running, ulong? FirstKept)? RunPhase(Service service) =>

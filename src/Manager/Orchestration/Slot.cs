@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Volumes;
@@ -84,8 +83,7 @@ internal sealed class Slot
             return writable.Any();
         if (writable.Any(mounted => !TaskVolumes.AllowsTwoWriters(Context.State, Service, mounted)))
             return true;
-        return TaskVolumes.FindExclusivePath(Context.State, Service) is not null
-            && ReleaseRule.StopsFirstForHostPaths.AppliesTo(Service.Spec.Labels);
+        return TaskVolumes.FindExclusivePath(Context.State, Service) is not null;
     }
 
     internal bool KeepsAddresses(ServiceTask task) => KeptAddresses.AreUsedBy(Service.Spec) || KeptAddresses.HasFixed(task.Spec);

@@ -10,7 +10,7 @@ public sealed partial class PastedPathTests
     {
         using var work = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(1);
-        var (orch, source) = (lab.Orch(), $".{work.At("data")}"); // release 0.14.0 takes it for that absolute path of the node
+        var (orch, source) = (lab.Orch(), $".{work.At("data")}");
         await using var released = new CommandRunner([ReleasedBinary.Path]).Start($"-H unix://{lab.Socket("host1")} dashboard");
         await using var present = orch.Start("dashboard");
 

@@ -108,7 +108,7 @@ public sealed partial class DocumentTests
         from mention in VersionMention().Matches(page.Text)
         let version = Version.Parse(mention.Groups["version"].Value)
         where version < Version.Parse(Release.Version) && ReleasedLists.Versions("commands").Contains(version)
-        select $"{page.Name}: '{mention.Value}' belongs in docs/upgrade");
+        select $"{page.Name}: '{mention.Value}' belongs in docs/upgrade.md");
 
     [Fact]
     public void Only_pages_for_developers_name_the_sources() => AssertNone(

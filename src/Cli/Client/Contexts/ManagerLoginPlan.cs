@@ -26,7 +26,7 @@ internal sealed record ManagerLoginPlan(SshAddress Host, ContextCluster? Cluster
     /// <summary>
     /// The context's own server may have started another cluster. Any other server has to be a manager of the remembered one.
     /// </summary>
-    /// <param name="listing">Null for a daemon of an older release, which does not say.</param>
+    /// <param name="listing">Null for Docker's daemon, which does not say.</param>
     internal bool Accepts(SshAddress server, ManagerListing? listing) =>
         listing is null || Cluster is null || listing.ClusterId == Cluster.Id || (server.Url == Host.Url && listing.ClusterId.Length > 0);
 

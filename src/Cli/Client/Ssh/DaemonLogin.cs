@@ -6,9 +6,7 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Client.Ssh;
 
-/// <summary>
-/// One ssh login to a daemon. It carries any number of connections, or only one if the daemon is Docker or an older release.
-/// </summary>
+/// <summary>One ssh login to a daemon. It carries any number of connections, or only one if the daemon is Docker.</summary>
 internal sealed class DaemonLogin : IDisposable
 {
     private const int SwitchingProtocols = 101;

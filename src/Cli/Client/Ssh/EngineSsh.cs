@@ -14,7 +14,7 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
     private DaemonLogin? shared;
 
     /// <summary>The server that does not multiplex, so that each connection to it is a login.</summary>
-    private SshAddress? older;
+    private SshAddress? unshared;
 
     /// <summary>The only connection of a login to such a server, from <see cref="Open"/> until the next <see cref="Dial"/>.</summary>
     private DaemonConnection? unused;
@@ -22,7 +22,7 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
     static EngineSsh() => DaemonLogin.UseFixedWindows();
 
     /// <summary>The server of the last login.</summary>
-    internal SshAddress Current => shared?.Address ?? older ?? host;
+    internal SshAddress Current => shared?.Address ?? unshared ?? host;
 
     /// <summary>A login is open, and further connections share it.</summary>
     internal bool IsMultiplexed => shared is { HasEnded: false };
@@ -33,7 +33,7 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
     {
         lock (guard)
         {
-            if (older is not null || IsMultiplexed)
+            if (unshared is not null || IsMultiplexed)
                 return IsMultiplexed;
             var login = LogIn(stop);
             if (login.Listing is null)
@@ -53,7 +53,7 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
     {
         if (Interlocked.Exchange(ref unused, null) is { } connection)
             return connection;
-        if (older is { } address)
+        if (unshared is { } address)
             return Use(DaemonLogin.Open(program, address, node: null, stop));
         lock (guard)
             return shared is { HasEnded: false } ? shared.Connect() : Use(LogIn(stop));
@@ -69,7 +69,7 @@ internal sealed class EngineSsh(SshAddress host, SavedContext? context, SshProgr
     {
         lock (guard)
         {
-            older = login.Listing is null ? login.Address : null;
+            unshared = login.Listing is null ? login.Address : null;
             if (login.Listing is not null && shared is { HasEnded: false })
             {
                 login.Dispose(); // another call has found the upgraded daemon first

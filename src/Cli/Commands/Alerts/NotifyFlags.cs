@@ -89,19 +89,11 @@ internal sealed class NotifyFlags
     }
 
     /// <summary>Tests new receivers. One that fails stays set: it may be a service that has yet to be deployed.</summary>
-    /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
-    internal async Task VerifyAsync(Invocation call, CancellationToken stop)
+    internal async Task TestAsync(Invocation call, CancellationToken stop)
     {
-        if (call.Get(outdated) == "daily" && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.ChecksImages != true)
-            throw new CommandException("--notify-outdated had no effect: it needs orch 0.14.0 on every manager");
         var addsMonitor = call.Get(heartbeat) is not (null or Off);
         if (!addsMonitor && (!call.Has(urls) || call.Get(urls) is [Off]))
             return;
-        var stored = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Notifications;
-        if (addsMonitor && stored?.Heartbeat is null)
-            throw new CommandException("--notify-heartbeat had no effect: it needs orch 0.13.0 on every manager");
-        if (stored is null)
-            throw new CommandException("--notify had no effect: it needs orch 0.11.0 on every manager");
         foreach (var result in await AlertCommands.TestAsync(call, stop))
             await call.Shell.Error.WriteLineAsync((result.Error is null ? "" : "WARNING: ") + AlertCommands.Describe(result));
     }

@@ -39,7 +39,7 @@ internal sealed class LossPrompt(Invocation call, bool isForced)
         }
     }
 
-    /// <summary>Sends a request without a body. The response of a released manager may have none either.</summary>
+    /// <summary>Sends a request without a body. The response may have none either.</summary>
     internal Task<T> SendAsync<T>(HttpMethod method, string path, CancellationToken stop) where T : new() => SendAsync(
         path,
         query => call.Client.SendRawAsync(method, query, null, body => body.Length == 0 ? new() : ModelJson.Read<T>(body), stop),

@@ -50,7 +50,8 @@ internal static class CompletionNames
                 _ => [],
             };
         }
-        catch (Exception e) when (e is EngineException or EngineUnreachableException or HttpRequestException or IOException
+        catch (Exception e) when (e is EngineException or EngineUnreachableException or OutdatedDaemonException
+            or HttpRequestException or IOException
             or JsonException or OperationCanceledException)
         {
             return [];

@@ -116,14 +116,14 @@ internal static class DashboardCommand
         }
         catch (EngineException refused) when (refused.Status is 401 or 404)
         {
-            return null; // 404: an older daemon, which would ignore the token and serve the call as an admin's
+            return null; // 404: Docker's daemon, which would ignore the token and serve the call as an admin's
         }
     }
 
     private static ApiException? Translate(Exception failure) => failure switch
     {
         EngineException refused => new(refused.Status, refused.Message, refused.Problems, refused),
-        EngineUnreachableException away => new(502, away.Message, inner: away),
+        EngineUnreachableException or OutdatedDaemonException => new(502, failure.Message, inner: failure),
         CommandException wrong => new(StatusCodes.Status400BadRequest, wrong.Message, inner: wrong),
         _ => null,
     };

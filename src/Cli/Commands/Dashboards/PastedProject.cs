@@ -33,6 +33,8 @@ internal static class PastedProject
         };
         var result = ComposeReader.Read(inputs);
         List<Problem> problems = [.. result.Problems.Select(problem => WithoutFolder(problem, inputs.Folder)), .. ListBuilds(result.File)];
+        if (result.File is { } read)
+            problems.AddRange(FormerReadingPlan.Check(read, inputs, inputs, deployed, variables.Stored));
         if (problems.Count > 0)
         {
             var summary = problems.Count == 1 ? "The file has a problem." : $"The file has {problems.Count} problems.";
@@ -43,7 +45,7 @@ internal static class PastedProject
         var content = FileText.Read(FileName, text, new())!;
         if (content.Length > StackInputs.MaxTextCharacters)
             warnings = [.. warnings, $"The cluster does not keep a file above {StackInputs.MaxTextCharacters >> 10} KiB: keep your copy."];
-        else if (variables.Stored.Inputs is { KeepsText: true })
+        else
             file = file with { Inputs = file.Inputs! with { Text = content } };
         return (new(file, stack, new(call.Shell, inputs.Folder) { IsEmpty = true }), new() { Warnings = warnings });
     }

@@ -144,7 +144,7 @@ internal static class BuildCommand
         }
         catch (EngineException e) when (e.Status == 404)
         {
-            return null; // also from a daemon that is too old for this request
+            return null; // the daemon does not have the context
         }
     }
 

@@ -41,9 +41,7 @@ internal static class ContainerLogs
                 stream, async (kind, text) => await (kind == 2 ? shell.RawError : shell.RawOut).WriteAsync(text, stop), stop);
     }
 
-    /// <summary>
-    /// Older daemons use the same media type for streams with and without frames. The stream of a container with a terminal has no frames.
-    /// </summary>
+    /// <summary>Docker may give a stream with frames this media type too. The stream of a container with a terminal has none.</summary>
     private static async Task<bool> IsTerminalAsync(Invocation call, string name, CancellationToken stop) =>
         (await call.Client.GetAsync<ContainerInspect>($"/containers/{EngineClient.Name(name)}/json", stop)).Config.Tty;
 }

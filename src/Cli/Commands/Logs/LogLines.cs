@@ -7,8 +7,8 @@ namespace Orchestrator.Cli.Commands.Logs;
 /// <summary>Reads the log of a service or task line by line.</summary>
 internal static class LogLines
 {
-    /// <summary>A daemon that sends notices also frames the log of a terminal. An older daemon does not.</summary>
-    internal static bool IsFramed(HttpResponseMessage response, bool hasTerminal) =>
+    /// <summary>The log of a terminal has frames only if the request has asked for notices.</summary>
+    private static bool IsFramed(HttpResponseMessage response, bool hasTerminal) =>
         !hasTerminal || response.Content.Headers.ContentType?.MediaType == "application/vnd.docker.multiplexed-stream";
 
     /// <summary>Prints a frame of <see cref="Shared.Http.LogFrames.NoticeKind"/>.</summary>

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Client;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Logs;
@@ -29,8 +28,8 @@ internal sealed class ServiceLogFlags
         ("grep", call.Get(grep) is { Length: > 0 } text ? text : null),
         ("grep-context", call.Get(context)?.ToString(CultureInfo.InvariantCulture)));
 
-    /// <exception cref="CommandException">The manager would refuse or ignore the context.</exception>
-    internal async Task CheckAsync(Invocation call, CancellationToken stop)
+    /// <exception cref="CommandException">The context is invalid.</exception>
+    internal void Check(Invocation call)
     {
         if (call.Get(context) is not { } lines)
             return;
@@ -38,8 +37,6 @@ internal sealed class ServiceLogFlags
             throw new CommandException($"--grep-context: expected a number from 0 to {LogSearch.MaxContext}");
         if (call.Get(grep) is not { Length: > 0 })
             throw new CommandException("--grep-context needs --grep");
-        if (await call.Client.ReadReleaseAsync(stop) < ClusterCapabilities.SearchContext.Release)
-            throw new CommandException("--grep-context needs orch 0.14.0 on the manager: upgrade it, or use grep -C");
     }
 
     /// <summary>Null without a search.</summary>

@@ -18,7 +18,7 @@ internal static class ServiceLogs
         return new Command("logs", "Fetch the logs of a service or task").WithAction(shell, [.. flags.All, run, name], async (call, stop) =>
         {
             if (FlagValues.Count(call, run) is { } number)
-                return await WriteAsync(call, flags, Source(await call.ServiceAsync(call.Get(name), stop), number), stop);
+                return await WriteAsync(call, flags, PathOf(await call.ServiceAsync(call.Get(name), stop), number), stop);
             return await FindAsync(call, call.Get(name), stop) is { } found
                 ? await WriteAsync(call, flags, found, stop)
                 : await TryWriteAsync(call, flags, call.Get(name), stop)
@@ -28,16 +28,15 @@ internal static class ServiceLogs
 
     /// <summary>The nodes may have the log of a task that the cluster no longer lists, or of a service that has left its stack.</summary>
     private static async Task<int> WriteArchivedAsync(Invocation call, ServiceLogFlags flags, string name, CancellationToken stop) =>
-        await TryWriteAsync(call, flags, ($"/tasks/{EngineClient.Name(name)}/logs", false), stop)
-        ?? await TryWriteAsync(call, flags, ($"/services/{EngineClient.Name(name)}/logs", false), stop)
+        await TryWriteRouteAsync(call, flags, $"/tasks/{EngineClient.Name(name)}/logs", stop)
+        ?? await TryWriteRouteAsync(call, flags, $"/services/{EngineClient.Name(name)}/logs", stop)
         ?? throw new EngineException(404, $"no such task or service: {name}", []);
 
-    private static async Task<int?> TryWriteAsync(
-        Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
+    private static async Task<int?> TryWriteRouteAsync(Invocation call, ServiceLogFlags flags, string route, CancellationToken stop)
     {
         try
         {
-            return await WriteAsync(call, flags, source, stop);
+            return await WriteAsync(call, flags, route, stop);
         }
         catch (EngineException e) when (e.Status == 404)
         {
@@ -49,8 +48,8 @@ internal static class ServiceLogs
     internal static Task FollowRunAsync(Invocation call, Service job, int run, CancellationToken stop)
     {
         var names = job.Spec.Mode.ReplicatedJob is { TotalCompletions: null or 1 } ? null : new LogNames(call) { NoTaskIds = true };
-        var (path, tty) = Source(job, (ulong)run);
-        return CopyAsync(call, ($"{path}&stdout=1&stderr=1&follow=1{(names is null ? "" : "&details=1")}", tty), names, false, null, stop);
+        var path = $"{PathOf(job, (ulong)run)}&stdout=1&stderr=1&notices=1&follow=1{(names is null ? "" : "&details=1")}";
+        return CopyAsync(call, path, names, false, null, stop);
     }
 
     /// <summary>Prints the logs of the service or stack that a name means, and returns the exit code. Null if it means neither.</summary>
@@ -58,35 +57,28 @@ internal static class ServiceLogs
         await call.InterpretAsync(name, stop) switch
         {
             [] => null,
-            [var service] => await WriteAsync(call, flags, Source(service), stop),
+            [var service] => await WriteAsync(call, flags, PathOf(service), stop),
             _ => await new StackLogs(call, flags).RunAsync(name, stop),
         };
 
-    private static async Task<int> WriteAsync(
-        Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
+    private static async Task<int> WriteAsync(Invocation call, ServiceLogFlags flags, string route, CancellationToken stop)
     {
-        await flags.CheckAsync(call, stop);
-        var path = flags.Path(call, source.Path);
+        flags.Check(call);
+        var path = flags.Path(call, route);
         var search = flags.BeginSearch(call);
         var names = flags.IsRaw(call) ? null : flags.Names(call);
-        await CopyAsync(call, (path, source.Tty), names, flags.Common.Timestamps(call), search, stop);
+        await CopyAsync(call, path, names, flags.Common.Timestamps(call), search, stop);
         await call.WarnAsync(search is null ? [] : [search.Describe()]);
         return 0;
     }
 
+    /// <param name="route">Asks for notices, so the response has frames also for a terminal.</param>
     /// <param name="names">Null: the lines are printed as they come.</param>
     private static async Task CopyAsync(
-        Invocation call, (string Path, bool Tty) source, LogNames? names, bool timestamps, SearchResult? search, CancellationToken stop)
+        Invocation call, string route, LogNames? names, bool timestamps, SearchResult? search, CancellationToken stop)
     {
-        using var response = await call.Client.OpenAsync(HttpMethod.Get, source.Path, null, stop);
+        using var response = await call.Client.OpenAsync(HttpMethod.Get, route, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
-        if (!LogLines.IsFramed(response, source.Tty))
-        {
-            if (search is not null)
-                throw SearchResult.NotSearched();
-            await stream.CopyToAsync(call.Shell.RawOut, stop);
-            return;
-        }
         await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
         {
             if (search?.Take(kind, text) == false)
@@ -102,21 +94,21 @@ internal static class ServiceLogs
         }, stop);
     }
 
-    private static (string Path, bool Tty) Source(Service service, ulong? run = null) =>
-        ($"/services/{service.Id.Value}/logs{(run is null ? "" : $"?run={run}")}", service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false);
+    private static string PathOf(Service service, ulong? run = null) =>
+        $"/services/{service.Id.Value}/logs{(run is null ? "" : $"?run={run}")}";
 
-    private static async Task<(string Path, bool Tty)?> FindAsync(Invocation call, string name, CancellationToken stop)
+    private static async Task<string?> FindAsync(Invocation call, string name, CancellationToken stop)
     {
         try
         {
-            return Source(await call.ServiceAsync(name, stop));
+            return PathOf(await call.ServiceAsync(name, stop));
         }
         catch (EngineException e) when (e.Status == 404)
         {
             try
             {
                 var task = await call.Client.GetAsync<ServiceTask>($"/tasks/{EngineClient.Name(name)}", stop);
-                return ($"/tasks/{task.Id.Value}/logs", task.Spec.ContainerSpec?.Tty ?? false);
+                return $"/tasks/{task.Id.Value}/logs";
             }
             catch (EngineException inner) when (inner.Status == 404)
             {

@@ -31,7 +31,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
 
     internal async Task<int> RunAsync(string stack, CancellationToken stop)
     {
-        await flags.CheckAsync(call, stop);
+        flags.Check(call);
         var filters = Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}"));
         var services = await call.ServicesAsync(filters, stop);
         if (services.Count == 0)
@@ -123,7 +123,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
         }
         catch (EngineException e) when (e.Status == 404 && service.PendingDelete)
         {
-            return; // a manager of an older release has no logs of a removed service
+            return; // its removal has ended meanwhile
         }
         catch (Exception e) when (!stop.IsCancellationRequested
             && e is EngineException or EngineUnreachableException or IOException or InvalidDataException)

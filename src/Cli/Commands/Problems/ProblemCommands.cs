@@ -24,29 +24,19 @@ internal static class ProblemCommands
         return command;
     }
 
-    /// <summary>The list for a person, which has effects only with <paramref name="all"/>. Null if the daemon is too old.</summary>
-    internal static async Task<ProblemOverview?> ReadAsync(EngineClient client, bool all, CancellationToken stop)
+    /// <summary>The list for a person, which has effects only with <paramref name="all"/>.</summary>
+    internal static async Task<ProblemOverview> ReadAsync(EngineClient client, bool all, CancellationToken stop)
     {
         var list = await ReadWithEffectsAsync(client, all, stop);
-        return all || list is null ? list : list with { Problems = [.. list.Problems.Where(problem => problem.CausedBy is null)] };
+        return all ? list : list with { Problems = [.. list.Problems.Where(problem => problem.CausedBy is null)] };
     }
 
-    private static async Task<ProblemOverview?> ReadWithEffectsAsync(EngineClient client, bool all, CancellationToken stop)
-    {
-        try
-        {
-            return await client.GetAsync<ProblemOverview>(EngineClient.Query(Route, (all ? "all" : "previews", "1")), stop);
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            return null;
-        }
-    }
+    private static Task<ProblemOverview> ReadWithEffectsAsync(EngineClient client, bool all, CancellationToken stop) =>
+        client.GetAsync<ProblemOverview>(EngineClient.Query(Route, (all ? "all" : "previews", "1")), stop);
 
     private static async Task<int> ListAsync(Invocation call, string? format, bool all, CancellationToken stop)
     {
-        var list = await (format is null ? ReadAsync(call.Client, all, stop) : ReadWithEffectsAsync(call.Client, all, stop))
-            ?? throw new CommandException(ProblemText.OlderManager);
+        var list = await (format is null ? ReadAsync(call.Client, all, stop) : ReadWithEffectsAsync(call.Client, all, stop));
         if (format is not null)
             await call.WriteAsync(Listing(call.Now), list.Problems, format);
         else

@@ -9,8 +9,6 @@ namespace Orchestrator.Cli.Commands.Problems;
 /// <summary>Renders the problems that a manager has found, for tables and lists.</summary>
 internal static class ProblemText
 {
-    internal const string OlderManager = "the manager's release is older than 0.12.0, and cannot list problems: upgrade it";
-
     /// <summary>The node, volume, route or service; or the service's one task that fails.</summary>
     internal static string Name(ClusterProblem problem) => problem switch
     {

@@ -74,7 +74,6 @@ internal static class DeployOutcomePlan
             : [];
     }
 
-    /// <summary>A manager of release 0.14.0 does not list the services that are down, so a failed preparation promises nothing.</summary>
     private static List<string> DescribeEarlyFailure(string stack, DeployStatus deploy)
     {
         var prepared = deploy.Steps.Where(step => step is { State: DeployState.Preparing, StartedAt: not null })

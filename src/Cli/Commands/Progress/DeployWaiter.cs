@@ -30,9 +30,6 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     private bool isSuperseded;
     private int announced = -1;
 
-    /// <summary>A released manager calls a deploy done that has left the failing services of a failed deploy as they were.</summary>
-    internal bool IsOfReleasedManager { get; init; }
-
     /// <summary>The names of the services that had ended. They cannot fail the deploy, so only this client waits for them.</summary>
     internal IReadOnlyList<string> StartedAgain { get; init; } = [];
 
@@ -108,8 +105,6 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
 
         if (feed is null)
             return true;
-        if (IsOfReleasedManager)
-            return feed.IsOver ? await services.ConcludeAsync(feed, offersRollback: true, stop) : null;
 
         if (feed.Lines.Any(line => line.State == VerdictState.Progressing && StartedAgain.Contains(line.Name, StringComparer.Ordinal)))
             return null;
@@ -170,13 +165,12 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
             ? log.FinishAsync(step, stop)
             : Task.CompletedTask;
 
-    /// <summary>Managers before release 0.14.0 send no deploys in a watch, and are polled.</summary>
+    /// <summary>A step without services has no watch, and is polled.</summary>
     private async Task RefreshAsync(ProgressFeed? feed, CancellationToken stop)
     {
         if (feed?.Watch.Deploys is not { } watched)
         {
-            if (feed?.Removed is not null || time.GetElapsedTime(readAt) >= PollInterval / 2)
-                await ReadAsync(stop);
+            await ReadAsync(stop);
             return;
         }
 

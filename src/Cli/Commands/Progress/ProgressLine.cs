@@ -97,7 +97,7 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
     /// <summary>The reason for the update's wait; else the state of the first slot that does not run.</summary>
     private static string? Activity(Service service, IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> before)
     {
-        if (service.UpdateStatus?.State == UpdateState.Updating && ReleasedTexts.WaitReasonOf(service.UpdateStatus) is { } reason)
+        if (service.UpdateStatus is { State: UpdateState.Updating, WaitReason: { } reason })
             return reason;
         var isJob = service.Spec.Mode.IsJob;
         var task = tasks.Where(t => t.JobIteration == service.JobStatus?.JobIteration).GroupBy(TaskSlotKey.From, StringComparer.Ordinal)

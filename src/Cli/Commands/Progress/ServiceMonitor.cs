@@ -16,7 +16,6 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
     internal static readonly TimeSpan StablePeriod = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<TaskId, TimeSpan> runningSince = [];
-    private readonly ReleasedVerdicts released = new();
     private TimeSpan? steadySince;
 
     /// <summary>The command has changed nothing, so tasks that ran before it need not prove that they keep running.</summary>
@@ -38,7 +37,8 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
         foreach (var service in services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal))
         {
             List<ServiceTask> own = [.. tasksOf[service.Id], .. baseline.LeftOnPausedNodes(service, tasksOf[service.Id])];
-            var verdict = service.ServiceStatus?.Verdict ?? released.Judge(service, own, scope, now);
+            // A service that was just removed has no verdict.
+            var verdict = service.ServiceStatus?.Verdict ?? new(VerdictState.Progressing, ServiceProgress.Count(service, []));
             var line = ProgressLine.From(service, verdict, own, baseline.Ended, now);
             allRun &= line.State == VerdictState.Running || (line.IsVerifying && countsVerifying);
             seen.Add(VolumeProgress.Annotate(service.Spec.Mode.IsJob ? line : Verify(service, own, line, elapsed), service.Id, volumes));

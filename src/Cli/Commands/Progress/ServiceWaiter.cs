@@ -107,7 +107,6 @@ internal sealed class ServiceWaiter(Invocation call)
         {
             await using var deploy = new DeployWaiter(call, this, Stack!, id, ids)
             {
-                IsOfReleasedManager = reply.Plan is null,
                 Created = [.. reply.Changes.Where(c => c is { Kind: "service", Action: StackAction.Created }).Select(c => c.Name)],
                 StartedAgain = [.. (reply.Plan?.Changes ?? []).Where(change => change.StartsAgain).Select(change => change.Name)],
             };

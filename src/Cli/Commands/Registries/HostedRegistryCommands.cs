@@ -45,8 +45,6 @@ internal static class HostedRegistryCommands
                     : host == "none" ? null
                     : HostNames.Normalize(host, out var problem) ?? throw new CommandException($"{route.Name}: {problem}"),
             };
-            if (spec.Route != now.Route)
-                await call.Client.RequireRoutesAsync(stop);
             await call.Client.SendAsync(HttpMethod.Put, Route, spec, stop);
             var nodes = await OpenedAsync(call, spec.Port, stop);
             var firstHost = ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE");

@@ -61,10 +61,6 @@ internal sealed class ImageChooser(Invocation call, string? stack = null)
             var request = await CreateRequestAsync(image, users, stop);
             return await call.Client.GetAsync<ImageLookup>(request.Path, stop, request.Credentials);
         }
-        catch (EngineException older) when (older.IsUnknownRoute)
-        {
-            return await AskOlderManagerAsync(image, stop);
-        }
         catch (EngineException forbidden) when (forbidden.Status == 403)
         {
             // The manager judges the user's rights when it gets the spec, and names the missing grant.
@@ -83,28 +79,6 @@ internal sealed class ImageChooser(Invocation call, string? stack = null)
                 .. users.Where(user => user.Deployed is not null).Select(user => ("service", (string?)user.Service)),
             ]);
         return new(path, RegistryHeader.From(await call.CredentialsAsync(image, stop)));
-    }
-
-    /// <summary>A manager before release 0.14.0 cannot ask its nodes, and gives one status for all of a registry's own errors.</summary>
-    private async Task<ImageLookup> AskOlderManagerAsync(string image, CancellationToken stop)
-    {
-        try
-        {
-            var request = await call.RegistryRequestAsync(image, stop);
-            var reply = await call.Client.GetAsync<DistributionReply>(request.Path, stop, request.Credentials);
-            return new() { Digest = reply.Descriptor.Digest, Platforms = reply.Platforms };
-        }
-        catch (EngineException failure)
-        {
-            var outcome = failure.Status switch
-            {
-                401 or 403 => ImageLookupOutcome.Refused,
-                404 => ImageLookupOutcome.NotFound,
-                _ => ImageLookupOutcome.Unavailable,
-            };
-            var isSilent = outcome == ImageLookupOutcome.Unavailable;
-            return new() { Outcome = outcome, Error = failure.Message, IsSilent = isSilent, IsOnNodes = true };
-        }
     }
 
     /// <summary>The running digest, if the tag has moved to an index that changes nothing for the cluster's nodes.</summary>

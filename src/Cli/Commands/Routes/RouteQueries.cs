@@ -15,7 +15,7 @@ internal static class RouteQueries
     internal static bool MayHaveRoutes(Service service) =>
         service.Spec.Orch is { Routes.Count: > 0 } || RouteLabels.AreUsedBy(service.Spec) || TraefikLabels.AreUsedBy(service.Spec);
 
-    /// <summary>Empty if the manager is of a release without routes, or if a proxy in front of the API hides them.</summary>
+    /// <summary>Empty if the daemon is Docker's, or if a proxy in front of the API hides them.</summary>
     internal static async Task<IReadOnlyList<RouteOverview>> RoutesAsync(this EngineClient client, CancellationToken stop)
     {
         try
@@ -31,19 +31,6 @@ internal static class RouteQueries
     /// <summary>The root certificate for private host names, in PEM.</summary>
     internal static Task<string> PrivateRootAsync(this EngineClient client, CancellationToken stop) =>
         client.SendRawAsync(HttpMethod.Get, $"{All}/ca", null, static pem => Encoding.ASCII.GetString(pem), stop);
-
-    /// <exception cref="CommandException">The manager is of a release that silently drops a service's routes.</exception>
-    internal static async Task RequireRoutesAsync(this EngineClient client, CancellationToken stop)
-    {
-        try
-        {
-            await client.SendAsync(HttpMethod.Get, All, stop);
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            throw new CommandException("routes need orch 0.11.0 on every manager: upgrade the managers first");
-        }
-    }
 
     /// <summary>Names Traefik's labels that are not understood, also those of services that get no route at all.</summary>
     internal static async Task<IReadOnlyList<string>> LabelWarningsAsync(

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 
@@ -24,7 +23,7 @@ internal sealed class RouteFlags
         Flags.List("--route-rm", "Remove a route by its host and path", "route"));
 
     /// <summary>An extension without routes removes the old ones; none at all would keep them.</summary>
-    internal async Task<ServiceSpec> ApplyAsync(Invocation call, ServiceSpec spec, CancellationToken stop)
+    internal ServiceSpec Apply(Invocation call, ServiceSpec spec)
     {
         if (!All.Any(call.Has))
             return spec;
@@ -44,7 +43,6 @@ internal sealed class RouteFlags
 
         if (problems.Count > 0)
             throw new CommandException(string.Join('\n', problems));
-        await call.Client.RequireRoutesAsync(stop);
         var replaced = added.Select(RouteClaim.From).ToHashSet();
         routes.RemoveAll(route => replaced.Contains(RouteClaim.From(route)));
         return spec with { Orch = (spec.Orch ?? new()) with { Routes = [.. routes, .. added] } };

@@ -41,7 +41,7 @@ internal static class ServiceCreateCommand
                 TaskTemplate = new TaskSpec { ContainerSpec = new ContainerSpec { Image = call.Get(image), Args = call.Get(words) } },
             };
             spec = payloads.Apply(call, flags.Apply(call, spec, EnvFileFlag.Read(call, call.Get(envFile))));
-            spec = await routes.ApplyAsync(call, spec, stop);
+            spec = routes.Apply(call, spec);
             if (!call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(call.Get(image), stop));
             var asked = call.Get(auth)

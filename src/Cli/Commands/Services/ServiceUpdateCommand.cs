@@ -55,7 +55,7 @@ internal static class ServiceUpdateCommand
                     },
                 },
             }, []));
-            spec = AutoscaleFlags.KeepCount(service, await routes.ApplyAsync(call, spec, stop), flags.StatesReplicas(call));
+            spec = AutoscaleFlags.KeepCount(service, routes.Apply(call, spec), flags.StatesReplicas(call));
             if (call.Get(image) is { } wanted && !call.Get(resolve))
                 spec = spec.WithImage(await ChooseImageAsync(call, service.Spec, wanted, stop));
             string[] pulled = call.Has(image) || call.Get(force) ? [spec.TaskTemplate.ContainerSpec!.Image] : [];

@@ -74,7 +74,7 @@ internal sealed class ClusterSteps(Invocation call, SetupPlan plan, ServerLogins
         }
 
         if (plan.StartsEncryption || (plan.Spec.WireGuard is { Enabled: true } && plan.State.NewServers.Any()))
-            await EncryptFlags.WaitUntilInForceAsync(cluster, mayBeUnset: false, stop);
+            await EncryptFlags.WaitUntilInForceAsync(cluster, stop);
         List<string> nodes = [];
         foreach (var changes in plan.Servers.Where(changes => changes.Server.Url is not null))
         {

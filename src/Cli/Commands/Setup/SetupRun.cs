@@ -88,7 +88,7 @@ internal sealed class SetupRun(Invocation call, SetupFlags flags) : IDisposable
     /// Starts a container as the user's next command will: through the saved context, in a new login that has the user's new group.
     /// Returns the cluster's problems.
     /// </summary>
-    internal async Task<ProblemOverview?> ProveAsync(EngineClient manager, string? context, CancellationToken stop)
+    internal async Task<ProblemOverview> ProveAsync(EngineClient manager, string? context, CancellationToken stop)
     {
         var client = context is null ? manager : Logins.Connect(context, call.Config.Folder);
         try
@@ -104,7 +104,7 @@ internal sealed class SetupRun(Invocation call, SetupFlags flags) : IDisposable
         }
     }
 
-    internal Task PrintProblemsAsync(ProblemOverview? list) => list is null ? Task.CompletedTask : ProblemCommands.WriteAsync(call, list);
+    internal Task PrintProblemsAsync(ProblemOverview list) => ProblemCommands.WriteAsync(call, list);
 
     internal async Task PrintAsync(IEnumerable<string> lines)
     {

@@ -1,5 +1,4 @@
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
@@ -47,7 +46,7 @@ internal sealed class DeployRequest(Invocation call, Project project, StackSpec 
     {
         var path = EngineClient.Query(
             $"{StackFiles.PathOf(project.Stack)}/preview", [.. Query, ("plan", "1"), ("force", isForced ? "1" : null)]);
-        return await ReleasedManagers.CompleteAsync(call.Client, await SendAsync<StackPreview>(HttpMethod.Post, () => path, stop), stop);
+        return await SendAsync<StackPreview>(HttpMethod.Post, () => path, stop);
     }
 
     /// <exception cref="EngineException">The manager has refused the stack. Each problem has its location in the file.</exception>

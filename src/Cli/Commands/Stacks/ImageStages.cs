@@ -2,7 +2,6 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Registries;
-using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Commands.Volumes;
@@ -50,9 +49,6 @@ internal sealed class ImageStages(Invocation call, Project project, ServiceSelec
         var lookups = await tags.PrepareAsync(selection.Chosen.Where(service => !builds.Has(project.ImageOf(service))), stop);
         if (call.Client.CanPrefetch)
             await PrefetchAsync(builds, lookups, stop);
-        await VolumeQueries.RequireSupportAsync(call.Client, project.File, spec, stop);
-        if (project.File.Services.Any(service => service.Routes.Count > 0))
-            await call.Client.RequireRoutesAsync(stop);
         var chosen = await tags.ChooseAsync(stop);
         var ofBuilds = new Dictionary<string, ServiceImage>(builds.Assumed, StringComparer.Ordinal);
         var services = new List<ServiceSpec>();
@@ -142,10 +138,6 @@ internal sealed class ImageStages(Invocation call, Project project, ServiceSelec
         List<GetRequest> requests = [new(new StackPathClient(call, project.Stack).MountsPath), .. lookups];
         if (options is { Detach: false, IsDryRun: false })
             requests.AddRange(ServiceWaiter.ListBaselineRequests(project.Filter));
-        if (project.File.Volumes.Any(volume => volume.Settings.Count > 0))
-            requests.Add(new(VolumeQueries.All));
-        if (project.File.Services.Any(service => service.Routes.Count > 0))
-            requests.Add(new(RouteQueries.All));
         foreach (var service in selection.Chosen)
         {
             var image = project.ImageOf(service);

@@ -4,7 +4,6 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Paths.Resolution;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -23,16 +22,12 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
     /// <exception cref="CommandException">A mount cannot work.</exception>
     internal async Task<MountedStack> DescribeAsync(PinnedStack pinned, ServiceSelection selection, CancellationToken stop)
     {
-        var deployed = await cluster.GetMountsAsync(stop) ?? new() { OutdatedNodes = "the cluster" };
-        Func<string, bool>? exists = call.Client.Address is { Tcp: null, Ssh: null } ? Path.Exists : null;
-        var ofRelease = DeployNotices.From(OlderClusterPlan.Warn(file, deployed, exists), OlderClusterPlan.Check(file, deployed));
-        ofRelease.RequireNoProblems();
+        var deployed = await cluster.GetMountsAsync(stop);
         var spec = selection.Apply(pinned.Spec with { Paths = Describe(), DataFrom = options.DataFrom });
         var ofData = await new MissingDataChecks(call, file, stack).RunAsync(spec, deployed, stop);
         ofData.RequireNoProblems();
-        if (deployed.OutdatedNodes is null)
-            spec = spec with { Paths = spec.Paths! with { Images = await ListDeclaredAsync(spec, deployed, pinned, stop) } };
-        return new(spec, deployed, ofRelease.Add(ofData));
+        spec = spec with { Paths = spec.Paths! with { Images = await ListDeclaredAsync(spec, deployed, pinned, stop) } };
+        return new(spec, deployed, ofData);
     }
 
     /// <exception cref="CommandException">A path cannot be uploaded. Nothing has been sent.</exception>
@@ -40,13 +35,7 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
     {
         var (spec, deployed, _) = described;
         var (paths, notices) = await SendFilesAsync(spec, deployed, stop);
-        spec = spec with { Paths = paths };
-        if (deployed.ResolvesMounts)
-            return new(spec, deployed, notices);
-        var resolved = await ResolveForOlderManagerAsync(spec, deployed, stop);
-        notices = notices.Add(new() { Lines = resolved.Lines, Warnings = resolved.Warnings, Problems = resolved.Preview.Problems });
-        notices.RequireNoProblems();
-        return new(resolved.Spec, deployed, notices);
+        return new(spec with { Paths = paths }, deployed, notices);
     }
 
     /// <summary>Only the image says whether a target that has left the file is one of its volumes. An anonymous one stays.</summary>
@@ -85,11 +74,9 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
     private async Task<(StackPaths, DeployNotices)> SendFilesAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
     {
         var mayTravel = file.Paths.Values.Any(path => path is { Place: not null } or { AsksForVolume: true });
-        if (deployed.OutdatedNodes is not null || !mayTravel)
+        if (!mayTravel)
             return (spec.Paths!, new());
-        var preview = deployed.ResolvesMounts
-            ? await cluster.PreviewAsync(new() { Services = spec.Services, Paths = spec.Paths }, stop)
-            : (await ResolveForOlderManagerAsync(spec, deployed, stop)).Preview;
+        var preview = await cluster.PreviewAsync(new() { Services = spec.Services, Paths = spec.Paths }, stop);
         var sender = new FolderSender(cluster, project.Folder, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
         var (prepared, found) = await sender.PrepareAsync(preview.Folders, spec.DataFrom, stop);
         new DeployNotices { Problems = preview.Problems }.Add(found).RequireNoProblems();
@@ -107,7 +94,7 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
     }
 
     /// <summary>A deploy names the held changes that the last one has not recorded. A dry run names all of them.</summary>
-    private (List<HeldFolder>?, DeployNotices) ReportHeld(List<PreparedFolder> prepared, StackMounts deployed)
+    private (List<HeldFolder>, DeployNotices) ReportHeld(List<PreparedFolder> prepared, StackMounts deployed)
     {
         var reports = prepared.Select(one => (one.Folder, Report: new HeldBackReport(project.Folder, one)))
             .Where(one => one.Report.Paths.Count > 0).ToList();
@@ -121,14 +108,7 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
         // A project without files says nothing about them.
         var kept = deployed.Records.Where(record => project.Folder.IsEmpty && record.HeldBack is not null);
         held.AddRange(kept.Select(record => new HeldFolder(record.Source) { Paths = record.HeldBack! }));
-        return (deployed.RecordsHeldChanges ? held : null, DeployNotices.From(warnings, []));
-    }
-
-    private async Task<MountResolution> ResolveForOlderManagerAsync(StackSpec spec, StackMounts deployed, CancellationToken stop)
-    {
-        var records = MountRecords.Merge([], deployed.Services, deployed.Volumes);
-        var resolver = new MountResolver(stack, spec, deployed with { Records = records });
-        return resolver.Resolve(await cluster.AskNodesAsync(resolver.Query ?? new(), stop));
+        return (held, DeployNotices.From(warnings, []));
     }
 
     /// <summary>The deployed image is read only if the new one may have volumes, to tell which of them are new.</summary>

@@ -1,9 +1,7 @@
 using System.CommandLine;
-using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Previews;
 using Orchestrator.Shared.Model.Users;
 
@@ -28,14 +26,11 @@ internal static class PreviewDeploy
     }
 
     /// <summary>Checks a stack that gets <c>--expire</c> and is no preview so far.</summary>
-    /// <exception cref="CommandException">It exists, or the manager would keep it for good.</exception>
-    internal static async Task RequireNewAsync(EngineClient client, DeployedStack stack, CancellationToken stop)
+    /// <exception cref="CommandException">It exists.</exception>
+    internal static void RequireNew(DeployedStack stack)
     {
         if (stack.Services.Count > 0)
             throw new CommandException($"stack {stack.Name} was created without --expire, so it cannot become a preview: use another name");
-        var needed = ClusterCapabilities.Previews.Release;
-        if (await client.ReadReleaseAsync(stop) < needed)
-            throw new CommandException($"--expire needs orch {needed} on every manager: upgrade the managers first");
     }
 
     /// <summary>Checks a new stack without <c>--expire</c>. A manager refuses it only after its images are built.</summary>
@@ -49,15 +44,8 @@ internal static class PreviewDeploy
     /// <summary>The client's user, if it has the stack's name only through a pattern.</summary>
     internal static async Task<UserSpec?> FindPatternUserAsync(Invocation call, string stack, CancellationToken stop)
     {
-        try
-        {
-            var user = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);
-            return user.MatchesPattern(stack) && !user.HasStack(stack) ? user : null;
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            return null; // a release without users
-        }
+        var user = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);
+        return user.MatchesPattern(stack) && !user.HasStack(stack) ? user : null;
     }
 
     /// <summary>The lifetime for a deploy that states none; null for an ordinary stack.</summary>

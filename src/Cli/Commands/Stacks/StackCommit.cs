@@ -1,7 +1,5 @@
-using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -10,18 +8,11 @@ internal static class StackCommit
 {
     private const string HeadPrefix = "# branch.oid ";
 
-    /// <summary>Null without git, outside of a checkout, and for a daemon that would refuse the unknown property.</summary>
+    /// <summary>Null without git, and outside of a checkout.</summary>
     /// <param name="folder">The folder of the stack's file.</param>
     /// <exception cref="CommandException">The variable holds no hash.</exception>
-    internal static async Task<GitCommit?> FindAsync(Invocation call, string folder, CancellationToken stop)
-    {
-        if ((FromVariable(call.Shell) ?? FromCheckout(call.Shell, folder)) is not { } commit)
-            return null;
-        var release = await call.Client.ReadReleaseAsync(stop);
-        if (release < ClusterCapabilities.GitCommits.Release)
-            return null;
-        return release >= ClusterCapabilities.CommitSubjects.Release ? commit.WithSubject(ReadSubject(call.Shell, folder, commit)) : commit;
-    }
+    internal static GitCommit? Find(Shell shell, string folder) =>
+        (FromVariable(shell) ?? FromCheckout(shell, folder)) is { } commit ? commit.WithSubject(ReadSubject(shell, folder, commit)) : null;
 
     /// <summary>Reads the output of <c>git status --porcelain=v2 --branch</c>. Null: the checkout has no commit.</summary>
     internal static GitCommit? Parse(string status)

@@ -1,8 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Changes;
-using Orchestrator.Cli.Compose;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -12,7 +9,7 @@ internal static class StackDeploy
     internal static Command Create(Shell shell)
     {
         var files = new StackFileFlags();
-        var data = new DataFromFlag();
+        var data = Flags.Text("--data-from", "Restore the latest backups of this other stack into the stack's new volumes", "stack");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, without changing anything");
         var expire = PreviewDeploy.ExpireFlag();
@@ -31,7 +28,7 @@ internal static class StackDeploy
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
             shell,
             [
-                files.Files, data.Option, detach, dryRun, files.EnvFiles, expire, force, only, files.Profiles, prune, pull, quiet, resolve,
+                files.Files, data, detach, dryRun, files.EnvFiles, expire, force, only, files.Profiles, prune, pull, quiet, resolve,
                 auth, name,
             ],
             async (call, stop) =>
@@ -49,7 +46,7 @@ internal static class StackDeploy
             var options = new DeployOptions
             {
                 Tags = tags, SendsCredentials = call.Get(auth), Prune = call.Get(prune), IsDryRun = call.Get(dryRun),
-                Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = await data.ReadAsync(call, stop),
+                Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = ReadSource(call.Get(data)),
             };
             await PreviewDeploy.WriteChangesAsync(call, project.File, call.Get(quiet));
             var terminal = new TerminalDeploy(call, options) { Force = call.Get(force), Quiet = call.Get(quiet), Began = began };
@@ -63,18 +60,15 @@ internal static class StackDeploy
     {
         var (file, folder) = await StackFiles.ReadAsync(call, files.Read(call), name, lifetime, stop);
         var stack = Name(name ?? file.Name);
-        await RequireRunKeyAsync(call, file, stop);
-        return new(file with { Commit = await StackCommit.FindAsync(call, folder, stop) }, stack, new(call.Shell, folder));
+        return new(file with { Commit = StackCommit.Find(call.Shell, folder) }, stack, new(call.Shell, folder));
     }
 
-    /// <summary>An older manager would drop the setting without a word, and run a seed again.</summary>
-    private static async Task RequireRunKeyAsync(Invocation call, ComposeFile file, CancellationToken stop)
+    private static string? ReadSource(string? stack) => stack switch
     {
-        var (name, needed, _) = ClusterCapabilities.CompletedServices;
-        var user = file.Services.FirstOrDefault(service => service.RunsAtEveryDeploy is not null);
-        if (user is not null && await call.Client.ReadReleaseAsync(stop) < needed)
-            throw new CommandException($"{user.At}: {name} needs orch {needed} on every manager: upgrade them first");
-    }
+        null => null,
+        "" => throw new CommandException("--data-from needs the name of a stack"),
+        _ => Name(stack),
+    };
 
     internal static string Name(string? name)
     {

@@ -48,7 +48,7 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
     /// <param name="deployed">Null if the files are not read for a deploy.</param>
     internal async Task<ComposeInputs> CompleteAsync(ComposeInputs inputs, DeployedStack? deployed)
     {
-        var all = await AddOrchFileAsync(given.Length > 0 ? inputs : await AddComposeFilesAsync(inputs, deployed), deployed);
+        var all = AddOrchFile(given.Length > 0 ? inputs : await AddComposeFilesAsync(inputs, deployed));
         if (!ReferenceEquals(all, inputs) || (given.Length == 0 && DefaultFile is null))
             await shell.Error.WriteLineAsync($"Reading {string.Join(" and ", all.Files.Select(file => file.Name))}");
         if (!ReferenceEquals(all, inputs) && deployed is { Services.Count: 0 } && AdviseFewerFiles() is { } advice)
@@ -56,7 +56,7 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
         return all;
     }
 
-    /// <summary>For a new stack that gets files which 0.13.0 did not read.</summary>
+    /// <summary>For a new stack that gets files which the command has not named.</summary>
     private string? AdviseFewerFiles()
     {
         if (given is [var only])
@@ -65,7 +65,7 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
     }
 
     /// <summary>It follows the folder's Compose file and its override, so that a further file of <c>-c</c> has the last word.</summary>
-    private async Task<ComposeInputs> AddOrchFileAsync(ComposeInputs inputs, DeployedStack? deployed)
+    private ComposeInputs AddOrchFile(ComposeInputs inputs)
     {
         var files = inputs.Files.ToList();
         var name = files[0].Path is { } first
@@ -74,12 +74,6 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
         if (name is null || IndexOf(name) >= 0)
             return inputs;
         var path = Path.Join(Path.GetDirectoryName(files[0].Name), name);
-        var wasRead = deployed?.Inputs?.Files.Contains(name, StringComparer.Ordinal) == true;
-        if (!wasRead && !ComposeReader.Follows(inputs with { Deployed = deployed }, ReleaseRule.ReadsOrchFile))
-        {
-            await shell.Error.WriteLineAsync($"{OverrideFile.DescribeUnread(inputs, path, deployed!.Name)}");
-            return inputs;
-        }
 
         var afterOverride = OverrideFile.Find(inputs) is { } found ? IndexOf(found) + 1 : 0;
         files.Insert(Math.Max(1, afterOverride), Text(path));
@@ -95,9 +89,10 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
             return inputs;
         if (Listed.Length > 0)
         {
-            if (FindReasonToSkipListed(inputs with { Deployed = deployed }) is not { } reason)
+            if (Array.Find(Listed, path => !Exists(path)) is not { } missing)
                 return OpenListed();
-            await shell.Error.WriteLineAsync($"WARNING: only {first} is read, because {reason}: specify each file of COMPOSE_FILE with -c");
+            await shell.Error.WriteLineAsync(
+                $"WARNING: only {first} is read, because there is no file {missing}: specify each file of COMPOSE_FILE with -c");
             return inputs;
         }
 
@@ -107,14 +102,6 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
             return inputs with { Files = [.. inputs.Files, Text(found)] };
         await shell.Error.WriteLineAsync($"{OverrideFile.DescribeUnread(inputs, found, deployed.Name)}");
         return inputs;
-    }
-
-    private string? FindReasonToSkipListed(ComposeInputs inputs)
-    {
-        if (Array.Find(Listed, path => !Exists(path)) is { } missing)
-            return $"there is no file {missing}";
-        var readsListed = ComposeReader.Follows(inputs, ReleaseRule.ReadsAsCompose);
-        return readsListed ? null : $"stack {inputs.Deployed!.Name} was deployed without COMPOSE_FILE";
     }
 
     /// <summary>As in Compose, the working folder's <c>.env</c>, which may have named the files, wins over the one beside them.</summary>

@@ -4,7 +4,6 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -24,20 +23,22 @@ internal static class StackFiles
     internal static async Task<(ComposeFile File, string Folder)> ReadAsync(
         Invocation call, StackFileFinder files, string? stack, TimeSpan? lifetime, CancellationToken stop)
     {
-        var inputs = files.Open();
-        var name = stack ?? ComposeReader.ReadName(inputs);
-        var deployed = await FetchAsync(call, name, inputs, stop);
-        inputs = await files.CompleteAsync(inputs, deployed);
+        var named = files.Open();
+        var name = stack ?? ComposeReader.ReadName(named);
+        var deployed = await FetchAsync(call, name, named, stop);
+        var inputs = await files.CompleteAsync(named, deployed);
         if ((stack ?? ComposeReader.ReadName(inputs)) is not { Length: > 0 } final)
             return (await ReadAsync(call.Shell, inputs), inputs.Folder);
         if (final != name)
             deployed = await FetchAsync(call, final, inputs, stop);
         var variables = new StoredVariables(call.Client, final, stop);
         if (lifetime is not null && variables.Stored.ExpireAfter is null)
-            await PreviewDeploy.RequireNewAsync(call.Client, deployed!, stop);
+            PreviewDeploy.RequireNew(deployed!);
         lifetime ??= PreviewDeploy.KeepLifetime(variables, deployed!);
         inputs = variables.AddTo(inputs) with { Deployed = OverrideFile.Record(deployed!, inputs), ExpireAfter = lifetime };
         var file = await ReadAsync(call.Shell, inputs);
+        if (FormerReadingPlan.Check(file, inputs, named, deployed!, variables.Stored) is [_, ..] changes)
+            throw Refuse(changes);
         if (lifetime is null && deployed!.Services.Count == 0)
             await PreviewDeploy.RequireOrdinaryAsync(call, file, final, stop);
         if (variables.ListUnused() is [_, ..] unused)
@@ -134,12 +135,8 @@ internal static class StackFiles
             return null;
         try
         {
-            await call.Client.PrefetchAsync(
-                [new(PathOf(StackDeploy.Name(stack))), new(StackEnvCommands.PathOf(stack)), new(DaemonRelease.VersionPath)], stop);
-            var deployed = await FetchAsync(call.Client, stack, stop);
-            return ReleaseRule.PassesStoredVariables.AppliesTo(deployed.Release)
-                ? deployed
-                : deployed with { Inputs = new StoredVariables(call.Client, stack, stop).Stored.Inputs };
+            await call.Client.PrefetchAsync([new(PathOf(StackDeploy.Name(stack))), new(StackEnvCommands.PathOf(stack))], stop);
+            return await FetchAsync(call.Client, stack, stop);
         }
         catch (Exception e) when (e is EngineException or EngineUnreachableException && !NeedsVariables(inputs))
         {

@@ -18,18 +18,11 @@ internal static class StackMaintenanceCommands
         return new Command(name, description).WithAction(shell, [stack], async (call, stop) =>
         {
             var given = StackDeploy.Name(call.Get(stack));
-            try
-            {
-                var links = await call.Client.SendRawAsync(
-                    method, $"/orch/stacks/{EngineClient.Name(given)}/maintenance?links=1", null,
-                    body => body.Length == 0 ? [] : ModelJson.Read<IReadOnlyList<string>>(body), stop);
-                if (links.Count > 0)
-                    await call.WarnAsync(["To bypass the maintenance page, open the host's link in a browser:", .. links]);
-            }
-            catch (EngineException e) when (e.IsUnknownRoute)
-            {
-                throw new CommandException("maintenance mode for a stack needs orch 0.12.0 on every manager: upgrade the managers first");
-            }
+            var links = await call.Client.SendRawAsync(
+                method, $"/orch/stacks/{EngineClient.Name(given)}/maintenance?links=1", null,
+                body => body.Length == 0 ? [] : ModelJson.Read<IReadOnlyList<string>>(body), stop);
+            if (links.Count > 0)
+                await call.WarnAsync(["To bypass the maintenance page, open the host's link in a browser:", .. links]);
 
             await shell.Out.WriteLineAsync(given);
             return 0;

@@ -32,14 +32,7 @@ internal static class StackMountsCommand
 
     private static async Task<IReadOnlyList<MountOverview>> ReadAsync(EngineClient client, string stack, CancellationToken stop)
     {
-        try
-        {
-            return await client.GetAsync<IReadOnlyList<MountOverview>>($"/orch/stacks/{EngineClient.Name(stack)}/sources", stop);
-        }
-        catch (EngineException e) when (e.IsUnknownRoute)
-        {
-            throw new CommandException("the manager's release is older than 0.14.0, and keeps no records of mounts: upgrade it");
-        }
+        return await client.GetAsync<IReadOnlyList<MountOverview>>($"/orch/stacks/{EngineClient.Name(stack)}/sources", stop);
     }
 
     private static Listing<MountOverview> Listing(DateTimeOffset now) => new(

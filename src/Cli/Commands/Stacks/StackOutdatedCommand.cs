@@ -53,14 +53,7 @@ internal static class StackOutdatedCommand
         var label = stack is null ? StackSpec.NamespaceLabel : StackCommands.NamespaceLabel(stack);
         var services = await call.ServicesAsync(Flags.Filters(null, ("label", label)), stop);
         var logins = await call.PullCredentialsAsync(services.Select(one => one.Spec.TaskTemplate.ContainerSpec?.Image ?? ""), stop);
-        try
-        {
-            return await call.Client.GetAsync<IReadOnlyList<OutdatedService>>(
-                EngineClient.Query("/orch/outdated", ("stack", stack)), stop, logins);
-        }
-        catch (EngineException older) when (older.IsUnknownRoute)
-        {
-            throw new CommandException("the manager's release is older than 0.14.0, and cannot check images: upgrade it");
-        }
+        return await call.Client.GetAsync<IReadOnlyList<OutdatedService>>(
+            EngineClient.Query("/orch/outdated", ("stack", stack)), stop, logins);
     }
 }

@@ -80,14 +80,7 @@ internal static class StackStopCommands
         Invocation call, string stack, string action, List<string> names, CancellationToken stop)
     {
         var path = EngineClient.Query($"/orch/stacks/{EngineClient.Name(stack)}/{action}", [.. names.Select(one => ("service", (string?)one))]);
-        try
-        {
-            return await call.Client.SendRawAsync(HttpMethod.Post, path, null, json => ModelJson.Read<StackReply>(json), stop);
-        }
-        catch (EngineException e) when (e.IsUnknownRoute)
-        {
-            throw new CommandException("stopping a stack needs orch 0.13.0 on every manager: upgrade the managers first");
-        }
+        return await call.Client.SendRawAsync(HttpMethod.Post, path, null, json => ModelJson.Read<StackReply>(json), stop);
     }
 
     /// <summary>The lines below a table, one for each stack with a stopped service.</summary>

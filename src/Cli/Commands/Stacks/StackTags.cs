@@ -101,8 +101,9 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
 
     private async Task WarnOfKeptDataAsync(CancellationToken stop)
     {
-        if (withoutPin.Count == 0 || await new StackPathClient(call, stack).GetMountsAsync(stop) is not { } mounts)
+        if (withoutPin.Count == 0)
             return;
+        var mounts = await new StackPathClient(call, stack).GetMountsAsync(stop);
         await call.WarnAsync(
             from wanted in withoutPin
             let kept = StackTagPlan.ListKeptData(wanted, mounts)

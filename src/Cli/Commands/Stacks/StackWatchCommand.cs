@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -21,10 +20,6 @@ internal static class StackWatchCommand
                 Name = StackDeploy.Name(call.Get(stack)), Source = call.Get(source), Tag = "", Stack = call.Get(file) ?? "",
             };
 
-            // An older leader would store the watch, and fail to build each commit.
-            var nodes = await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop);
-            if (ClusterCapabilities.StackWatches.Check(nodes) is [var outdated, ..])
-                throw new CommandException(outdated.Message);
             return await BuildWatchCommands.StoreAsync(call, wanted, stop);
         });
         return BuildWatchCommands.AddSubcommands(watch, shell, known => known.Deploys, ["Name", "Source", "State", "At"]);

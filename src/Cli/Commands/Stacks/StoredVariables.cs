@@ -10,14 +10,15 @@ using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
-/// <summary>The variables that the cluster keeps for a stack. The first look-up asks the daemon. Earlier releases keep none.</summary>
+/// <summary>The variables that the cluster keeps for a stack. The first look-up asks the daemon.</summary>
 internal sealed class StoredVariables(EngineClient client, string stack, CancellationToken stop)
 {
     private readonly SortedSet<string> usedOfOthers = new(StringComparer.Ordinal);
     private readonly HashSet<string> asked = new(StringComparer.Ordinal);
     private readonly SortedSet<string> fromDotEnv = new(StringComparer.Ordinal);
 
-    internal StackEnv Stored => field ??= Fetch();
+    /// <summary>The client's short calls block, so the task has completed.</summary>
+    internal StackEnv Stored => field ??= client.GetAsync<StackEnv>(StackEnvCommands.PathOf(stack), stop).GetAwaiter().GetResult();
 
     private Dictionary<string, string> Values => field ??= EnvironmentList.ByName(Stored.Env);
 
@@ -69,8 +70,7 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     internal ComposeFile WithUses(ComposeFile file, ComposeInputs inputs, IReadOnlyList<string> files)
     {
         var used = Values.Where(pair => asked.Contains(pair.Key)).ToDictionary(StringComparer.Ordinal);
-        if (Stored.Inputs is not null)
-            file = file with { Inputs = new() { Files = files, Fields = VariableFieldFinder.Find(file, inputs, stack, used) } };
+        file = file with { Inputs = new() { Files = files, Fields = VariableFieldFinder.Find(file, inputs, stack, used) } };
         file = file with { StoredValues = used };
         var uses = usedOfOthers.ToList().ConvertAll(name => FindUse(name, file, inputs)).FindAll(use => use.Objects.Count > 0);
         return uses.Count == 0 ? file : file with { VariableUses = uses };
@@ -123,18 +123,5 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
 
         ComposeNode? At(ComposeFile one) =>
             path.Aggregate<string, ComposeNode?>(one.Source, (at, key) => (at as MappingNode)?.Find(key)?.Value);
-    }
-
-    private StackEnv Fetch()
-    {
-        try
-        {
-            // The client's short calls block, so the task has completed.
-            return client.GetAsync<StackEnv>(StackEnvCommands.PathOf(stack), stop).GetAwaiter().GetResult();
-        }
-        catch (EngineException e) when (e.IsUnknownRoute)
-        {
-            return new();
-        }
     }
 }

@@ -62,18 +62,15 @@ internal sealed class EncryptFlags
     /// <summary>Waits until the settings are in force on all nodes.</summary>
     /// <exception cref="CommandException">A node does not finish a step, or the manager has dropped the settings.</exception>
     internal Task WaitAsync(Invocation call, CancellationToken stop) =>
-        IsUsed(call) ? WaitUntilInForceAsync(call, mayBeUnset: call.Get(encrypt) == false, stop) : Task.CompletedTask;
+        IsUsed(call) ? WaitUntilInForceAsync(call, stop) : Task.CompletedTask;
 
     /// <inheritdoc cref="WaitAsync"/>
-    /// <param name="mayBeUnset">The caller has switched the encryption off, so a cluster without the settings is as it should be.</param>
-    internal static async Task WaitUntilInForceAsync(Invocation call, bool mayBeUnset, CancellationToken stop)
+    internal static async Task WaitUntilInForceAsync(Invocation call, CancellationToken stop)
     {
         var (step, since) = (0UL, call.Now);
         for (; ; await Task.Delay(PollInterval, call.Shell.Time, stop))
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop);
-            if (swarm.Spec.WireGuard is null && !mayBeUnset)
-                throw new CommandException("--encrypt had no effect: it needs orch 0.11.0 on every node");
             var status = swarm.WireGuard ?? new();
             var missing = WireGuardProgress.Missing(status, await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).ToList();
             if (missing.Count == 0 && status.Stage == WireGuardStage.Settled

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 
@@ -23,17 +22,12 @@ internal sealed class FloatingFlag
         call.Has(Option) ? spec with { Floating = new() { Addresses = Read(call) } } : spec;
 
     /// <summary>Waits until each address has a holder, and no node has another one.</summary>
-    /// <exception cref="CommandException">That does not happen, or the manager has dropped the setting.</exception>
+    /// <exception cref="CommandException">That does not happen.</exception>
     internal async Task WaitAsync(Invocation call, CancellationToken stop)
     {
         if (!call.Has(Option))
             return;
         var (wanted, since) = (Read(call), call.Now);
-        if (wanted.Count > 0 && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Floating is null)
-        {
-            throw new CommandException(
-                $"{Option.Name} had no effect: it needs orch {ClusterCapabilities.FloatingAddresses.Release} on every manager");
-        }
 
         for (; ; await Task.Delay(PollInterval, call.Shell.Time, stop))
         {

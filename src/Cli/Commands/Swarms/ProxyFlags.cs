@@ -77,18 +77,11 @@ internal sealed class ProxyFlags
     };
 
     /// <summary>Also names the labels that are not understood, when Traefik's labels have been switched on.</summary>
-    /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
-    internal async Task VerifyAsync(Invocation call, CancellationToken stop)
+    internal async Task ReportAsync(Invocation call, CancellationToken stop)
     {
-        if (All.FirstOrDefault(call.Has) is not { } given)
+        if (!All.Any(call.Has))
             return;
         var spec = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec;
-        if ((ForProxy.Any(call.Has) && spec.Proxy is null) || (ForAcme.Any(call.Has) && call.Get(directory) != Off && spec.Acme is null))
-            throw new CommandException($"{given.Name} had no effect: it needs orch 0.11.0 on every manager");
-        if (FindDropped(call, spec) is { } dropped)
-            throw new CommandException($"{dropped.Name} had no effect: it needs orch 0.12.0 on every manager");
-        if (FindDroppedDns(call, spec.Acme) is { } unknown)
-            throw new CommandException($"{unknown.Name} had no effect: it needs orch 0.13.0 on every manager");
         if ((call.Has(provider) || call.Has(records)) && spec.Acme?.DnsProvider is { } chosen && !DnsProviders.IsTested(chosen))
             await call.WarnAsync([DnsProviders.DescribeUntested(chosen)]);
         if (call.Get(dashboard) is not (null or "" or Off))
@@ -97,28 +90,11 @@ internal sealed class ProxyFlags
             await call.WarnAsync([.. traefikFlags.Warnings, .. await call.Client.LabelWarningsAsync(spec.Proxy, stop)]);
     }
 
-    private async Task DescribeDashboardAsync(Invocation call, ProxyConfig proxy, CancellationToken stop)
+    private static async Task DescribeDashboardAsync(Invocation call, ProxyConfig proxy, CancellationToken stop)
     {
-        if (proxy.Dashboard is null)
-            throw new CommandException($"{dashboard.Name} had no effect: it needs orch 0.13.0 on every manager");
         var route = (await call.Client.GetAsync<IReadOnlyList<RouteOverview>>("/orch/routes", stop))
             .First(one => one.Route is { Path: null, Port: null } && one.Route.Host == proxy.Dashboard);
         await call.WarnAsync([$"The dashboard is at {route.Url}. Log in with a user's token.", .. route.Problems.Select(line => $"WARNING: {line}")]);
-    }
-
-    private Option? FindDropped(Invocation call, SwarmSpec spec) =>
-        call.Get(provider) is not (null or Off) && spec.Acme?.DnsProvider is null ? provider
-        : call.Get(binding) is not (null or Off) && spec.Acme?.EabKeyId is null ? binding
-        : call.Has(fallback) && call.Get(fallback) != Off && spec.Proxy?.DefaultCertificate is null ? fallback
-        : ReadAccessLog(call) == true && spec.Proxy?.AccessLog is null ? accessLog
-        : spec.Proxy?.Traefik is null ? traefikFlags.All.FirstOrDefault(call.Has)
-        : null;
-
-    private Option<string?>? FindDroppedDns(Invocation call, AcmeConfig? stored)
-    {
-        if (Change(call.Get(image)) is { Length: > 0 } && stored?.DnsImage is null)
-            return image;
-        return ReadRecords(call) is { Length: > 0 } && stored?.DnsRecords is null ? records : null;
     }
 
     private string? ReadRecords(Invocation call) => call.Get(records) == "off" ? "" : Change(call.Get(records));

@@ -42,13 +42,6 @@ internal sealed class SwarmBackupFlags
             : spec with { Backup = policy };
     }
 
-    /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
-    internal async Task VerifyAsync(Invocation call, CancellationToken stop)
-    {
-        if (All.Any(call.Has) && call.Get(to) != Off && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Backup is null)
-            throw new CommandException("--backup-to had no effect: it needs orch 0.11.0 on every manager");
-    }
-
     private static Dictionary<string, string> ReadKeep(string text)
     {
         var periods = new Dictionary<string, string>(StringComparer.Ordinal);

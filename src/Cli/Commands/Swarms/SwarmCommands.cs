@@ -71,7 +71,7 @@ internal static class SwarmCommands
                 await UnlockCommands.ExplainAsync(call, stop);
             }
 
-            await more.VerifyAsync(call, stop);
+            await more.ReportAsync(call, stop);
             await EncryptAdvice.WriteAsync(call, request.DataPathAddr, stop);
             if (request.AdvertiseAddr is not null)
                 await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);

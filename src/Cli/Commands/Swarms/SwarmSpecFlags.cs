@@ -23,16 +23,10 @@ internal sealed class SwarmSpecFlags
 
     internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes, rebalance, .. Encrypt.All, .. proxy.All];
 
-    /// <exception cref="CommandException">The manager has dropped a setting, as releases before 0.11.0 do.</exception>
-    internal async Task VerifyAsync(Invocation call, CancellationToken stop)
+    /// <summary>Follows the change of the cluster's spec.</summary>
+    internal async Task ReportAsync(Invocation call, CancellationToken stop)
     {
-        if (call.Get(volumes) == "follow"
-            && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.VolumeData != VolumeDataMode.Follow)
-            throw new CommandException("--volumes follow had no effect: it needs orch 0.11.0 on every manager");
-        if (call.Get(rebalance) == "auto"
-            && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.Rebalance != RebalanceMode.Auto)
-            throw new CommandException("--rebalance auto had no effect: it needs orch 0.11.0 on every manager");
-        await proxy.VerifyAsync(call, stop);
+        await proxy.ReportAsync(call, stop);
         await Encrypt.WaitAsync(call, stop);
     }
 

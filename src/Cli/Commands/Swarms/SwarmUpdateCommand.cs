@@ -48,9 +48,8 @@ internal static class SwarmUpdateCommand
             if (!before && spec.EncryptionConfig.AutoLockManagers)
                 await UnlockCommands.ExplainAsync(call, stop);
             await floating.WaitAsync(call, stop);
-            await more.VerifyAsync(call, stop);
-            await backups.VerifyAsync(call, stop);
-            await notify.VerifyAsync(call, stop);
+            await more.ReportAsync(call, stop);
+            await notify.TestAsync(call, stop);
             return 0;
         }).With(more.All).With([more.Encrypt.Rotate, floating.Option]).With(backups.All).With(notify.All);
     }

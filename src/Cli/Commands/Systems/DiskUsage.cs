@@ -45,10 +45,8 @@ internal static class DiskUsage
         var nodes = (await call.Client.GetAsync<IReadOnlyList<NodeStorage>>("/orch/storage?totals=1", stop))
             .OrderBy(n => n.Hostname, StringComparer.Ordinal).ToList();
 
-        // A manager of a release before 0.14.0 does not ask for containers.
         var rows = from node in nodes
                    from row in node.Usage is { } usage ? Rows(usage) : []
-                   where row.Type != OfContainers || node.Usage is { Totals: not null } or { Containers.Count: > 0 }
                    select row with { Node = node.Hostname };
         await call.WriteAsync(ClusterListing, rows, format);
         foreach (var silent in nodes.Where(n => n.Usage is null))

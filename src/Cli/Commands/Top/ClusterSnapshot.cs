@@ -9,8 +9,7 @@ internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<
 {
     private readonly Dictionary<NodeId, string> names = Nodes.ToDictionary(n => n.Id, NodeFaults.NameOf);
 
-    /// <summary>Null: the manager is of a released version.</summary>
-    internal IReadOnlyList<ClusterProblem>? Problems { get; init; } = [];
+    internal IReadOnlyList<ClusterProblem> Problems { get; init; } = [];
 
     internal IReadOnlyList<RouteLoad> Routes { get; init; } = [];
 

@@ -24,7 +24,7 @@ internal static class OverviewPlan
     internal static Overview Build(
         ClusterSnapshot snapshot, IReadOnlyDictionary<NodeId, NodeLoad> loads, DateTimeOffset now, Screen? screen = null)
     {
-        var failures = (snapshot.Problems ?? []).Where(problem => problem.NeedsPerson).ToList();
+        var failures = snapshot.Problems.Where(problem => problem.NeedsPerson).ToList();
         var failing = failures.Select(problem => problem.SubjectId).ToHashSet(StringComparer.Ordinal);
         var live = snapshot.Tasks.Where(t => t.Status.State == TaskState.Running).ToLookup(t => t.NodeId);
         return new(
@@ -32,7 +32,7 @@ internal static class OverviewPlan
             Summary(snapshot, failures.Where(IsOfWorkload).DistinctBy(problem => problem.SubjectId).Count(), screen),
             new(
                 ["FAILING", "SINCE", "REASON"], [.. failures.Select(problem => RowForProblem(problem, snapshot, now, screen))],
-                snapshot.Problems is null ? ProblemText.OlderManager : "Nothing fails."),
+                "Nothing fails."),
             new(
                 ["NODES", "STATE", "ROLE", "TASKS", "CPU", "MEMORY", "CPU RESERVED", "MEMORY RESERVED"],
                 [.. snapshot.Nodes.Select(

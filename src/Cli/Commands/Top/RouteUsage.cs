@@ -44,7 +44,7 @@ internal sealed class RouteUsage(EngineClient client, TimeProvider time)
         static (ServiceId, string, string?) Key(RouteTraffic counted) => (counted.ServiceId, counted.Host, counted.Path);
     }
 
-    /// <returns>Null if the manager refuses: it is of an older release, or has no leader, which the screen says already.</returns>
+    /// <returns>Null if the manager refuses: it has no leader, which the screen says already.</returns>
     private async Task<IReadOnlyList<T>?> ReadAsync<T>(string path, CancellationToken stop)
     {
         try

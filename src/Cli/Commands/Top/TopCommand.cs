@@ -40,5 +40,5 @@ internal static class TopCommand
     }
 
     internal static ClusterSnapshot Snapshot(ClusterWatch watch) =>
-        new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]) { Problems = watch.Problems };
+        new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]) { Problems = watch.Problems ?? [] };
 }

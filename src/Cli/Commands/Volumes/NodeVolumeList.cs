@@ -10,7 +10,7 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
 {
     private readonly Dictionary<string, VolumeOverview> records = owned.ToDictionary(v => v.Volume.Name, StringComparer.Ordinal);
 
-    /// <summary>The records stand in for a node that does not respond, and for an older one that does not list its replicas.</summary>
+    /// <summary>The records stand in for a node that does not respond.</summary>
     internal IEnumerable<VolumeRow> Rows =>
         nodes.SelectMany(node => (node.Usage?.Volumes ?? []).Select(volume => ToRow(node.NodeId, node.Hostname, volume)))
             .Concat(owned.SelectMany(Recorded)).DistinctBy(row => (row.NodeId, row.Volume.Name)).Where(row => IsListed(row.Volume));

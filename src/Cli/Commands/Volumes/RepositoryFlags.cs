@@ -33,7 +33,7 @@ internal sealed class RepositoryFlags(string nodeHelp)
         Invocation call, string volume, CancellationToken stop, string? of = null, string? id = null) =>
         call.Client.GetAsync<BackupSnapshotList>(PathOf(call, $"{VolumeQueries.PathOf(volume)}/snapshots", ("of", of), ("id", id)), stop);
 
-    /// <summary>Null if there is no repository to ask, or the node is too old for the query. One that fails is an error.</summary>
+    /// <summary>Null if there is no repository to ask. One that fails is an error.</summary>
     internal async Task<BackupSnapshotList?> TryListAsync(
         Invocation call, string volume, CancellationToken stop, string? of = null, string? id = null)
     {

@@ -30,8 +30,6 @@ internal sealed class SnapshotSearch(Invocation call, RepositoryFlags repository
         var choice = SnapshotChoice.Make(list.Snapshots, wanted, own);
         var snapshot = choice.Snapshot ?? throw new CommandException(
             $"volume {of ?? volume} cannot be restored from {list.Repository}: {choice.Notice}. \"orch volume snapshots\" lists them");
-        if (snapshot.Volume.Length == 0)
-            snapshot = of is null ? snapshot with { Volume = volume } : throw new CommandException("--of needs orch 0.12.0 on every node");
         if (SnapshotChoice.RefuseDump(snapshot, volume, target?.Volume.IsUsed == true) is { } refusal)
             throw new CommandException(refusal);
         await call.WarnAsync(choice.Notice is { } notice ? [$"WARNING: {notice}"] : []);

@@ -73,9 +73,7 @@ internal sealed class StackRestore(Invocation call, RepositoryFlags repository, 
         }
         catch (EngineException refused)
         {
-            // An older manager makes the same checks when it gets the request itself.
-            if (!refused.IsUnknownRoute)
-                throw search.Refuse(refused.Message);
+            throw search.Refuse(refused.Message);
         }
     }
 

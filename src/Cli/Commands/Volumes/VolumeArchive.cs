@@ -30,7 +30,7 @@ internal sealed record VolumeArchive(string Name, string? Node) : IRemoteFiles
             using var response = await client.OpenAsync(HttpMethod.Get, Route("stat", path, ("write", Writes ? "1" : null)), null, stop);
             return ContainerPath.Read(response);
         }
-        catch (EngineException e) when (e is { Status: 404, IsUnknownRoute: false } && IsAboutVolume(e))
+        catch (EngineException e) when (e.Status == 404 && IsAboutVolume(e))
         {
             return null;
         }

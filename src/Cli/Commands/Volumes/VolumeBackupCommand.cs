@@ -63,7 +63,7 @@ internal static class VolumeBackupCommand
     }
 
     /// <summary>Returns the volume, and the other volumes that are backed up with it.</summary>
-    /// <param name="stack">The volumes for one backup of a stack. Managers before 0.15.0 take only those of the volume's tasks.</param>
+    /// <param name="stack">The volumes for one backup of a stack.</param>
     private static async Task<List<VolumeOverview>> RequestGroupAsync(
         Invocation call, string volume, List<string> stack, bool isInit, CancellationToken stop)
     {

@@ -1,5 +1,4 @@
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
@@ -29,18 +28,9 @@ internal static class VolumeQueries
         }
     }
 
-    /// <summary>Empty only if the manager has no volumes, or is of a release without them.</summary>
-    internal static async Task<IReadOnlyList<VolumeOverview>> OwnedVolumesOrFailAsync(this EngineClient client, CancellationToken stop)
-    {
-        try
-        {
-            return await client.GetAsync<IReadOnlyList<VolumeOverview>>(All, stop);
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            return [];
-        }
-    }
+    /// <summary>Empty only if the manager has no volumes.</summary>
+    internal static Task<IReadOnlyList<VolumeOverview>> OwnedVolumesOrFailAsync(this EngineClient client, CancellationToken stop) =>
+        client.GetAsync<IReadOnlyList<VolumeOverview>>(All, stop);
 
     /// <summary>Null if the cluster has no record of the volume.</summary>
     internal static async Task<VolumeOverview?> FindOwnedVolumeAsync(this EngineClient client, string volume, CancellationToken stop)
@@ -80,23 +70,5 @@ internal static class VolumeQueries
         return users.Count == 0
             ? []
             : [.. (await readAll(stop)).Where(v => v.Volume.Services.Any(users.Contains))];
-    }
-
-    /// <exception cref="CommandException">The manager would take the settings of the file's volumes for plain labels.</exception>
-    internal static async Task RequireSupportAsync(EngineClient client, ComposeFile file, StackSpec spec, CancellationToken stop)
-    {
-        if (file.Volumes.All(v => v.Settings.Count == 0)
-            || spec.Services.SelectMany(s => VolumeMounts.All(s.TaskTemplate)).FirstOrDefault(VolumeMounts.NeedsOwner) is not { } mount)
-            return;
-        try
-        {
-            await client.SendAsync(HttpMethod.Get, All, stop);
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            throw new CommandException(
-                $"the x-orch of volume {mount.Source} needs orch 0.11.0 on every manager: this one would neither move, copy nor back up "
-                + "the data. Upgrade the managers first");
-        }
     }
 }

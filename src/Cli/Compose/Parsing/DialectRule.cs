@@ -38,7 +38,7 @@ internal static class DialectRule
         var mode = (deploy.Take("mode") as ScalarNode)?.Text;
         if (mode is "global" or "global-job" || HasKey("placement"))
             return true;
-        if (deploy.Labels("labels").Keys.Any(label => !StackReleases.IsRuleLabel(label) && label != NodePaths.LocalLabel))
+        if (deploy.Labels("labels").Keys.Any(label => !ComposeRules.IsRuleLabel(label) && label != NodePaths.LocalLabel))
             return true;
 
         // Compose files have the other keys too. But their servers need "restart", which Swarm ignores.

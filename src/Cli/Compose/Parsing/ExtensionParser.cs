@@ -21,9 +21,7 @@ internal sealed record StackExtension(DeployFailureAction? OnFailure, bool IsPro
 /// </summary>
 internal static class ExtensionParser
 {
-    /// <summary>
-    /// The default of <c>on_failure</c> is left out, so that such a file also deploys while a manager runs an older release.
-    /// </summary>
+    /// <summary>The default of <c>on_failure</c> is left out, so that stating it changes no spec.</summary>
     internal static StackExtension ReadStack(MapReader top)
     {
         if (top.Map(ComposeNames.Extension) is not { } map)

@@ -22,7 +22,10 @@ internal sealed class PayloadModes(
 
     internal ComposeService Apply(ComposeService service)
     {
-        if (!Dialect.IsCompose(service.ServiceLabels) || !ReleaseRule.KeepsFileModes.AppliesTo(service.ServiceLabels))
+        // Such a script has run without the modes. A new mode would run it again, and a second run of a seed may delete data.
+        var isScriptWithoutDialect =
+            Dialect.FromLabels(service.ServiceLabels) is null && ComposeRules.Has(service.ServiceLabels, ComposeRules.OneShot);
+        if (!Dialect.IsCompose(service.ServiceLabels) || isScriptWithoutDialect)
             return service;
         var deployed = stack?.Find(service.Name)?.TaskTemplate.ContainerSpec ?? new();
         return service with

@@ -54,7 +54,7 @@ internal sealed class PreStartJobs(ParserContext context, IReadOnlyList<ComposeS
         Environment = service.Environment, OwnVariables = service.OwnVariables, Secrets = service.Secrets, Configs = service.Configs,
         NetworkMode = service.NetworkMode,
         Networks = [.. service.Networks.Select(attachment => AttachmentParser.Plain(attachment.Network, attachment.At))],
-        ServiceLabels = service.ServiceLabels.Where(label => label.Key is Dialect.Label or StackReleases.Label)
+        ServiceLabels = service.ServiceLabels.Where(label => label.Key is Dialect.Label or ReleaseLabel.Name)
             .ToDictionary(StringComparer.Ordinal),
         Container = new()
         {

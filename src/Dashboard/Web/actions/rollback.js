@@ -10,22 +10,18 @@ import { refused } from '../parts/message.js';
 
 const outdated = name => new Error(`${name} has changed since this preview was created. Close the dialog and try again.`);
 
-/** Calls show(plan). A manager of an older release makes no plan, but it can roll back. */
-const withPlan = (path, number, show) => post(`${path}/rollback/preview`, undefined, { query: { to: number } })
-    .then(show, failure => failure.isUnknownRoute ? show(null) : refused(failure));
+/** Calls show(plan). */
+const withPlan = (path, number, show) =>
+    post(`${path}/rollback/preview`, undefined, { query: { to: number } }).then(show, refused);
 
-function summary(plan, same) {
-    if (!plan)
-        return 'This manager is too old to preview changes.';
-    return plan.Changes?.length > 0 ? 'The rollback makes these changes:' : same;
-}
+const summary = (plan, same) => plan.Changes?.length > 0 ? 'The rollback makes these changes:' : same;
 
 /** To the service's previous spec, which skips versions that never proved themselves. */
 export const rollBack = service => withPlan(`/orch/services/${service.ID}`, null, plan => {
     const [{ Name: name }, consent] = [service.Spec, consenting(plan)];
     ask({
         title: `Roll back ${name}?`, action: 'Roll back', isWide: true, text: summary(plan, 'The previous version has the same settings.'),
-        fields: () => [changeList(plan?.Changes ?? []), lossList(plan)],
+        fields: () => [changeList(plan.Changes ?? []), lossList(plan)],
         same: `orch service rollback ${quote(name)}`, done: `Rolling back ${name} to its previous version`,
         run: async () => {
             const now = await get(`/services/${service.ID}`);
@@ -45,7 +41,7 @@ export function rollBackStack(name) {
         ask({
             title: `Roll back ${name}?`, action: 'Roll back', isWide: true,
             text: summary(plan, 'The last working version has the same settings.'),
-            fields: () => [changeList(plan?.Changes ?? []), lossList(plan)],
+            fields: () => [changeList(plan.Changes ?? []), lossList(plan)],
             same: `orch stack rollback ${quote(name)}`, done: `Rolling back ${name} to the last working version`,
             run: () => consent(given => post(`${path}/rollback`, undefined, { query: given })),
         });
@@ -54,7 +50,7 @@ export function rollBackStack(name) {
 
 /** To a numbered version of a service or a stack. `path` is that of the object in the API. */
 export const rollBackTo = ({ kind, name, path, history, number }) => withPlan(path, number, plan => {
-    const [changes, consent] = [plan?.Changes ?? [], consenting(plan)];
+    const [changes, consent] = [plan.Changes ?? [], consenting(plan)];
     ask({
         title: `Roll back ${name} to version ${number}?`, action: 'Roll back', isWide: true,
         text: summary(plan, 'That version has the same settings as the current one.'),

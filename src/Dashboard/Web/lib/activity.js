@@ -39,7 +39,7 @@ export const followBuilds = ({ signal }, limit) => poll(async () => {
     return builds.reverse().slice(0, limit);
 }, { every: 10_000, signal, isWanted: () => live.isKnown && mayReadCluster() });
 
-/** The manager is too old for histories, the service has just been removed, or the role may not read it. */
+/** The service has just been removed, or the role may not read it. */
 const withoutHistory = failure => [403, 404].includes(failure.status) ? [] : Promise.reject(failure);
 
 /** An exec, a copy, a build or a refusal changes nothing of the cluster. */

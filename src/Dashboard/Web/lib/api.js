@@ -6,8 +6,6 @@ export class Refusal extends Error {
         super(message);
         this.status = status;
         this.problems = problems;
-        // The daemon is too old for the route. Released versions say so only in these words: a missing object is a 404 too.
-        this.isUnknownRoute = /page not found/.test(message);
     }
 }
 

@@ -20,7 +20,7 @@ export const live = {
     services: new Map(),
     tasks: new Map(),
 
-    /** The manager's problems, the most harmful first: a new list after each change. Null if it is too old to report them. */
+    /** The manager's problems, the most harmful first: a new list after each change. Null before the first response. */
     problems: null,
 
     /** Grows with every change of a node. */

@@ -3,17 +3,14 @@
 // and to a { scope } that says what a search has read. Only a source that `searches` heeds `grep`. Its `scope` stands in for a missing one.
 import { follow, lines } from './api.js';
 import { logLines } from './frames.js';
-import { live } from './live.js';
 import { sortableTime } from './logbuffer.js';
 import { nodeName } from './tasks.js';
-import { short } from './words.js';
 
 /** The output of a container, a task or, with `hasTasks`, a service. `run` chooses one run of a job. */
 export const outputLog = (path, name, { hasTasks = false, run } = {}) => ({
     name,
     searches: true,
-    scope: path.startsWith('/containers/') ? 'searched the container’s log'
-        : 'this manager is older than 0.13.0, so only the newest lines were searched',
+    scope: path.startsWith('/containers/') ? 'searched the container’s log' : '',
     read: async (query, signal) => parseOutput(await follow(path, {
         signal, query: { stdout: 1, stderr: 1, timestamps: 1, notices: 1, details: Number(hasTasks), names: 1, run, ...query },
     }), hasTasks),
@@ -30,14 +27,13 @@ async function* parseOutput(response, hasTasks) {
     }
 }
 
-/** The slot or the node of a line's task. An older manager sends no name, and may have deleted the task. */
+/** The slot or the node of a line's task. */
 function writerOf(details) {
     const label = key => new RegExp(`(?:^|,)com\\.docker\\.swarm\\.${key}=([^,]+)`).exec(details)?.[1];
-    const [id, name, node] = [label('task.id'), label('task.name'), label('node.id')];
-    const task = live.tasks.get(id);
-    if (!name && !task)
-        return id ? short(id) : '';
-    const slot = name ? name.split('.').at(-1) : task.Slot || node;
+    const [name, node] = [label('task.name'), label('node.id')];
+    if (!name)
+        return '';
+    const slot = name.split('.').at(-1);
     return slot === node ? nodeName(node) : `#${slot}`;
 }
 

@@ -12,8 +12,8 @@ export const refreshPolls = () => asking.forEach(ask => ask());
 document.addEventListener('visibilitychange', () => document.hidden || refreshPolls());
 
 /**
- * Returns { value, error }, and keeps it up to date. `value` is undefined before the first response, and null if the manager is too old
- * for the call or the user's role may not make it. After another failure it keeps the last response.
+ * Returns { value, error }, and keeps it up to date. `value` is undefined before the first response, and null if the user's role may
+ * not make the call. After another failure it keeps the last response.
  *
  *   every     milliseconds, or a function that returns them
  *   signal    ends the poll of a page, which also rests while the tab is hidden. One without a signal then only slows down.
@@ -51,6 +51,6 @@ async function attempt(load) {
     try {
         return { value: await load(), error: '' };
     } catch (failure) {
-        return failure.isUnknownRoute || failure.status === 403 ? { value: null, error: '' } : { error: failure.message };
+        return failure.status === 403 ? { value: null, error: '' } : { error: failure.message };
     }
 }

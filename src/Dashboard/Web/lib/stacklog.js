@@ -5,7 +5,7 @@ import { shortName } from './stacks.js';
 export const stackLog = (stack, services) => ({
     name: stack,
     searches: true,
-    scope: outputLog('/services').scope,
+    scope: '',
     key: services.map(service => service.ID).join(),
     read: async (query, signal) => merged(services.map(service => ends => linesOf(stack, service, query, ends)), query.follow, signal),
 });

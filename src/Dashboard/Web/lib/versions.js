@@ -3,7 +3,7 @@
 /** The digest alone tells a newer image of the same name, so some of it stays. */
 export const shortDigest = image => image.replace(/@?sha256:([0-9a-f]{8})[0-9a-f]*/, ' ($1)').trim();
 
-/** A setting as { field, before, after, action }. Some have only the action. A manager of an older release sends no key. */
+/** A setting as { field, before, after, action }. Some have only the action. */
 export function describeSetting({ Name: name, Key: key, Action: action, Before: before, After: after }) {
     const isImage = name === 'Image';
     const shown = text => isImage && text ? shortDigest(text) : text;

@@ -68,8 +68,7 @@ async function load(view, container, path, state) {
     } catch (failure) {
         if (view.signal.aborted)
             return;
-        state.problem = failure.isUnknownRoute
-            ? 'This container’s node cannot list files: its version is too old. Use "orch cp" instead.' : failure.message;
+        state.problem = failure.message;
     }
     view.refresh();
 }

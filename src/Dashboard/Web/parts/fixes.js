@@ -88,9 +88,7 @@ const remedies = {
     images: () => mayAdminister() && { label: 'Free disk space', href: '/images' },
 };
 
-/** A manager before 0.14.0 does not say which remedies give data up. */
-const destructiveOf = problem => problem.DestructiveRemedies
-    ?? (problem.Remedies ?? []).filter(name => ['abandon', 'restore', 'removeNode'].includes(name));
+const destructiveOf = problem => problem.DestructiveRemedies ?? [];
 
 /** Links to the open page are left out, and so are the remedies of later releases. */
 function fixesOf(problem, names) {

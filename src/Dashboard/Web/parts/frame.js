@@ -72,8 +72,6 @@ function entry(name, found) {
 }
 
 function connection() {
-    if (live.state === 'live' && !live.problems)
-        return h('p.away', { key: 'old', role: 'status' }, 'This manager is older than 0.12.0. It must be upgraded to list problems.');
     if (live.state !== 'away' || (!live.isKnown && live.status === 503))
         return null; // a node without a cluster has pages of its own, and the others say so
     return h('p.away', { key: 'away', role: 'status' }, live.problem, ![0, 401, 403].includes(live.status)

@@ -57,7 +57,7 @@ export function followHistory(view, subjects, { logTab = 'logs' } = {}) {
             refreshPolls();
         const { value, error } = history;
         return [
-            tools(view, open, logTab), errorNote(error), value === null && h('p.empty', 'This manager does not store metrics.'),
+            tools(view, open, logTab), errorNote(error), value === null && h('p.empty', 'Your role may not view the metrics.'),
             value?.Missing?.map(sentence => h('p.note', `${capitalized(sentence)}.`)),
             value && markList(value.Marks ?? [], zoom),
             value?.Subjects.map(subject => charts(subject, value, zoom, view)),

@@ -168,7 +168,7 @@ class Log {
         const scopes = [...this.#scopes].sort();
         const scope = scopes.length > maxScopes ? `searched all running and stopped tasks of ${scopes.length} services over the whole range`
             : scopes.join('; ') || this.#source.scope;
-        return `${amount || `${count(lines.length, 'line')} found.`} ${noticeText(scope)}`;
+        return `${amount || `${count(lines.length, 'line')} found.`} ${scope && noticeText(scope)}`;
     }
 
     #draw() {

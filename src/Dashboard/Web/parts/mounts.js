@@ -31,7 +31,7 @@ export function followMounts({ signal }, stack, isWanted) {
     const sources = poll(read, { every: 5_000, signal, isWanted });
     return () => [
         errorNote(sources.error),
-        sources.value === null && h('p.empty', 'This manager is too old to list mounts.'),
+        sources.value === null && h('p.empty', 'Your role may not view the mounts.'),
         sources.value && table('mounts', sources.value, columns, {
             key: row => `${row.Kind} ${row.Source} ${row.Volume}`, label: 'Mounts', empty: 'This stack has no mounts.',
         }),

@@ -15,8 +15,7 @@ export const prediction = scenario => h('div.prediction', {
         const leave = new AbortController();
         draw(element, h('p.soft', 'Checking the impact…'));
         get('/orch/what-if', { query: scenario, signal: leave.signal })
-            .then(consequences, failure => h('p.soft',
-                `Cannot predict the impact: ${failure.isUnknownRoute ? 'this manager is too old' : failure.message}.`))
+            .then(consequences, failure => h('p.soft', `Cannot predict the impact: ${failure.message}.`))
             .then(content => draw(element, content));
         return () => leave.abort();
     },

@@ -60,8 +60,7 @@ function set(file, values) {
 const read = file => work(file, async () => {
     const [{ signal }, before] = [file.view, file.text];
     file.specs = specsOf(file.name);
-    const { Inputs: inputs = {} } = await get(envPath(file.name), { signal })
-        .catch(failure => failure.isUnknownRoute ? {} : Promise.reject(failure));
+    const { Inputs: inputs = {} } = await get(envPath(file.name), { signal });
     const text = await (await send('GET', `/own/stacks/${encodeURIComponent(file.name)}/file`, { signal })).text();
     file.inputs = inputs;
     if (file.text !== before || text === before)
@@ -169,7 +168,7 @@ const routeFields = file => file.services.length > 0 && h('div.pair', { key: 'ro
 const locationItem = ({ line, column, where, message }) =>
     h('li', line ? button(`Line ${line}, column ${column}`, () => goTo(editorId, line, column), 'quiet') : where, `: ${message}`);
 
-/** A preview counts only for the text and the options that it was made from. An old manager has no previews, but it can deploy. */
+/** A preview counts only for the text and the options that it was made from. */
 async function preview(file) {
     clearTimeout(file.timer);
     await outline(file); // a variable that somebody has stored meanwhile is no longer asked for
@@ -181,17 +180,16 @@ async function preview(file) {
         set(file, { text: withRoute(file.text, serviceOf(file), file.host), host: '' });
     const inputs = () => JSON.stringify([file.name, file.text, file.prune, file.auth, file.host, file.variables.filled()]);
     const asked = inputs();
-    const result = await request(file, 'POST', '/preview')
-        .catch(failure => failure.isUnknownRoute ? { isUnknown: true } : Promise.reject(failure));
+    const result = await request(file, 'POST', '/preview');
     file.preview = asked === inputs() ? result : null;
 }
 
 const changesOf = ({ Plan: plan }) => plan?.Changes ?? [];
 
 /** A new comment changes no service, but the cluster keeps the text. */
-const hasNewText = ({ inputs, text, loaded }) => Boolean(inputs?.KeepsText) && text !== loaded;
+const hasNewText = ({ text, loaded }) => text !== loaded;
 
-const hasChanges = file => file.preview.isUnknown || changesOf(file.preview).length > 0 || hasNewText(file);
+const hasChanges = file => changesOf(file.preview).length > 0 || hasNewText(file);
 
 const warningsOf = ({ Warnings: warnings = [] }) => warnings.map(text => text.replace(/^WARNING: /, ''));
 
@@ -202,10 +200,10 @@ const commandOf = ({ name, prune, auth }) =>
 const reveal = element => void queueMicrotask(() => element.scrollIntoView({ block: 'nearest' }));
 
 function previewOf(file) {
-    const { Plan: plan, isUnknown } = file.preview;
+    const { Plan: plan } = file.preview;
     const all = changesOf(file.preview);
     return h('section.preview', { key: 'preview', 'aria-live': 'polite', met: reveal },
-        h('h2', isUnknown ? 'This manager is too old to preview changes' : all.length === 0 ? 'No changes' : count(all.length, 'change')),
+        h('h2', all.length === 0 ? 'No changes' : count(all.length, 'change')),
         warningsOf(file.preview).map(text => h('p.away', text)),
         lossList(plan),
         stacks().get(file.name)?.some(service => service.IsStopped) && h('p.away', 'A deploy starts the stopped services.'),

@@ -20,7 +20,7 @@ export function stored(view, types) {
         isAsked = true;
         readOtherNodes(found.here.id, view.signal).then(others => found.others = others, failure => {
             if (live.isKnown) // a worker does not know the others
-                found.problem = `The other nodes are not shown: ${failure.isUnknownRoute ? 'this manager is too old' : failure.message}.`;
+                found.problem = `The other nodes are not shown: ${failure.message}.`;
         }).then(view.refresh);
     });
     return found;

@@ -37,7 +37,7 @@ export function nodeUsageColumns({ value }) {
 export function usageNote({ value, error }, nodeIds) {
     const missing = [...value?.nodes.values() ?? []].filter(node => node.Problem && (nodeIds?.includes(node.NodeID) ?? true));
     const text = error ? `Resource usage is unavailable: ${error}`
-        : value === null ? 'This manager does not report resource usage.'
+        : value === null ? 'Your role may not view resource usage.'
         : missing.length > 2 ? `No usage data from ${count(missing.length, 'node')}.`
         : missing.map(node => `No usage data from ${nodeName(node.NodeID)}: ${node.Problem}.`).join(' ');
     return text ? h('p.note', text) : null;

@@ -38,7 +38,7 @@ export function followVariables(view, stack) {
     };
     return () => [
         errorNote(stored.error),
-        stored.value === null && h('p.empty', 'This manager does not support stored variables.'),
+        stored.value === null && h('p.empty', 'Your role may not view the stored variables.'),
         stored.value && card('Stored variables', mayDeploy(stack) && button('Store a variable', () => set(), 'quiet'),
             stored.value.Env?.length > 0 ? facts(stored.value.Env.map(row))
                 : h('p.empty', 'No variables yet. A stored variable replaces ${NAME} in the stack file, no matter who deploys it.')),

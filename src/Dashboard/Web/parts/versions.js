@@ -39,7 +39,7 @@ export function followVersions(view, kind, name, deploys) {
     ].sort(([a], [b]) => Date.parse(b) - Date.parse(a)).map(([, drawn]) => drawn);
     return mayRollBack => [
         errorNote(history.error),
-        history.value === null && h('p.empty', 'This manager does not provide the deploy history.'),
+        history.value === null && h('p.empty', 'Your role may not view the deploy history.'),
         history.value && h('ol.versions.card', items(mayRollBack)),
     ];
 }

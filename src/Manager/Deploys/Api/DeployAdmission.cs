@@ -9,7 +9,6 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths.Resolution;
@@ -40,7 +39,7 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         // The command: what the cluster and the user allow, its images, and the data of its new volumes.
         var (allowed, ofLimits) = await ApplyLimitsAsync(CreateCommand(merged, adopted));
         var (pinned, ofImages) = await PinImagesAsync(allowed);
-        var (filled, ofBackups) = await ChooseBackupsAsync(pinned);
+        var (filled, ofBackups) = await ChooseBackupsAsync(ReleaseLabelPlan.AddToChanged(access.State, pinned));
 
         // The plan: a dry run of the command on this manager's newest state.
         var planned = new PlannedRequest(access, request, filled) { Mounts = mounts };
@@ -100,7 +99,7 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         var state = access.State;
         var warnings = spec.Networks.SelectMany(network => HostRanges.Warn(state, network)).ToList();
         List<Node> nodes = [.. state.NodeIndex.Outdated.Values];
-        var services = spec.Services.Select(s => StackReleases.Keep(s, state.ServiceIndex.Named(s.Name)?.Spec))
+        var services = spec.Services.Select(s => ReleaseLabelPlan.KeepStored(state, s))
             .Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
 
         // Only a client that knows the setting removes it.

@@ -163,12 +163,8 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
     {
         foreach (var service in changed.Where(AsksToStartFirst))
         {
-            if (TaskVolumes.FindExclusivePath(before, service) is not { } path)
-                continue;
-            yield return ReleaseRule.StopsFirstForHostPaths.AppliesTo(service.Spec.Labels)
-                ? StopsFirst(service, $"the path {path}")
-                : $"WARNING: two tasks of {service.Spec.Name} write the path {path} during its update. If they must not, set "
-                    + "\"order: stop-first\"; \"x-orch: {shared: true}\" on the mount silences this warning";
+            if (TaskVolumes.FindExclusivePath(before, service) is { } path)
+                yield return StopsFirst(service, $"the path {path}");
         }
 
         foreach (var volume in Used)

@@ -15,7 +15,8 @@ internal sealed class EndedTasks(ClusterState state, Service service)
     /// <param name="hasReleaseRules">False while a manager runs 0.14.0, which starts every ended slot.</param>
     internal List<ServiceTask> ListStartedAgain(bool hasReleaseRules)
     {
-        var reruns = service.Spec.Orch?.RunsAtEveryDeploy ?? ReleaseRule.RerunsCompleted.AppliesTo(service.Spec.Labels);
+        var isOfRelease14 = service.Spec.Labels.ContainsKey(Dialect.Label) && !service.Spec.Labels.ContainsKey(ReleaseLabel.Name);
+        var reruns = service.Spec.Orch?.RunsAtEveryDeploy ?? isOfRelease14;
         return [.. ListSlots().Where(slot => reruns || !hasReleaseRules || !IsCompleted(slot)).SelectMany(slot => slot)];
     }
 

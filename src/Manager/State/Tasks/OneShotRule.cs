@@ -27,7 +27,7 @@ internal static class OneShotRule
     /// <param name="slot">All tasks of the slot, oldest first.</param>
     internal static bool GivesUp(ClusterState state, Service service, ServiceTask task, IReadOnlyList<ServiceTask> slot)
     {
-        if (!IsCandidate(service, task, slot) || !ReleaseRule.GivesUpFailedScripts.AppliesTo(service.Spec.Labels))
+        if (!IsCandidate(service, task, slot))
             return false;
         if (!state.Deploys.TryGetValue(StackNames.FromLabels(service.Spec.Labels) ?? "", out var deploy))
             return false;

@@ -62,13 +62,12 @@ public sealed class ServiceDiff(Func<string, string?> networkName)
         var written = spec with
         {
             Labels = spec.Labels
-                .Where(label => !StackReleases.IsRuleLabel(label.Key) && label.Key != ComposeRules.ContainerNameLabel)
+                .Where(label => !ComposeRules.IsRuleLabel(label.Key) && label.Key != ComposeRules.ContainerNameLabel)
                 .ToDictionary(StringComparer.Ordinal),
             TaskTemplate = spec.TaskTemplate with { ContainerSpec = plain },
         };
         var service = new RecoveredService(written, file).Write()
             .Add("dialect", spec.Labels.GetValueOrDefault(Dialect.Label))
-            .Add("rules of release", spec.Labels.GetValueOrDefault(StackReleases.Label))
             .Add("Compose rules", spec.Labels.GetValueOrDefault(ComposeRules.Label))
             .Add("links", ComposeRules.ListLinks(container)).Add("domainname", container.Labels.GetValueOrDefault(ComposeRules.DomainLabel))
             .Add("container_name", spec.Labels.GetValueOrDefault(ComposeRules.ContainerNameLabel))

@@ -35,6 +35,9 @@ public static class ComposeRules
 
     public static IReadOnlyList<string> All { get; } = [Keys, OneShot, Override, SlowStart];
 
+    /// <summary>Whether a deploy writes the label to record a service's rules.</summary>
+    public static bool IsRuleLabel(string name) => name is Label or Dialect.Label or ReleaseLabel.Name;
+
     /// <param name="labels">Those of a service.</param>
     public static string[] ListWords(IReadOnlyDictionary<string, string> labels) => Split(labels, Label);
 

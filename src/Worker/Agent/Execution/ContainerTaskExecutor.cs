@@ -233,8 +233,7 @@ internal sealed class ContainerTaskExecutor(
             // Report the end only after the container has released its address: the manager assigns the address to the next task at once.
             await containers.SettledAsync(id, stop);
             var ended = containers.TryFind(id) ?? throw new ContainerNotFoundException(id);
-            var staysStopped = ended.AwaitsStart && ReleaseRule.KeepsStoppedContainers.AppliesTo(task.ServiceLabels);
-            if (staysStopped || (ended.IsRunning && containers.Replicas.Aliases.Contains(name)))
+            if (ended.AwaitsStart || (ended.IsRunning && containers.Replicas.Aliases.Contains(name)))
                 return new TaskExit { Container = Status(ended)!, IsTemporary = true };
             await containers.Replicas.RetireAsync(ended, stop);
             return new TaskExit

@@ -157,14 +157,12 @@ step('a past event is acknowledged, and a problem is silenced and counts again',
 }));
 
 for (const [cluster, heading, note] of [
-    [{ isOld: true }, 'Cannot check for problems', 'It must be upgraded to list problems'],
     [{ incomplete: 'node-2 runs an older release' }, 'Cannot check for problems', 'node-2 runs an older release'],
     [{ survives: false }, 'No problems, but the cluster depends on 1 node', 'Does not survive'],
 ]) {
     step(`not all is well above "${note}"`, () => show({ isHealthy: true, ...cluster }, {}, async (page) => {
         await page.getByText(note).waitFor();
         assert.equal(await page.getByRole('heading', { level: 1 }).innerText(), heading);
-        page.faults = page.faults.filter((fault) => !(cluster.isOld && fault.includes('404'))); // the browser notes each refused call
     }));
 }
 

@@ -28,10 +28,10 @@ const healthyRoutes = [[0, 'shop.example'], [1, 'shop.example', '/api'], [5, 'bl
 
 /**
  * play(socket, { tasks: 60, nodes: 5 }): ten times a second, `changes` tasks change, and `replaced` tasks get a new one in their place.
- * With `isHealthy` it is a small cluster without failures. A manager that `isOld` reports no problems.
+ * With `isHealthy` it is a small cluster without failures.
  */
 exports.play = (socket, options = {}) => {
-    const { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0, isHealthy = false, hasLeader = true, isOld = false } = options;
+    const { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0, isHealthy = false, hasLeader = true } = options;
     fs.rmSync(socket, { force: true });
     const cluster = isHealthy ? makeHealthy() : make(many, hosts);
     const requests = [];
@@ -52,7 +52,7 @@ exports.play = (socket, options = {}) => {
             response.writeHead(200, { 'Content-Type': 'application/json' }).write(all.map((one) => `${JSON.stringify(one)}\n`).join(''));
         if (request.method !== 'GET')
             requests.push(`${request.method} ${url.pathname}`);
-        if (url.pathname === '/orch/problems' && !isOld) {
+        if (url.pathname === '/orch/problems') {
             reply({ Problems: hasLeader ? cluster.problems : [problems.noLeader], Omitted: 0, Incomplete: options.incomplete });
         } else if (!hasLeader && url.pathname === '/info') {
             reply({ Name: 'node-1', Swarm: reports.withoutMajority(cluster) });
@@ -62,7 +62,7 @@ exports.play = (socket, options = {}) => {
             response.writeHead(200, { 'Content-Type': 'application/json' });
             response.write(`${JSON.stringify({
                 Index: cluster.index, Services: cluster.services, Nodes: cluster.nodes, Tasks: cluster.tasks,
-                Problems: url.searchParams.has('problems') && !isOld ? cluster.problems : undefined,
+                Problems: url.searchParams.has('problems') ? cluster.problems : undefined,
             })}\r\n`);
             watchers.add(response);
             response.on('close', () => watchers.delete(response));
@@ -325,7 +325,8 @@ function log(response, cluster, of, query) {
         const writer = writers[number++ % writers.length];
         const text = lines[number % lines.length];
         const details = hasDetails
-            ? `com.docker.swarm.node.id=${writer.NodeID},com.docker.swarm.service.id=${of},com.docker.swarm.task.id=${writer.ID} ` : '';
+            ? `com.docker.swarm.node.id=${writer.NodeID},com.docker.swarm.service.id=${of},com.docker.swarm.task.id=${writer.ID},`
+                + `com.docker.swarm.task.name=service.${writer.Slot || writer.NodeID} ` : '';
         const body = Buffer.from(`${ago(age).replace('Z', `${String(number % 1e6).padStart(6, '0')}Z`)} ${details}${text}\n`);
         const head = Buffer.alloc(8);
         head[0] = text.includes('error') ? 2 : 1;

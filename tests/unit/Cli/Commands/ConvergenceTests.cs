@@ -35,7 +35,7 @@ public sealed class ConvergenceTests
         Judge(service, new ChangeScope(Since: 1, Then), Then + blocked, tasks);
 
     private static ProgressLine Judge(Service service, ChangeScope scope, DateTimeOffset now, ServiceTask[] tasks) => ProgressLine.From(
-        service, new ReleasedVerdicts().Judge(service, tasks, scope, now), tasks, new HashSet<TaskId> { new("old") }, now);
+        service, new FakeVerdicts().Judge(service, tasks, scope, now), tasks, new HashSet<TaskId> { new("old") }, now);
 
     [Fact]
     public void All_replicas_running_is_the_end() =>
@@ -142,7 +142,7 @@ public sealed class ConvergenceTests
     {
         var service = Service(1) with
         {
-            UpdateStatus = new() { State = UpdateState.Updating, Message = "update waits for db to be updated (db.1 is starting)" },
+            UpdateStatus = new() { State = UpdateState.Updating, WaitReason = "waits for db to be updated (db.1 is starting)" },
         };
         Assert.Equal("0/1 updated, waits for db to be updated (db.1 is starting)", Judge(service, default).Text);
     }
@@ -156,7 +156,11 @@ public sealed class ConvergenceTests
         service = service with
         {
             Spec = service.Spec with { Orch = new() { Canary = new() { Replicas = 1, For = TimeSpan.FromSeconds(seconds) } } },
-            UpdateStatus = new() { State = UpdateState.Updating, CanarySince = DateTimeOffset.UnixEpoch, Message = "update waits for it" },
+            UpdateStatus = new()
+            {
+                State = UpdateState.Updating, CanarySince = DateTimeOffset.UnixEpoch, WaitReason = "waits for it",
+                Message = "update waits for it",
+            },
         };
         var seen = Judge(service, default, Task("a", 1, TaskState.Running));
         Assert.Equal((VerdictState)outcome, seen.State);
@@ -183,11 +187,11 @@ public sealed class ConvergenceTests
     }
 
     [Theory]
-    [InlineData("update in progress", VerdictState.Progressing)]
-    [InlineData("update waits for a node for web.1 (no suitable node)", VerdictState.Failed)]
-    public void A_task_without_a_place_does_not_end_the_wait_while_the_update_goes_on_with_the_others(string message, object outcome)
+    [InlineData(null, VerdictState.Progressing)]
+    [InlineData("waits for a node for web.1 (no suitable node)", VerdictState.Failed)]
+    public void A_task_without_a_place_does_not_end_the_wait_while_the_update_goes_on_with_the_others(string? reason, object outcome)
     {
-        var service = Service(2) with { UpdateStatus = new() { State = UpdateState.Updating, Message = message } };
+        var service = Service(2) with { UpdateStatus = new() { State = UpdateState.Updating, WaitReason = reason } };
         var seen = Judge(service, TimeSpan.FromSeconds(11), Task("a", 1, TaskState.Pending, error: "no suitable node"));
         Assert.Equal((VerdictState)outcome, seen.State);
     }

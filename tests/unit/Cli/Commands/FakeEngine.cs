@@ -4,6 +4,9 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Server;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -16,6 +19,8 @@ public sealed class FakeEngine : IAsyncDisposable
     private readonly WebApplication app;
     private readonly Dictionary<string, Func<HttpContext, string, Task>> handlers = new(StringComparer.Ordinal);
 
+    private TimeProvider clock = TimeProvider.System;
+
     private FakeEngine(WebApplication app, string socket) => (this.app, Socket) = (app, socket);
 
     internal string Socket { get; }
@@ -25,6 +30,9 @@ public sealed class FakeEngine : IAsyncDisposable
 
     /// <summary>Responds to the calls that have no response of their own.</summary>
     internal Func<HttpContext, Task>? Otherwise { get; set; }
+
+    /// <summary>The release that the header <c>Server</c> names.</summary>
+    internal string Release { get; set; } = "0.15.0";
 
     internal static async Task<FakeEngine> StartAsync()
     {
@@ -50,13 +58,12 @@ public sealed class FakeEngine : IAsyncDisposable
     /// <summary>Responds to <c>GET /orch/watch</c> with these lines, and keeps the response open until the client leaves.</summary>
     internal FakeEngine OnWatch(params string[] lines) => On("GET /orch/watch", async (http, _) =>
     {
+        var watch = new FakeWatch(http, clock);
         foreach (var line in lines)
-        {
-            await http.Response.WriteAsync(line + "\r\n");
-            await http.Response.Body.FlushAsync();
-        }
-
-        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, http.RequestAborted)
+            await watch.SendAsync(ModelJson.Read<WatchedChanges>(Encoding.UTF8.GetBytes(line)));
+        await (http.Request.Query.ContainsKey("change")
+            ? watch.RepeatAsync(() => Task.FromResult(new WatchedChanges()))
+            : Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, http.RequestAborted))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     });
 
@@ -71,9 +78,16 @@ public sealed class FakeEngine : IAsyncDisposable
         using var body = new MemoryStream();
         await http.Request.Body.CopyToAsync(body);
         var text = Encoding.UTF8.GetString(body.ToArray());
-        var call = $"{http.Request.Method} {http.Request.Path}";
         lock (Calls)
-            Calls.Add((call + Uri.UnescapeDataString(http.Request.QueryString.Value ?? ""), text));
+            Calls.Add(($"{http.Request.Method} {http.Request.Path}{Uri.UnescapeDataString(http.Request.QueryString.Value ?? "")}", text));
+        http.Response.Headers.Server = $"orch/{Release} (linux)";
+        (http.Request.Body, body.Position) = (body, 0);
+        await DispatchAsync(http, text);
+    }
+
+    private async Task DispatchAsync(HttpContext http, string text)
+    {
+        var call = $"{http.Request.Method} {http.Request.Path}";
         if (handlers.TryGetValue(call, out var response))
         {
             await response(http, text);
@@ -81,9 +95,33 @@ public sealed class FakeEngine : IAsyncDisposable
         }
         if (Otherwise is { } respond)
         {
-            (http.Request.Body, body.Position) = (body, 0);
             await respond(http);
             return;
+        }
+        await RespondAsEmptyAsync(http);
+    }
+
+    /// <summary>Responds as a manager that has only the objects of the test's other responses.</summary>
+    internal async Task RespondAsEmptyAsync(HttpContext http)
+    {
+        var call = $"{http.Request.Method} {http.Request.Path}";
+        switch (call.Split('/'))
+        {
+            case ["GET ", "orch", "watch"]:
+                await WatchListsAsync(http);
+                return;
+            case ["GET ", "orch", "images", .. var image, "lookup"]:
+                await http.Response.Body.WriteAsync(ModelJson.Write(await LookUpAsync(string.Join('/', image))));
+                return;
+            case ["GET ", "orch", "stacks", _, "env" or "mounts"] or ["GET ", "orch", "problems" or "whoami"]:
+                await http.Response.WriteAsync("{}");
+                return;
+            case ["GET ", "orch", "stacks", _, "deploys"] or ["GET ", "orch", "volumes"] or ["POST ", "orch", "stacks", _, "paths"]:
+                await http.Response.WriteAsync("[]");
+                return;
+            case ["POST ", "orch", "stacks", _, "mounts"] or ["POST ", "orch", "volumes", _, "restore", "preview"]:
+                await http.Response.WriteAsync("{}");
+                return;
         }
         if (call.StartsWith("GET /images/", StringComparison.Ordinal))
         {
@@ -94,9 +132,54 @@ public sealed class FakeEngine : IAsyncDisposable
         await http.Response.WriteAsync($$"""{"message":"page not found: {{call}}"}""");
     }
 
+    private Task WatchListsAsync(HttpContext http)
+    {
+        var watch = new FakeWatch(http, clock);
+        return watch.RepeatAsync(async () => watch.Replace(new()
+        {
+            Services = await ListAsync<Service>("services"), Tasks = await ListAsync<ServiceTask>("tasks"),
+            Nodes = await ListAsync<Node>("nodes"),
+        }));
+
+        async Task<IReadOnlyList<T>> ListAsync<T>(string kind) =>
+            (string?)http.Request.Query[kind] is { } filters && await AskAsync($"/{kind}", filters) is (200, var list)
+                ? ModelJson.Read<IReadOnlyList<T>>(list)
+                : [];
+    }
+
+    private async Task<ImageLookup> LookUpAsync(string image)
+    {
+        var (status, body) = await AskAsync($"/distribution/{image}/json");
+        if (status == 200 && ModelJson.Read<DistributionReply>(body) is var reply)
+            return new() { Digest = reply.Descriptor.Digest, Platforms = reply.Platforms };
+        var outcome = status switch
+        {
+            401 or 403 => ImageLookupOutcome.Refused,
+            404 => ImageLookupOutcome.NotFound,
+            _ => ImageLookupOutcome.Unavailable,
+        };
+        return new()
+        {
+            Outcome = outcome, Error = ModelJson.Read<ProblemsReply>(body).Message, IsOnNodes = true,
+            IsSilent = outcome == ImageLookupOutcome.Unavailable,
+        };
+    }
+
+    /// <summary>The test's response to a GET that no client has sent.</summary>
+    private async Task<(int Status, byte[] Body)> AskAsync(string path, string filters = "{}")
+    {
+        using var body = new MemoryStream();
+        var http = new DefaultHttpContext { Response = { Body = body } };
+        (http.Request.Method, http.Request.Path, http.Request.QueryString) = ("GET", path, QueryString.Create("filters", filters));
+        await DispatchAsync(http, "");
+        await http.Response.BodyWriter.FlushAsync();
+        return (http.Response.StatusCode, body.ToArray());
+    }
+
     internal Task<CliResult> RunAsync(params string[] args) => RunAsync(TimeProvider.System, args);
 
-    internal Task<CliResult> RunAsync(TimeProvider time, params string[] args) => Run.OrchAsync(time, ["-H", "unix://" + Socket, .. args]);
+    internal Task<CliResult> RunAsync(TimeProvider time, params string[] args) =>
+        Run.OrchAsync(clock = time, ["-H", "unix://" + Socket, .. args]);
 
     /// <summary>Runs with both outputs on a terminal of this width, without colours.</summary>
     internal Task<CliResult> RunOnTerminalAsync(int columns, params string[] args) =>

@@ -64,8 +64,8 @@ public sealed class OverrideFileTests : IDisposable
 
     [Theory]
     [InlineData(null, "PASSWORD=listed", "Reading compose.yml and tls.yml")]
-    [InlineData(Released, "PASSWORD=admin", "was deployed without COMPOSE_FILE")]
-    public async Task COMPOSE_FILE_replaces_it_unless_the_stack_runs_without_that(string? deployed, string variable, string line)
+    [InlineData(Released, "PASSWORD=listed", "Reading compose.yml and tls.yml")]
+    public async Task COMPOSE_FILE_replaces_it_in_every_stack(string? deployed, string variable, string line)
     {
         Write(".env", "COMPOSE_FILE=compose.yml,tls.yml\nCOMPOSE_PATH_SEPARATOR=,");
         Write("tls.yml", "services: {web: {environment: {PASSWORD: listed}}}");

@@ -8,11 +8,13 @@ public sealed class ServiceMonitorTests
 {
     private static readonly PortMismatch WrongPort = new() { Closed = ["8000/tcp"], Open = ["80/tcp"], IsTotal = true };
 
+    private readonly ChangeScope scope = new(Began: DateTimeOffset.UnixEpoch);
+    private readonly FakeVerdicts verdicts = new();
     private readonly WaitBaseline baseline = new();
     private readonly ServiceMonitor monitor;
     private Service service = new() { Id = new("s"), Spec = new() { Name = "web", Mode = new() { Replicated = new() } } };
 
-    public ServiceMonitorTests() => monitor = new(baseline, new(Began: DateTimeOffset.UnixEpoch));
+    public ServiceMonitorTests() => monitor = new(baseline, scope);
 
     [Theory]
     [InlineData(0, 5)]
@@ -194,8 +196,12 @@ public sealed class ServiceMonitorTests
         Assert.StartsWith("web.1: not ready: no quorum (for ", At(limit, task).Reason, StringComparison.Ordinal);
     }
 
-    private ProgressLine At(double seconds, params ServiceTask[] tasks) =>
-        monitor.Evaluate([service], tasks, [], TimeSpan.FromSeconds(seconds)).Single();
+    private ProgressLine At(double seconds, params ServiceTask[] tasks)
+    {
+        ServiceTask[] counted = [.. tasks, .. baseline.LeftOnPausedNodes(service, tasks)];
+        var judged = verdicts.AddTo(service, counted, scope, scope.Began.AddSeconds(seconds));
+        return monitor.Evaluate([judged], tasks, [], TimeSpan.FromSeconds(seconds)).Single();
+    }
 
     private static ServiceTask Running(string id, PortMismatch? mismatch = null) => new()
     {

@@ -24,7 +24,7 @@ public sealed class ServiceRunTests
         var ran = await fake.RunAsync("service", "run", "report");
         Assert.Equal(code, ran.Code);
         Assert.StartsWith(line, ran.Error, StringComparison.Ordinal);
-        Assert.Contains(fake.Calls, call => call.Call == "GET /services/s1/logs?run=4&stdout=1&stderr=1&follow=1");
+        Assert.Contains(fake.Calls, call => call.Call == "GET /services/s1/logs?run=4&stdout=1&stderr=1&notices=1&follow=1");
     }
 
     [Fact]

@@ -1,11 +1,17 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Tests.Unit.Cli.Commands.Volumes;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class StackDeployTests
 {
+    private const string Distribution =
+        """{"Descriptor":{"digest":"sha256:1111111111111111111111111111111111111111111111111111111111111111"}}""";
+
     private const string DialectLine = "Stack hello uses Compose's defaults (x-orch.dialect): without \"restart\", exit code 0 ends web";
 
     private const string Nodes = """[{"ID":"node1","Spec":{},"Status":{"State":"ready","Addr":"10.0.0.1"}}]""";
@@ -53,7 +59,7 @@ public sealed class StackDeployTests
     }
 
     [Fact]
-    public async Task A_daemon_that_cannot_be_watched_is_asked_until_the_stack_runs()
+    public async Task The_progress_is_shown_until_the_stack_runs()
     {
         await using var engine = await FakeEngine.StartAsync();
         var asked = 0;
@@ -65,8 +71,6 @@ public sealed class StackDeployTests
         Assert.Equal(0, ran.Code);
         Assert.Contains(
             "Creating service hello_web\nhello_web  0/1 running, preparing\nhello_web  1/1 running\n", ran.Out, StringComparison.Ordinal);
-        Assert.Contains(engine.Calls,
-            c => c.Call.StartsWith("GET /services?status=true&filters={\"id\":[\"svc1svc1svc1svc1svc1svc1s\"]}", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -76,7 +80,7 @@ public sealed class StackDeployTests
         var service = ListedService.Json.Replace(
             "\"ContainerSpec\"", "\"RestartPolicy\":{\"Condition\":\"none\"},\"ContainerSpec\"", StringComparison.Ordinal);
         engine.On("GET /services", "[]").On("GET /tasks", "[]")
-            .On("GET /distribution/web:1/json", """{"Descriptor":{"digest":"sha256:1"}}""")
+            .On("GET /distribution/web:1/json", Distribution)
             .On("PUT /orch/stacks/hello",
                 """{"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"created"}]}""")
             .OnWatch($$"""{"Services":[{{service}}],"Tasks":[{{ListedService.Task("failed", "shutdown", "task: non-zero exit (1)")}}]}""");
@@ -145,16 +149,19 @@ public sealed class StackDeployTests
     [Fact]
     public async Task A_dry_run_names_the_changed_keys_and_deploys_nothing()
     {
-        static string Stack(string digest, string env) => $$"""
-            {"Services":[{"Name":"hello_web","TaskTemplate":{"ContainerSpec":
-            {"Image":"web:1@sha256:{{digest}}","Env":["A=1","{{env}}"] } } }]}
-            """;
+        static ServiceSpec Web(char digit, string env) => new()
+        {
+            Name = "hello_web",
+            TaskTemplate = new() { ContainerSpec = new() { Image = $"web:1@sha256:{new string(digit, 64)}", Env = ["A=1", env] } },
+        };
+        var settings = new ServiceDiff(_ => null).Between(Web('a', "B=2"), Web('b', "C=3"));
+        var preview = new StackPreview
+        {
+            Changes = [new("network", "hello_back", "n", StackAction.Created), new("service", "hello_web", "s", StackAction.Updated)],
+            Plan = new() { Changes = [new("service", "hello_web", StackAction.Updated) { Settings = settings }] },
+        };
         await using var engine = await FakeEngine.StartAsync();
-        engine.On("GET /networks", "[]").On("POST /orch/stacks/hello/preview", $$"""
-            {"Changes":[{"Kind":"network","Name":"hello_back","Id":"n","Action":"created"},
-            {"Kind":"service","Name":"hello_web","Id":"s","Action":"updated"}],
-            "Before":{{Stack(new('a', 64), "B=2")}},"After":{{Stack(new('b', 64), "C=3")}} }
-            """);
+        engine.On("POST /orch/stacks/hello/preview", Encoding.UTF8.GetString(ModelJson.Write(preview)));
         var ran = await DeployAsync(engine, "--dry-run");
         Assert.Equal(
             $"""
@@ -182,8 +189,9 @@ public sealed class StackDeployTests
         Assert.Equal((0, "A dry run builds nothing: a deploy may also change the image of web\n"), (ran.Code, ran.Error));
         Assert.Equal(
             [
-                "GET /orch/stacks/hello", "GET /orch/whoami", "GET /orch/stacks/hello/env", "GET /images/hello_web:latest/json",
-                "GET /orch/stacks/hello/mounts", "POST /orch/stacks/hello/preview?unresolved=hello_web&plan=1", "GET /networks",
+                "GET /orch/stacks/hello", "GET /orch/stacks/hello/env", "GET /orch/whoami", "GET /images/hello_web:latest/json",
+                "GET /orch/stacks/hello/mounts", "GET /images/hello_web:latest/json",
+                "POST /orch/stacks/hello/preview?unresolved=hello_web&plan=1",
             ],
             engine.Calls.Select(c => c.Call).Where(call => !call.StartsWith("GET /services", StringComparison.Ordinal)));
     }
@@ -234,7 +242,7 @@ public sealed class StackDeployTests
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /tasks", "[]").On("GET /services", "[]")
-            .On("GET /distribution/y:latest/json", """{"Descriptor":{"digest":"sha256:1"}}""")
+            .On("GET /distribution/y:latest/json", Distribution)
             .On("PUT /orch/stacks/x",
                 """{"message":"two","Problems":[{"Where":"services.a","Message":"one"},{"Where":"networks.b","Message":"two"}]}""", 400);
         var ran = await Run.OrchAsync(
@@ -256,7 +264,7 @@ public sealed class StackDeployTests
         var task = ListedService.Task(state, "shutdown", error)
             .Replace("\"Timestamp\"", """ "ContainerStatus":{"ContainerID":"c"},"Timestamp" """, StringComparison.Ordinal);
         return (await FakeEngine.StartAsync()).On("GET /services", "[]").On("GET /tasks", "[]")
-            .On("GET /distribution/web:1/json", """{"Descriptor":{"digest":"sha256:1"}}""")
+            .On("GET /distribution/web:1/json", Distribution)
             .On("PUT /orch/stacks/hello",
                 """{"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"updated"}]}""")
             .OnWatch($$"""{"Services":[{{service}}],"Tasks":[{{task}}]}""");

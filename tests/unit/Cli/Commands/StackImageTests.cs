@@ -3,6 +3,7 @@ namespace Orchestrator.Tests.Unit.Cli.Commands;
 /// <summary>The source of images for <c>stack deploy</c> when the file also says how to build them.</summary>
 public sealed class StackImageTests
 {
+    private const string Moved = "sha256:bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb";
     private const string Digest = "sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
     private const string Distribution = $$"""{"Descriptor":{"MediaType":"m","Digest":"{{Digest}}","Size":1},"Platforms":[]}""";
     private const string NotFound = """{"message":"no such image"}""";
@@ -195,16 +196,16 @@ public sealed class StackImageTests
     [Theory]
     [InlineData("missing", $"shop:1@{Digest}", false)]
     [InlineData("never", $"shop:1@{Digest}", false)]
-    [InlineData("always", "shop:1@sha256:bb", true)]
-    [InlineData("daily", "shop:1@sha256:bb", true)]
+    [InlineData("always", $"shop:1@{Moved}", true)]
+    [InlineData("daily", $"shop:1@{Moved}", true)]
     public async Task The_registry_is_asked_as_the_pull_policy_says(string policy, string image, bool isAsked)
     {
         await using var engine = await StartAsync();
         engine.On("GET /images/shop:1/json", $$"""{"Id":"sha256:0","RepoDigests":["shop@{{Digest}}"]}""")
-            .On("GET /distribution/shop:1/json", Distribution.Replace(Digest, "sha256:bb", StringComparison.Ordinal));
+            .On("GET /distribution/shop:1/json", Distribution.Replace(Digest, Moved, StringComparison.Ordinal));
         Assert.Equal(0, (await DeployAsync(engine, $"image: shop:1, pull_policy: {policy}")).Code);
         Assert.Contains($"\"Image\":\"{image}\"", Sent(engine), StringComparison.Ordinal);
-        Assert.Equal(isAsked, engine.Calls.Exists(c => c.Call.StartsWith("GET /distribution/", StringComparison.Ordinal)));
+        Assert.Equal(isAsked, engine.Calls.Exists(c => c.Call.Contains("/lookup", StringComparison.Ordinal)));
         Assert.Equal(policy == "never", engine.Calls.Exists(c => c.Call.Contains("?unresolved=shop_web&", StringComparison.Ordinal)));
     }
 

@@ -8,7 +8,6 @@ namespace Orchestrator.Tests.Unit.Cli.Commands;
 public sealed class StackInputTests : IDisposable
 {
     private const string Stored = """{"Env":["PASSWORD=stored-password"],"Inputs":{}}""";
-    private const string OfRelease13 = """{"Services":[{"Name":"app_web","Labels":{"orch.compose":"keys"}}]}""";
 
     private readonly string folder = Directory.CreateTempSubdirectory("orch-unit-").FullName;
 
@@ -42,9 +41,6 @@ public sealed class StackInputTests : IDisposable
         Assert.Equal("Reading compose.yml and compose.orch.yml\n", ran.Error);
         Assert.Contains("hostname: compose.orch.yml", ran.Out, StringComparison.Ordinal);
     }
-
-    [Fact]
-    public async Task A_cluster_that_records_no_inputs_gets_none() => Assert.Null((await DeployAsync("{}")).Inputs);
 
     [Theory]
     [InlineData(null, "PASSWORD=stored-password")]
@@ -113,37 +109,10 @@ public sealed class StackInputTests : IDisposable
     }
 
     [Theory]
-    [InlineData("{}", "", "compose.yml")]
-    [InlineData("""{"Files":["compose.yml","compose.orch.yml"]}""", "", "compose.yml compose.orch.yml")]
-    [InlineData("{}", "x-orch: {dialect: compose}", "compose.yml compose.orch.yml")]
-    public async Task A_stack_of_0_13_gets_the_file_of_orch_only_after_a_deploy_has_asked_for_it(string record, string top, string files)
-    {
-        deployed = OfRelease13;
-        Write("compose.yml", $"{top}\nservices: {{web: {{image: x}}}}");
-        var (ran, sent) = await RunAsync($$"""{"Inputs":{{record}}}""", "-c compose.yml");
-        Assert.Equal(files.Split(' '), ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(sent!)).Inputs!.Files);
-        Assert.Equal(files == "compose.yml", ran.Error.Contains("with -c compose.yml -c compose.orch.yml", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("{}", true, "HOST=laptop")]
-    [InlineData("{}", false, "PASSWORD=stored")]
-    [InlineData("""{"Fields":[{"Owner":"service app_web","Key":"EnvFile","Digest":"0"}]}""", true, "HOST=laptop PASSWORD=stored")]
-    public async Task A_stack_of_0_13_gets_no_stored_variable_by_its_env_file_that_it_has_not_had(string record, bool hasFile, string env)
-    {
-        deployed = OfRelease13;
-        Write("compose.yml", "services: {web: {image: x, env_file: .env}}");
-        if (hasFile)
-            Write(".env", "HOST=laptop");
-        var spec = await DeployAsync($$"""{"Env":["PASSWORD=stored"],"Inputs":{{record}}}""", "-c compose.yml");
-        Assert.Equal(env.Split(' '), spec.Services[0].TaskTemplate.ContainerSpec!.Env);
-    }
-
-    [Theory]
     [InlineData("-c compose.yml", "", "-c - <compose.yml")]
     [InlineData("", "COMPOSE_FILE=more.yml", "name them with -c")]
     [InlineData("", "HOST=laptop", "also passes the stored PASSWORD")]
-    public async Task Only_a_new_stack_is_told_how_to_read_no_more_than_0_13_did(string flags, string dotEnv, string advice)
+    public async Task Only_a_new_stack_is_told_how_to_read_no_more_than_it_has_named(string flags, string dotEnv, string advice)
     {
         Write("compose.yml", "services: {web: {image: x, env_file: .env}}");
         Write(".env", dotEnv);

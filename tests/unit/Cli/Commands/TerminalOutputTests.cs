@@ -137,19 +137,6 @@ public sealed class TerminalOutputTests
         Assert.Equal($"Error: the container has ended\r\n{Failure}", Encoding.UTF8.GetString(output.ToArray()));
     }
 
-    [Fact]
-    public async Task A_deploy_to_an_older_cluster_warns_of_a_relative_bind_mount_that_does_not_exist()
-    {
-        await using var engine = (await StartAsync()).On("PUT /orch/stacks/shop", """{"Changes":[]}""");
-        var ran = await Run.OrchAsync(
-            ["-H", engine.Socket, "stack", "deploy", "-d", "--resolve-image", "never", "-c", "-", "shop"], "/usr",
-            "services: {web: {image: web, volumes: ['./not-there:/a', './lib:/b', '/elsewhere:/c']}}");
-        Assert.Equal(0, ran.Code);
-        Assert.StartsWith(
-            "WARNING: service web mounts /usr/not-there, which does not exist on this host. Uploading it needs orch 0.13.0",
-            Assert.Single(ran.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries)), StringComparison.Ordinal);
-    }
-
     private static async Task<FakeEngine> StartAsync(string nodeState = "ready")
     {
         var failed = ListedService.Task("failed", "shutdown", Error)

@@ -12,8 +12,6 @@ public sealed class ComposeReaderTests
     private const string Named = "services: {a: {image: x, volumes: ['v:/v']}}\nvolumes: {v: {name: 'db-${COMPOSE_PROJECT_NAME}'}}\n";
     private const string Secret = "secrets: {s: {file: f}}\nservices:\n  a:\n    image: x\n    secrets: [s]\n    ";
 
-    private static readonly ServiceSpec Released = new() { Name = "app_a" };
-
     private string content = "data", mode = "644", warnings = "";
 
     [Fact]
@@ -22,25 +20,15 @@ public sealed class ComposeReaderTests
     [Fact]
     public void A_Swarm_file_has_no_project_name() => Assert.Equal("db-", VolumeOf(Read(Named + "x-orch: {dialect: swarm}")));
 
-    [Fact]
-    public void A_stack_that_runs_without_a_project_name_keeps_its_volume_until_it_states_its_dialect()
-    {
-        Assert.Equal("db-", VolumeOf(Read(Named, Read(Named, Released))));
-        Assert.Contains("orch stack env set app COMPOSE_PROJECT_NAME=app", warnings, StringComparison.Ordinal);
-        Assert.Equal("db-app", VolumeOf(Read(Named + "x-orch: {dialect: compose}", Released)));
-    }
-
     [Theory]
-    [InlineData(@"A='it\'s' # it's", "A=it's", @"A=it\")]
-    [InlineData(@"A='C:\dir\' # it's", @"A=C:\dir\", @"A=C:\dir\")]
-    [InlineData("A:b", "A=b", null)]
-    [InlineData("A:B=c", "A:B=c", "A:B=c")]
-    public void An_env_file_is_read_as_by_Compose_unless_the_stack_runs_with_another_value(string line, string value, string? former)
+    [InlineData(@"A='it\'s' # it's", "A=it's")]
+    [InlineData(@"A='C:\dir\' # it's", @"A=C:\dir\")]
+    [InlineData("A:b", "A=b")]
+    [InlineData("A:B=c", "A:B=c")]
+    public void An_env_file_is_read_as_by_Compose(string line, string value)
     {
-        const string stack = "services: {a: {image: x, env_file: f}}";
         content = line;
-        Assert.Equal(value, Read(stack).TaskTemplate.ContainerSpec!.Env.Single());
-        Assert.Equal(former, Read(stack, Released).TaskTemplate.ContainerSpec!.Env.SingleOrDefault());
+        Assert.Equal(value, Read("services: {a: {image: x, env_file: f}}").TaskTemplate.ContainerSpec!.Env.Single());
     }
 
     [Theory]
@@ -53,7 +41,16 @@ public sealed class ComposeReaderTests
     {
         mode = file;
         Assert.Equal((result, warns), (ModeOf(Read(Secret + user)), warnings.Length > 0));
-        Assert.Equal("444 0", ModeOf(Read(Secret + user, Released)));
+    }
+
+    [Theory]
+    [InlineData("keys,one-shot,slow-start", "", "444 0")]
+    [InlineData("keys,slow-start", "restart: always", "755 0")]
+    public void No_mode_runs_a_script_of_0_13_again(string rules, string keys, string result)
+    {
+        mode = "755";
+        var deployed = new ServiceSpec { Name = "app_a", Labels = new Dictionary<string, string> { ["orch.compose"] = rules } };
+        Assert.Equal(result, ModeOf(Read(Secret + keys, deployed)));
     }
 
     [Theory]

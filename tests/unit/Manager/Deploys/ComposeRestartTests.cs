@@ -72,14 +72,12 @@ public sealed class ComposeRestartTests
     }
 
     [Theory]
-    [InlineData(StackRelease.V13, null, false, "run: every-deploy")]
-    [InlineData(StackRelease.V14, null, true, "run: on-change")]
-    [InlineData(StackRelease.V15, null, false, "run: every-deploy")]
-    [InlineData(StackRelease.V14, false, false, null)]
-    [InlineData(StackRelease.V15, true, true, null)]
-    public void A_completed_service_runs_again_by_its_key_or_else_its_release(StackRelease release, bool? key, bool reruns, string? advice)
+    [InlineData(null, false, "run: every-deploy")]
+    [InlineData(false, false, null)]
+    [InlineData(true, true, null)]
+    public void A_completed_service_runs_again_only_by_its_key(bool? key, bool reruns, string? advice)
     {
-        var seed = From(release, OneShot("seed", "work 1 0")) with { Orch = new() { RunsAtEveryDeploy = key } };
+        var seed = Labelled(OneShot("seed", "work 1 0")) with { Orch = new() { RunsAtEveryDeploy = key } };
         Deploy(seed, WebServer("web", 1));
         lab.Started.Clear();
         var request = Request(seed, WebServer("web", 2));
@@ -95,7 +93,7 @@ public sealed class ComposeRestartTests
     [Fact]
     public void A_server_that_has_exited_with_zero_is_started_by_the_next_deploy()
     {
-        var server = From(StackRelease.V15, OneShot("server", "work 1 0")) with
+        var server = Labelled(OneShot("server", "work 1 0")) with
         {
             EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = 8080 }] },
         };
@@ -109,31 +107,31 @@ public sealed class ComposeRestartTests
     [Fact]
     public void A_completed_service_of_a_new_stack_runs_again_when_it_changes()
     {
-        Deploy(From(StackRelease.V15, OneShot("seed", "work 1 0")));
-        Deploy(From(StackRelease.V15, OneShot("seed", "work 2 0")));
+        Deploy(Labelled(OneShot("seed", "work 1 0")));
+        Deploy(Labelled(OneShot("seed", "work 2 0")));
         Assert.Equal(["seed:1", "seed:1"], lab.Started);
     }
 
     [Fact]
     public void An_entry_that_a_manager_of_0_14_also_applies_starts_every_ended_service()
     {
-        var seed = From(StackRelease.V13, OneShot("seed", "work 1 0"));
+        var seed = WithoutDialect(OneShot("seed", "work 1 0"));
         Deploy(seed);
         var applied = CommandApplier.Run(lab.State, lab.State.Index + 1, Request(seed) with { Rules = 11 });
         Assert.Empty(applied.State.Tasks.OfService(lab.Service("seed").Id));
     }
 
     [Theory]
-    [InlineData(StackRelease.V13, "1")]
-    [InlineData(StackRelease.V14, "")]
-    [InlineData(StackRelease.V15, "")]
-    public void A_worker_that_crashes_after_its_deploy_is_restarted_only_in_a_stack_of_0_13(StackRelease release, string serving)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_worker_that_crashes_after_its_deploy_is_restarted_only_by_the_next_one(bool hasDialect)
     {
-        Deploy(From(release, OneShot("worker")));
+        var worker = hasDialect ? Labelled(OneShot("worker")) : WithoutDialect(OneShot("worker"));
+        Deploy(worker);
         Fail("worker");
         lab.Pass(30);
-        Assert.Equal(serving, lab.Serving("worker"));
-        Deploy(From(release, OneShot("worker")));
+        Assert.Equal("", lab.Serving("worker"));
+        Deploy(worker);
         lab.Pass(5);
         Assert.Equal("1", lab.Serving("worker"));
     }
@@ -149,11 +147,24 @@ public sealed class ComposeRestartTests
     }
 
     [Fact]
-    public void A_client_of_0_14_leaves_a_stack_its_release()
+    public void The_label_of_the_release_alone_is_no_change_and_comes_with_the_next_one()
     {
-        var (sent, stored) = (OneShot("seed"), From(StackRelease.V15, OneShot("seed")));
-        Assert.Equal(StackRelease.V15, StackReleases.FromLabels(StackReleases.Keep(sent, stored).Labels));
-        Assert.Same(sent, StackReleases.Keep(sent, stored: null));
+        var web = WithLabel(WebServer("web", 1), Dialect.Label, "compose");
+        Deploy(web);
+        Assert.Same(lab.Service("web").Spec, CommandApplier.DryRun(lab.State, Admit(web)).State.ServiceIndex.Named("app_web")!.Spec);
+        var changed = Admit(WithLabel(WebServer("web", 2), Dialect.Label, "compose"));
+        Assert.Equal(ReleaseLabel.Value, changed.Spec.Services[0].Labels[ReleaseLabel.Name]);
+    }
+
+    [Fact]
+    public void The_seed_of_a_stack_of_0_14_does_not_run_again()
+    {
+        var seed = OneShot("seed", "work 1 0");
+        Deploy(seed);
+        lab.Started.Clear();
+        Deploy([.. Admit(seed).Spec.Services]);
+        lab.Pass(20);
+        Assert.Empty(lab.Started);
     }
 
     [Fact]
@@ -310,13 +321,15 @@ public sealed class ComposeRestartTests
     private static ServiceSpec WithLabel(ServiceSpec spec, string name, string value) =>
         spec with { Labels = new Dictionary<string, string>(spec.Labels) { [name] = value } };
 
-    /// <summary>With the labels that the release writes.</summary>
-    private static ServiceSpec From(StackRelease release, ServiceSpec spec) => release switch
-    {
-        StackRelease.V13 => spec with { Labels = spec.Labels.Where(label => label.Key != Dialect.Label).ToDictionary() },
-        StackRelease.V14 => spec,
-        _ => WithLabel(spec, StackReleases.Label, "0.15"),
-    };
+    private static ServiceSpec Labelled(ServiceSpec spec) => WithLabel(spec, ReleaseLabel.Name, ReleaseLabel.Value);
+
+    /// <summary>As release 0.13.0 has stored it.</summary>
+    private static ServiceSpec WithoutDialect(ServiceSpec spec) =>
+        spec with { Labels = spec.Labels.Where(label => label.Key != Dialect.Label).ToDictionary() };
+
+    /// <summary>The command for the request of a client, which always sends the label.</summary>
+    private DeployStack Admit(ServiceSpec spec) =>
+        ReleaseLabelPlan.AddToChanged(lab.State, Request(ReleaseLabelPlan.KeepStored(lab.State, Labelled(spec))));
 
     private static ServiceSpec Spec(string name, RestartCondition restart, string program = "serve", params ServiceDependency[] needs)
     {

@@ -70,24 +70,24 @@ public sealed class SecondWriterTests
     }
 
     [Theory]
-    [InlineData("0.13", TaskState.Running, "two tasks of shop_web write the path")]
-    [InlineData("0.15", TaskState.Ready, "shop_web stops first")]
-    public async Task Only_a_stack_of_0_13_starts_first_with_data_in_a_host_path(string release, TaskState desired, string warning)
+    [InlineData("0.13")]
+    [InlineData(ReleaseLabel.Value)]
+    public async Task A_stack_of_any_release_stops_first_with_data_in_a_host_path(string release)
     {
         await scene.RunAsync(Web("web:1"));
 
         var reply = ModelJson.Read<StackReply>((await scene.DeployAsync(null, Web("web:2"))).Bytes);
 
         scene.Users.Scene.Settle(ApplyRules.Newest);
-        Assert.Contains(reply.Warnings, line => line.Contains(warning, StringComparison.Ordinal));
-        Assert.Equal(desired, scene.State.Tasks.OfService(scene.State.ServiceIndex.Named("shop_web")!.Id).Last().DesiredState);
+        Assert.Contains(reply.Warnings, line => line.Contains("shop_web stops first", StringComparison.Ordinal));
+        Assert.Equal(TaskState.Ready, scene.State.Tasks.OfService(scene.State.ServiceIndex.Named("shop_web")!.Id).Last().DesiredState);
 
         StackSpec Web(string image)
         {
             const string Keys = "volumes: ['/srv/a:/a', '/srv/b:/b', 'tie:/tie:ro'], deploy: {update_config: {order: start-first}}";
             const string Pinned = $"{VolumeLabels.Data}: follow, {PathMounts.PlacementLabel}: path, {PathMounts.PathLabel}: /srv/a";
             var spec = FileScene.Read($"{{services: {{web: {{image: '{image}', {Keys}}}}}, volumes: {{tie: {{labels: {{{Pinned}}}}}}}}}");
-            var labels = new Dictionary<string, string>(spec.Services[0].Labels) { [StackReleases.Label] = release };
+            var labels = new Dictionary<string, string>(spec.Services[0].Labels) { [ReleaseLabel.Name] = release };
             return spec with { Services = [spec.Services[0] with { Labels = labels }] };
         }
     }

@@ -18,6 +18,7 @@ internal sealed class NodeConnection : IDisposable
     {
         (Login, Host, Facts, time) = (login, host, facts, shell.Time);
         Client = host.Connect(login.Socket);
+        Client.AcceptsOutdated = true;
     }
 
     internal SshLogin Login { get; }

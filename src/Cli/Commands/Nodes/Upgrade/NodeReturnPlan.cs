@@ -1,6 +1,4 @@
-using System.Diagnostics.CodeAnalysis;
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -14,7 +12,7 @@ namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 internal sealed record NodeObservation(SwarmInfo Own, Node Node, IReadOnlyList<ServiceTask> Tasks, bool HasProxy)
 {
     /// <summary>The node's problems, as the managers judge them.</summary>
-    [AllowNull] internal IReadOnlyList<ClusterProblem> Problems { get => field ?? ReleasedManagers.ListProblems(Node); init; }
+    internal IReadOnlyList<ClusterProblem> Problems { get; init; } = [];
 
     internal static async Task<NodeObservation> ReadAsync(ClusterConnections cluster, NodeId id, CancellationToken stop)
     {
@@ -29,7 +27,7 @@ internal sealed record NodeObservation(SwarmInfo Own, Node Node, IReadOnlyList<S
             await cluster.GetAsync<IReadOnlyList<ServiceTask>>(EngineClient.Query("/tasks", ("filters", filters)), stop),
             await HasProxyAsync(cluster[id], stop))
         {
-            Problems = (await cluster.CallAsync((client, token) => ProblemCommands.ReadAsync(client, all: true, token), stop))?.Problems
+            Problems = (await cluster.CallAsync((client, token) => ProblemCommands.ReadAsync(client, all: true, token), stop)).Problems
                 .Where(problem => problem.Kind == ProblemSubject.Node && problem.SubjectId == id.Value).ToList(),
         };
     }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
-using Orchestrator.Cli.Commands.Nodes.Upgrade.Checklist;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Output;
@@ -40,9 +39,12 @@ internal sealed class NodeUpgradeCommand
             throw new CommandException("specify either the nodes to upgrade or --all, but not both");
         var packages = OptionalPackage.Read(call, install);
         using var release = await source.OpenAsync(call, stop);
+        call.Client.AcceptsOutdated = true; // the refusal names the nodes
         var own = (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm;
         using var cluster = new ClusterConnections(call, own, NodeAddCommand.ListSshOptions(call, sshOptions));
         var abandoned = UpgradeLabels.FindLease((await cluster.OpenAsync(unlocks: !call.Get(dryRun), stop)).Spec);
+        if (UpgradePlan.CheckReleases(await cluster.GetAsync<IReadOnlyList<Node>>("/nodes", stop)) is [_, ..] outdated)
+            throw Refuse(outdated);
         if (abandoned is not null)
         {
             var duration = Humanized.Span(UpgradeLease.Duration);
@@ -53,16 +55,8 @@ internal sealed class NodeUpgradeCommand
         var state = await cluster.CallAsync(UpgradeState.ReadAsync, stop);
         var chosen = await SurveyAsync(call, cluster, state.Nodes, stop);
         var plan = UpgradePlan.Create(state, chosen, release.Files, release.Version);
-        var checklist = plan.Current.Count < chosen.Count
-            ? await ChecklistText.CreateAsync(cluster, state, release.Version, call.Shell.Screen, stop)
-            : null;
         if (plan.Problems.Count > 0)
-        {
-            // Nodes that this command cannot upgrade are upgraded by hand, with the same steps.
-            if (call.Get(dryRun))
-                await call.Shell.Out.WriteAsync(checklist);
-            throw new CommandException($"{JoinLines(plan.Problems)}\nNo node was upgraded.");
-        }
+            throw Refuse(plan.Problems);
 
         foreach (var file in plan.Steps.Select(step => step.File).Distinct())
             await release.FetchAsync(file, stop);
@@ -70,8 +64,6 @@ internal sealed class NodeUpgradeCommand
         var title = release.Version is null ? "the program" : $"orch {release.Version}";
         await PrintAsync(call, $"Upgrade to {title} from {release.Origin}:");
         await call.Shell.Out.WriteAsync("\n" + UpgradePlanText.Render(plan, state, release.Version, call.Shell.Screen));
-        if (checklist is not null)
-            await call.Shell.Out.WriteAsync("\n" + checklist);
         foreach (var package in packages)
             await PrintAsync(call, $"\nInstall {package.Name} on those of these nodes that lack it.");
         var hasWork = plan.Steps.Count > 0 || chosen.Exists(target => target.IsLocked);
@@ -137,6 +129,8 @@ internal sealed class NodeUpgradeCommand
 
         return surveyed;
     }
+
+    private static CommandException Refuse(IEnumerable<string> problems) => new($"{JoinLines(problems)}\nNo node was upgraded.");
 
     private static string JoinLines(IEnumerable<string> lines) => string.Join('\n', lines.Select(line => ControlCharacters.Escape(line)));
 

@@ -60,8 +60,6 @@ internal sealed class RollingUpgrade(Invocation call, ClusterConnections cluster
         var silence = Humanized.Span(TimeSpan.FromMilliseconds(Math.Ceiling(restart.MaxSilence.TotalSeconds * 10) * 100));
         var version = cluster[target.Node.Id].Facts.Version;
         await PrintAsync($"{target.Name}: is back with orch {version}; its daemon was down for at most {silence}");
-        if (step.LeasedVolumes.Count > 0 && restart.MaxSilence > UpgradePlan.MinLease)
-            await call.WarnAsync([$"WARNING: the tasks of {string.Join(", ", step.LeasedVolumes)} may have been frozen meanwhile"]);
         stop.ThrowIfCancellationRequested();
     }
 

@@ -9,17 +9,13 @@ using Orchestrator.Shared.Model.Formats;
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 
 /// <summary>The installation of a file on a node, with the restart of its daemon.</summary>
-/// <param name="LeasedVolumes">The volumes whose tasks are frozen if the restart outlasts <see cref="UpgradePlan.MinLease"/>.</param>
-internal sealed record UpgradeStep(SurveyedNode Target, ReleaseFile File, IReadOnlyList<string> LeasedVolumes);
+internal sealed record UpgradeStep(SurveyedNode Target, ReleaseFile File);
 
 /// <summary>Decides whether nodes can be upgraded, and in which order.</summary>
 /// <param name="Problems">All reasons against the upgrade; empty if it can begin.</param>
 /// <param name="Current">The nodes that run the release already.</param>
 internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList<UpgradeStep> Steps, IReadOnlyList<SurveyedNode> Current)
 {
-    /// <summary>A primary asks for a new lease when its present one has this much left.</summary>
-    internal static readonly TimeSpan MinLease = TimeSpan.FromSeconds(9);
-
     /// <summary>For the file, the program beside the running one, and the converted journal.</summary>
     private const long MinFreeBytes = 512L << 20;
 
@@ -39,7 +35,7 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
             if (isCurrent)
                 current.Add(target);
             else if (package?.File is { } file)
-                steps.Add(new(target, file, ListLeasedVolumes(cluster, target.Node)));
+                steps.Add(new(target, file));
         }
 
         if (current.Count < chosen.Count)
@@ -50,17 +46,44 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
         // Nodes of different releases work together in any order. A worker that does not come back costs the least, and no manager can go
         // back once the last one is upgraded. The leader comes last, so that the leadership changes only once.
         var ordered = steps.OrderBy(step => step.Target.Node.ManagerStatus switch { null => 0, { Leader: false } => 1, _ => 2 })
-            .ThenBy(step => step.LeasedVolumes.Count).ThenBy(step => step.Target.Name, StringComparer.Ordinal);
+            .ThenBy(step => step.Target.Name, StringComparer.Ordinal);
         return new(problems, [.. ordered], current);
+    }
+
+    /// <summary>Refuses a cluster with nodes before <see cref="OldestRelease"/>, unless a later leader has shut them out.</summary>
+    internal static IReadOnlyList<string> CheckReleases(IReadOnlyList<Node> nodes)
+    {
+        var outdated = nodes.Where(IsOutdated).OrderBy(SurveyedNode.NameOf, StringComparer.Ordinal).ToList();
+        var hasLaterLeader = nodes.Any(
+            node => node.ManagerStatus is { Leader: true } && ClusterCapability.GetRelease(node) > OldestRelease.Version);
+        if (outdated.Count == 0 || hasLaterLeader)
+            return [];
+        return
+        [
+            .. outdated.Select(node => $"{SurveyedNode.NameOf(node)}: it runs orch {node.Description!.Engine.EngineVersion}"),
+            $"A rolling upgrade needs {OldestRelease.Version} on every node: {OldestRelease.Advice}.",
+            $"For the upgrade to {OldestRelease.Version}, use the client of that release.",
+            "A worker that is off meanwhile can follow once the managers are upgraded: orch node upgrade NODE",
+        ];
     }
 
     /// <summary>Whether the managers keep their majority while one of them restarts, if all others are reachable.</summary>
     internal static bool KeepsQuorum(UpgradeState cluster) => cluster.Managers.Count > 2;
 
+    private static bool IsOutdated(Node node) => OldestRelease.IsAfter(node.Description?.Engine.EngineVersion);
+
     private static IEnumerable<string> CheckNode(SurveyedNode target)
     {
         if (target.Facts is { IsInstalling: true })
             yield return "an installation of orch is still running there: wait for it to finish";
+        if (IsOutdated(target.Node))
+        {
+            // The managers refuse it, so it is not ready before its upgrade.
+            if (target.Node.ManagerStatus is not null)
+                yield return "its manager is too old for this cluster: install the release there by hand, and restart its daemon";
+            yield break;
+        }
+
         if (target.IsLocked)
             yield break; // the upgrade unlocks it first
         if (target.Node.Status is { State: not NodeState.Ready } or { ShutdownAt: not null })
@@ -110,22 +133,5 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
         return away.Count == 0 || managers.Count - away.Count - 1 > managers.Count / 2
             ? null
             : $"the managers would lose their majority while one restarts: bring back, unlock or demote {string.Join(", ", away)}";
-    }
-
-    /// <summary>
-    /// Before planned stops, a primary loses its lease while its own daemon is away, or while both the leader and a standby are.
-    /// </summary>
-    private static List<string> ListLeasedVolumes(UpgradeState cluster, Node node)
-    {
-        var plannedStops = ClusterCapabilities.PlannedStops;
-        if (plannedStops.IsAvailable(cluster.Nodes) && plannedStops.IsSupportedBy(node))
-            return [];
-        var endsQuorum = node.ManagerStatus is not null && !KeepsQuorum(cluster);
-        return
-        [
-            .. cluster.Volumes.Where(volume => volume is { Standbys.Count: > 0, IsUsed: true }
-                && (volume.Primary == node.Id || (endsQuorum && volume.Standbys.Contains(node.Id))))
-                .Select(volume => volume.Name).Order(StringComparer.Ordinal),
-        ];
     }
 }

@@ -19,7 +19,7 @@ internal static class UpgradePlanText
     }
 
     /// <summary>The lines of a list's item.</summary>
-    internal static string RenderItem(string text, Screen? screen)
+    private static string RenderItem(string text, Screen? screen)
     {
         var columns = Math.Min(screen?.Columns ?? MaxColumns, MaxColumns) - 2;
         return $"- {string.Join("\n  ", WordWrap.Lines(ControlCharacters.Escape(text), columns))}\n";
@@ -47,12 +47,6 @@ internal static class UpgradePlanText
             yield return $"During the upgrade, the heartbeat period is {Humanized.Span(UpgradeLabels.HeartbeatPeriod)} instead of "
                 + $"{Humanized.Span(period)}, so that no restart counts as a failure. A node that really fails is noticed after up to "
                 + $"{Humanized.Span(UpgradeLabels.HeartbeatPeriod * 3)}.";
-        }
-
-        foreach (var step in plan.Steps.Where(step => step.LeasedVolumes.Count > 0))
-        {
-            yield return $"If the daemon of {step.Target.Name} is down for more than {Humanized.Span(UpgradePlan.MinLease)}, the tasks of "
-                + $"{string.Join(", ", step.LeasedVolumes)} are frozen until it is back. A restart usually takes 2 to 3 s.";
         }
 
         if (plan.Steps.Any(step => step.Target.Node.ManagerStatus is not null))

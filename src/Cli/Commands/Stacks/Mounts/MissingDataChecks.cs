@@ -31,7 +31,7 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
                 found = found.Add(await SearchNodesAsync(volume, name, stop));
         }
 
-        return deployed.OutdatedNodes is null ? found.Add(await FindDataWithoutProjectNameAsync(stop)) : found;
+        return found.Add(await FindDataWithoutProjectNameAsync(stop));
     }
 
     private static IEnumerable<string> ListVolumes(IEnumerable<ServiceSpec> services) =>

@@ -13,8 +13,7 @@ internal sealed class StackPathClient(Invocation call, string stack)
 
     private string Root => $"/orch/stacks/{EngineClient.Name(stack)}";
 
-    /// <summary>Null if the manager's release is older.</summary>
-    internal Task<StackMounts?> GetMountsAsync(CancellationToken stop) => FindAsync<StackMounts>(MountsPath, stop);
+    internal Task<StackMounts> GetMountsAsync(CancellationToken stop) => call.Client.GetAsync<StackMounts>(MountsPath, stop);
 
     internal Task<MountPreview> PreviewAsync(StackSpec spec, CancellationToken stop) =>
         call.Client.SendAsync<StackSpec, MountPreview>(HttpMethod.Post, MountsPath, spec, stop);
@@ -25,8 +24,18 @@ internal sealed class StackPathClient(Invocation call, string stack)
             : await call.Client.SendAsync<PathQuery, IReadOnlyList<PathReport>>(HttpMethod.Post, $"{Root}/paths", query, stop);
 
     /// <summary>Null if no node can provide the image.</summary>
-    internal async Task<FileManifest?> GetManifestAsync(string? image, CancellationToken stop) =>
-        image is null ? null : await FindAsync<FileManifest>(EngineClient.Query($"{Root}/files", ("image", image)), stop);
+    internal async Task<FileManifest?> GetManifestAsync(string? image, CancellationToken stop)
+    {
+        try
+        {
+            var path = EngineClient.Query($"{Root}/files", ("image", image));
+            return image is null ? null : await call.Client.GetAsync<FileManifest>(path, stop);
+        }
+        catch (EngineException missing) when (missing.Status == 404)
+        {
+            return null;
+        }
+    }
 
     internal async Task<string> UploadAsync(FolderArchive archive, CancellationToken stop)
     {
@@ -62,16 +71,4 @@ internal sealed class StackPathClient(Invocation call, string stack)
 
     private async Task<GetRequest> VolumesRequestAsync(string image, CancellationToken stop) =>
         new($"/orch/images/{EngineClient.Name(image)}/volumes", RegistryHeader.From(await call.CredentialsAsync(image, stop)));
-
-    private async Task<T?> FindAsync<T>(string path, CancellationToken stop) where T : class
-    {
-        try
-        {
-            return await call.Client.GetAsync<T>(path, stop);
-        }
-        catch (EngineException missing) when (missing.Status == 404)
-        {
-            return null;
-        }
-    }
 }

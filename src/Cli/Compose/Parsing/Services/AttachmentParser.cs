@@ -72,7 +72,7 @@ internal static class AttachmentParser
         return attachment;
     }
 
-    /// <summary>Older releases ignored the key whatever its value, so the manager only warns of an address that cannot be used.</summary>
+    /// <summary>Swarm ignores the key whatever its value, so the manager only warns of an address that cannot be used.</summary>
     private static void FixedAddress(MapReader map, string key, string option, IDictionary<string, string> options)
     {
         if (map.Take(key) is ScalarNode { IsNull: false, Text.Length: > 0 } address)

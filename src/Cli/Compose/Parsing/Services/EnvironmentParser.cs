@@ -18,7 +18,6 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
         var environment = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var (path, required, isRaw, at) in EnvFiles())
         {
-            // Every release before the rule refused a missing file, so there the stored variables change no meaning.
             var text = context.ReadText(path);
             var takesStored = IsProjectFile(path) && (context.Inputs.PassesStored || (text is null && required));
             var stored = takesStored ? ListStored() : [];

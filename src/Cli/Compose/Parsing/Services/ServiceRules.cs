@@ -21,7 +21,6 @@ internal sealed class ServiceRules
     /// <summary>Null for a deployed service that has stored none.</summary>
     private readonly Dialect? dialect;
 
-    private readonly StackRelease release;
     private readonly bool hasComposeDefaults;
     private readonly bool isStatedSwarm;
     private readonly bool mayEnd;
@@ -39,16 +38,15 @@ internal sealed class ServiceRules
         var labels = deploy?.Labels("labels") ?? [];
         stated = labels.ContainsKey(ComposeRules.Label) ? ComposeRules.ListWords(labels) : null;
 
-        // Compose's defaults are those of a single container on one host. No release has given them to a service with further settings.
+        // Compose's defaults are those of a single container on one host.
         var isSingle = deploy?.Entries.All(setting => setting.Key is "resources" or "labels") ?? true;
         var isOfCompose = dialect is null ? Had(ComposeRules.SlowStart) : dialect == Dialect.Compose;
         hasComposeDefaults = isOfCompose && isSingle;
-        release = ChooseRelease(choice);
         isStatedSwarm = choice.IsStated && choice.Value == Dialect.Swarm;
 
         // A detection may be wrong. Then a seed must not repeat, and a slow database must not be killed for ever.
         var isDetectedSwarm = dialect == Dialect.Swarm && !isStatedSwarm;
-        var mayBeCompose = isDetectedSwarm && isSingle && ReleaseRule.KeepsComposeDefaultsIfDetected.AppliesTo(release);
+        var mayBeCompose = isDetectedSwarm && isSingle;
         mayStartSlowly = hasComposeDefaults || mayBeCompose;
         mayEnd = hasComposeDefaults || (mayBeCompose && !choice.HasVersion);
     }
@@ -95,17 +93,8 @@ internal sealed class ServiceRules
         if (words.Count > 0)
             labels[ComposeRules.Label] = string.Join(',', words);
         if (dialect is not null)
-            labels[Dialect.Label] = dialect.Name;
-        if (dialect is not null && StackReleases.FindLabelValue(release) is { } value)
-            labels[StackReleases.Label] = value;
+            (labels[Dialect.Label], labels[ReleaseLabel.Name]) = (dialect.Name, ReleaseLabel.Value);
         return service with { ServiceLabels = labels };
-    }
-
-    /// <summary>No release before 0.14.0 had the key <c>dialect</c>, so a file that states it has left their rules.</summary>
-    private StackRelease ChooseRelease(DialectChoice choice)
-    {
-        var found = Deployed is null ? stack.Release : StackReleases.FromLabels(Deployed.Labels);
-        return choice.IsStated && found == StackRelease.V13 ? StackRelease.V15 : found;
     }
 
     private IEnumerable<string> Choose(ComposeService service, DeployFailureAction? onFailure)

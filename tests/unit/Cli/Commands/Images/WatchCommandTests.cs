@@ -49,18 +49,6 @@ public sealed class WatchCommandTests
     }
 
     [Fact]
-    public async Task A_stack_watch_is_not_sent_to_a_cluster_with_an_older_manager()
-    {
-        await using var engine = await FakeEngine.StartAsync();
-        engine.On("GET /nodes", """
-            [{"ID":"n","Version":{"Index":1},"Spec":{"Role":"manager"},
-              "Description":{"Hostname":"old","Engine":{"EngineVersion":"0.14.0"}}}]
-            """);
-        var ran = await engine.RunAsync("stack", "watch", Source, "shop");
-        Assert.Equal((1, "a stack watch needs orch 0.15.0 on every manager: upgrade old first\n"), (ran.Code, ran.Error));
-    }
-
-    [Fact]
     public async Task The_list_of_stack_watches_has_those_that_deploy()
     {
         await using var engine = await FakeEngine.StartAsync();

@@ -92,14 +92,6 @@ public sealed class ProxyFlagTests
         Assert.Matches(warning, ran.Error);
     }
 
-    [Fact]
-    public async Task A_manager_that_drops_the_settings_is_an_error()
-    {
-        await using var engine = (await EngineAsync("{}")).On("POST /swarm/update", "");
-        var ran = await engine.RunAsync("swarm", "update", "--acme-directory", "https://ca.test/dir");
-        Assert.Equal((1, "--acme-directory had no effect: it needs orch 0.11.0 on every manager\n"), (ran.Code, ran.Error));
-    }
-
     private static async Task<FakeEngine> EngineAsync(string spec) => (await FakeEngine.StartAsync())
         .On("GET /swarm", (http, _) => http.Response.WriteAsync($$"""{"ID":"s","Spec":{{spec}}}""", http.RequestAborted))
         .On("POST /swarm/update", (_, body) => Task.FromResult(spec = body));

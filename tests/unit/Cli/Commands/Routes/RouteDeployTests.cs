@@ -33,15 +33,6 @@ public sealed class RouteDeployTests
         Assert.Equal((0, "WARNING: https://b.test: the program has opened several ports\n"), (ran.Code, ran.Error));
     }
 
-    [Fact]
-    public async Task A_manager_that_would_drop_the_routes_gets_no_stack()
-    {
-        await using var engine = await EngineAsync();
-        var ran = await DeployAsync(engine);
-        Assert.Equal((1, "routes need orch 0.11.0 on every manager: upgrade the managers first\n"), (ran.Code, ran.Error));
-        Assert.DoesNotContain(engine.Calls, c => c.Call.StartsWith("PUT", StringComparison.Ordinal));
-    }
-
     [Theory]
     [InlineData("hello.yml", "hello.route.yml", "hello.localhost")]
     [InlineData("routes.yml", "routes.yml", "basic_auth: users")]

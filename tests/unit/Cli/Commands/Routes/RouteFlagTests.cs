@@ -57,15 +57,6 @@ public sealed class RouteFlagTests
         Assert.DoesNotContain(engine.Calls, c => c.Call.StartsWith("POST", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task A_manager_that_would_drop_the_routes_gets_no_update()
-    {
-        await using var engine = (await EngineAsync()).On("GET /orch/routes", """{"message":"page not found"}""", 404);
-        Assert.Equal(
-            new(1, "", "routes need orch 0.11.0 on every manager: upgrade the managers first\n"),
-            await engine.RunAsync("service", "update", "--route-add", "b.example", "web"));
-    }
-
     [Theory]
     [InlineData("--canary-weight", "10%", 10, null)]
     [InlineData("--canary-weight", "none", null, null)]

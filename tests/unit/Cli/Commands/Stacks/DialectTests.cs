@@ -56,32 +56,30 @@ public sealed class DialectTests : MountScene
     }
 
     [Fact]
-    public async Task A_stack_of_0_14_keeps_the_defaults_of_Swarm_also_for_a_new_service()
+    public async Task A_stack_of_0_14_gets_the_label_and_the_rules_of_a_new_one()
     {
-        await DeployAsync($"x-orch: {{dialect: swarm}}\nservices: {{web: {{image: web, {ForSwarm}}}}}");
-        RemoveLabels(StackReleases.Label);
         await DeployAsync(WithWeb(ForSwarm));
-        AssertWorker(ends: false, startsSlowly: false);
-        Assert.Equal(StackRelease.V14, StackReleases.FromLabels(Worker.Labels));
-    }
-
-    [Theory]
-    [InlineData("", StackRelease.V13)]
-    [InlineData("x-orch: {dialect: compose}", StackRelease.V15)]
-    public async Task A_new_service_has_the_release_of_a_stack_of_0_13_unless_the_file_states_a_dialect(string top, StackRelease release)
-    {
-        await DeployAsync($"services: {{web: {{image: web, {ForSwarm}}}}}");
-        RemoveLabels(StackReleases.Label, Dialect.Label);
-        await DeployAsync($"{top}\n{WithWeb(ForSwarm)}");
-        AssertWorker(ends: true, startsSlowly: true);
-        Assert.All(Spec.Services, service => Assert.Equal(release, StackReleases.FromLabels(service.Labels)));
+        var fresh = ModelJson.Digest(Spec);
+        RemoveLabels(ReleaseLabel.Name);
+        await DeployAsync(WithWeb(ForSwarm));
+        Assert.Equal(fresh, ModelJson.Digest(Spec));
     }
 
     [Fact]
-    public async Task The_job_of_a_hook_has_the_release_of_its_stack()
+    public async Task In_a_stack_of_0_13_only_a_service_that_gets_a_dialect_gets_the_label()
+    {
+        await DeployAsync($"services: {{web: {{image: web, {ForSwarm}}}}}");
+        RemoveLabels(ReleaseLabel.Name, Dialect.Label);
+        await DeployAsync(WithWeb(ForSwarm));
+        AssertWorker(ends: true, startsSlowly: true);
+        Assert.Equal([null, ReleaseLabel.Value], Spec.Services.Select(service => service.Labels.GetValueOrDefault(ReleaseLabel.Name)));
+    }
+
+    [Fact]
+    public async Task The_job_of_a_hook_has_the_label_of_the_release()
     {
         await DeployAsync(WithWeb("pre_start: [{command: [true]}]"));
-        Assert.Equal((3, StackRelease.V15), (Spec.Services.Count, StackReleases.FromServices(Spec.Services)));
+        Assert.Equal(3, Spec.Services.Count(service => service.Labels[ReleaseLabel.Name] == ReleaseLabel.Value));
     }
 
     [Theory]
@@ -89,7 +87,6 @@ public sealed class DialectTests : MountScene
     [InlineData("on-change", false)]
     public async Task A_service_with_the_key_run_ends_in_every_dialect_and_its_recovered_file_has_the_key(string run, bool reruns)
     {
-        DaemonVersion = "0.15.0";
         await DeployAsync($"x-orch: {{dialect: swarm}}\nservices: {{worker: {{image: web, x-orch: {{run: {run}}}}}}}");
         Assert.Equal((reruns, RestartCondition.OnFailure), (Worker.Orch!.RunsAtEveryDeploy, Worker.TaskTemplate.RestartPolicy?.Condition));
         Assert.Contains($"run: {run}", ComposeWriter.Write(RecoveredFile.Build(Spec, "app", name => name)), StringComparison.Ordinal);
@@ -99,11 +96,9 @@ public sealed class DialectTests : MountScene
     [InlineData("restart: always", "", "give it \"restart: on-failure\"")]
     [InlineData("deploy: {mode: replicated-job}", "", "remove its mode or this key")]
     [InlineData("", "depends_on: {worker: {condition: service_completed_successfully}}", "remove its x-orch.run")]
-    [InlineData("", "", "needs orch 0.15.0 on every manager")]
     public async Task The_key_run_is_refused_where_it_cannot_work(string worker, string web, string advice)
     {
         const string Keys = "image: web, x-orch: {run: every-deploy}";
-        DaemonVersion = "0.14.0";
         var ran = await TryAsync($"services: {{worker: {{{Keys}, {worker}}}, web: {{image: web, {web}}}}}");
         Assert.Equal(1, ran.Code);
         Assert.Contains(advice, ran.Error, StringComparison.Ordinal);
@@ -138,7 +133,7 @@ public sealed class DialectTests : MountScene
     {
         await DeployAsync($"x-orch: {{dialect: compose}}\n{WithWeb(ForSwarm)}");
         Assert.Equal(["keys,override", "keys,one-shot,override,slow-start"], Spec.Services.Select(one => one.Labels[ComposeRules.Label]));
-        RemoveLabels(Dialect.Label, StackReleases.Label);
+        RemoveLabels(Dialect.Label, ReleaseLabel.Name);
         var before = ModelJson.Digest(Spec);
         Assert.Equal("", await DeployAsync(WithWeb(ForSwarm)));
         Assert.Equal(before, ModelJson.Digest(Spec));

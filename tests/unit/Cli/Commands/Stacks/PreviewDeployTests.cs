@@ -15,7 +15,6 @@ public sealed class PreviewDeployTests : IAsyncLifetime
     private StackSpec? sent;
     private StackSpec deployed = new();
     private StackEnv stored = new();
-    private string release = "0.14.0";
     private string? url = Url;
 
     public async ValueTask InitializeAsync()
@@ -25,18 +24,12 @@ public sealed class PreviewDeployTests : IAsyncLifetime
         engine = await FakeEngine.StartAsync();
         engine.On("GET /orch/stacks/pr-17", (http, _) => ReplyAsync(http, deployed))
             .On("GET /orch/stacks/pr-17/env", (http, _) => ReplyAsync(http, stored))
-            .On("GET /version", (http, _) => http.Response.WriteAsync($$"""{"Version":"{{release}}"}"""))
             .On("GET /services", "[]").On("GET /orch/routes", "[]")
             .On("PUT /orch/stacks/pr-17", (http, body) =>
             {
                 sent = ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(body));
                 return ReplyAsync(http, new StackReply { PreviewUrl = url });
             });
-        engine.Otherwise = http =>
-        {
-            http.Response.StatusCode = 404;
-            return http.Response.WriteAsync("""{"message":"page not found"}""");
-        };
     }
 
     public async ValueTask DisposeAsync()
@@ -94,13 +87,6 @@ public sealed class PreviewDeployTests : IAsyncLifetime
         await File.WriteAllTextAsync(folder["compose.yml"], "services: {web: {image: shop_app, build: ., pull_policy: build}}");
         engine.On("GET /orch/whoami", """{"Name":"ci","Role":"deployer","Stacks":["pr-*"]}""");
         await AssertRefusedAsync("only as a preview, which expires: add --expire 7d", "pr-17");
-    }
-
-    [Fact]
-    public async Task A_manager_of_an_older_release_gets_no_preview()
-    {
-        release = "0.13.0";
-        await AssertRefusedAsync("--expire needs orch 0.14.0", "--expire", "7d", "pr-17");
     }
 
     [Theory]

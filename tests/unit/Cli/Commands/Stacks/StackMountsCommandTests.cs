@@ -19,14 +19,6 @@ public sealed class StackMountsCommandTests
         Assert.Equal(new(0, expected, ""), await engine.RunAsync(["stack", "mounts", .. flags, "app"]));
     }
 
-    [Fact]
-    public async Task An_older_manager_is_named_as_the_cause()
-    {
-        await using var engine = await FakeEngine.StartAsync();
-        engine.On("GET /orch/stacks/app/sources", """{"message":"page not found"}""", 404);
-        Assert.Contains("older than 0.14.0", (await engine.RunAsync("stack", "mounts", "app")).Error, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("--owned")]
     [InlineData("--all")]

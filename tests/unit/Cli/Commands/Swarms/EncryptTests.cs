@@ -28,14 +28,4 @@ public sealed class EncryptTests
         Assert.Contains(message, updated.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(engine.Calls, call => call.Call.StartsWith("POST", StringComparison.Ordinal));
     }
-
-    [Fact]
-    public async Task A_manager_that_drops_the_setting_is_an_error()
-    {
-        await using var engine = await FakeEngine.StartAsync();
-        engine.On("GET /swarm", """{"ID":"swarm"}""").On("POST /swarm/update", "");
-        var updated = await engine.RunAsync("swarm", "update", "--encrypt");
-        Assert.NotEqual(0, updated.Code);
-        Assert.Contains("--encrypt had no effect", updated.Error, StringComparison.Ordinal);
-    }
 }

@@ -23,7 +23,7 @@ public sealed class DiskUsageTests
     {
         await using var engine = await FakeEngine.StartAsync();
         engine.On("GET /orch/storage", """
-            [{"NodeID":"b","Hostname":"two","Problem":"its release is older than 0.10.0 and does not report this"},
+            [{"NodeID":"b","Hostname":"two","Problem":"it does not respond"},
              {"NodeID":"a","Hostname":"one","Usage":{"LayersSize":3000000,"Images":[{"Id":"sha256:1","Size":2000000,"SharedSize":0,"Containers":1},{"Id":"sha256:2","Size":1000000,"SharedSize":0,"Containers":0}],"Volumes":[],"BuildCache":[]}}]
             """);
 
@@ -33,11 +33,12 @@ public sealed class DiskUsageTests
             """
             NODE      TYPE            TOTAL     ACTIVE    SIZE      RECLAIMABLE
             one       Images          2         1         3MB       1MB (33%)
+            one       Containers      0         0         0B        0B
             one       Local Volumes   0         0         0B        0B
             one       Build Cache     0         0         0B        0B
 
             """,
             ran.Out);
-        Assert.Equal((0, "two: not known: its release is older than 0.10.0 and does not report this\n"), (ran.Code, ran.Error));
+        Assert.Equal((0, "two: not known: it does not respond\n"), (ran.Code, ran.Error));
     }
 }

@@ -15,14 +15,6 @@ public sealed class TopCommandTests
     }
 
     [Fact]
-    public async Task A_manager_that_finds_no_problems_is_not_taken_for_one_that_has_none()
-    {
-        await using var engine = (await FakeEngine.StartAsync()).OnWatch("{}");
-        Assert.Contains("older than 0.12.0", (await engine.RunAsync("top")).Out, StringComparison.Ordinal);
-        Assert.Contains("older than 0.12.0", (await engine.RunAsync("problems")).Error, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Outside_a_cluster_the_daemon_says_why_there_is_nothing_to_see()
     {
         await using var engine = (await FakeEngine.StartAsync())

@@ -57,7 +57,7 @@ public sealed class StackRestoreTests
     }
 
     [Fact]
-    public async Task A_stack_starts_again_if_an_older_manager_refuses_the_first_restore()
+    public async Task A_stack_starts_again_if_the_manager_refuses_the_first_restore()
     {
         await using var engine = await StartAsync(Saved, First with { Id = "b1" });
         engine.On("GET /services", """[{"ID":"s","Spec":{"Name":"shop_web"}}]""").On("GET /tasks", "[]").OnWatch("{}")

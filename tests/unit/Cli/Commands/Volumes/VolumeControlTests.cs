@@ -65,26 +65,13 @@ public sealed class VolumeControlTests
         Assert.StartsWith(expected, ran.Error, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("follow", 0)]
-    [InlineData(null, 1)]
-    public async Task The_clusters_default_is_sent_and_a_manager_that_drops_it_is_reported(string? stored, int code)
-    {
-        await using var engine = await FakeEngine.StartAsync();
-        engine.On("GET /swarm", Swarm(stored)).On("POST /swarm/update", "");
-        Assert.Equal(code, (await engine.RunAsync("swarm", "update", "--volumes", "follow")).Code);
-        Assert.Contains(engine.Calls, c => c.Body.Contains("\"VolumeData\":\"follow\"", StringComparison.Ordinal));
-    }
-
     [Fact]
-    public async Task A_stack_with_copies_is_not_sent_to_a_manager_that_would_ignore_them()
+    public async Task The_clusters_default_is_sent()
     {
         await using var engine = await FakeEngine.StartAsync();
-        var ran = await Run.OrchAsync(
-            ["-H", "unix://" + engine.Socket, "stack", "deploy", "-d", "-c", "-", "shop"],
-            input: "{services: {db: {image: db, volumes: ['data:/d']}}, volumes: {data: {x-orch: {copies: 1}}}}");
-        Assert.Contains("the x-orch of volume shop_data needs orch 0.11.0 on every manager", ran.Error, StringComparison.Ordinal);
-        Assert.DoesNotContain(engine.Calls, c => c.Call.StartsWith("PUT", StringComparison.Ordinal));
+        engine.On("GET /swarm", Swarm(mode: null)).On("POST /swarm/update", "");
+        Assert.Equal(0, (await engine.RunAsync("swarm", "update", "--volumes", "follow")).Code);
+        Assert.Contains(engine.Calls, c => c.Body.Contains("\"VolumeData\":\"follow\"", StringComparison.Ordinal));
     }
 
     private static string Swarm(string? mode) =>

@@ -18,6 +18,7 @@ public sealed class VolumeProblemDisplayTests
     private const string Running =
         """{"ID":"t","ServiceID":"s","Slot":1,"Spec":{},"DesiredState":"running","Status":{"State":"running"}}""";
 
+    private readonly FakeVerdicts verdicts = new();
     private readonly ServiceMonitor monitor = new(new(), new(Began: DateTimeOffset.UnixEpoch) { Monitor = TimeSpan.Zero });
 
     [Fact]
@@ -85,6 +86,8 @@ public sealed class VolumeProblemDisplayTests
                 : VolumeText.Error(volume.Volume) is { } error ? new() { State = state, Err = error, Cause = "TaskVolumeFailing" }
                 : new() { State = state, Err = "waits for its volume", Cause = "TaskAwaitsCopy" },
         };
+        var scope = new ChangeScope(Began: DateTimeOffset.UnixEpoch) { Monitor = TimeSpan.Zero };
+        service = verdicts.AddTo(service, [task], scope, scope.Began.AddSeconds(seconds));
         return monitor.Evaluate([service], [task], [volume], TimeSpan.FromSeconds(seconds)).Single();
     }
 }

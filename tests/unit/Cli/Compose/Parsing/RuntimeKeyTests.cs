@@ -2,7 +2,6 @@ using System.Text;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Networking;
 
@@ -41,19 +40,6 @@ public sealed class RuntimeKeyTests
     [InlineData("pre_start: [{command: a, per_replica: true}]", "pre_start.per_replica does not work")]
     public void A_value_that_no_node_could_apply_is_refused(string keys, string message) =>
         Assert.StartsWith($"services.web.{message}", Assert.Single(Read(File(keys, "")).Problems).Message, StringComparison.Ordinal);
-
-    [Theory]
-    [InlineData("pid: 'service:db'", true)]
-    [InlineData($"mac_address: '{Mac}', networks: [lan]", true)]
-    [InlineData("blkio_config: {weight: 300}", false)]
-    [InlineData("cpu_rt_runtime: 400", false)]
-    public void A_key_that_an_older_node_would_drop_needs_every_node(string keys, bool wasIgnored)
-    {
-        var web = Convert(keys)[1];
-        var needed = Assert.Single(ServiceCapabilities.UsedBy(web), capability => capability.Release == new Version(0, 14, 0));
-        Assert.Equal(CapabilityScope.AllNodes, needed.Scope);
-        Assert.Equal(!wasIgnored, needed.IsUsedBy!(needed.Remove?.Invoke(web) ?? web));
-    }
 
     [Theory]
     [InlineData($"mac_address: '{Mac}', networks: [default, lan]", $",{Mac}")]

@@ -2,7 +2,6 @@ using System.Text;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Json;
 
@@ -95,8 +94,6 @@ public sealed class ServiceRulesTests
         var container = web.TaskTemplate.ContainerSpec!;
         Assert.Equal(["app_db:store", "mail_1:smtp"], ComposeRules.ListLinks(container));
         Assert.Equal("shop.example", container.Labels[ComposeRules.DomainLabel]);
-        Assert.Contains(ClusterCapabilities.TaskLinks, ServiceCapabilities.UsedBy(web));
-        Assert.Empty(ServiceCapabilities.UsedBy(ClusterCapabilities.TaskLinks.Remove!(web)));
     }
 
     [Fact]

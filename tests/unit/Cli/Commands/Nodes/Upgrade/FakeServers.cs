@@ -13,7 +13,7 @@ internal sealed class FakeServer(int number, bool isManager)
     internal string Name => $"host{number}";
     internal string Address => $"10.0.0.{number}";
     internal bool IsManager => isManager;
-    internal string Version { get; set; } = "0.11.0";
+    internal string Version { get; set; } = "0.15.0";
     internal bool IsLocked { get; set; }
     internal bool IsAway { get; set; }
 
@@ -65,14 +65,11 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
     /// <summary>Runs before each response about the swarm.</summary>
     internal Action? OnSwarmRead { get; set; }
 
-    /// <summary>Further responses of the managers, by their paths. Null: the release lacks the route.</summary>
-    internal Dictionary<string, byte[]?> Responses { get; } = new(StringComparer.Ordinal);
-
     internal string Logins => File.ReadAllText($"{folder}/logins");
 
     internal FakeServer this[int number] => Hosts[number - 1];
 
-    internal static async Task<FakeServers> StartAsync(int managers, int workers, string release = "0.12.0")
+    internal static async Task<FakeServers> StartAsync(int managers, int workers, string release = "0.16.0")
     {
         var servers = new FakeServers(release);
         FakeSsh.Write(servers.folder, Login, Commands);
@@ -111,6 +108,7 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
     private async Task RespondAsync(FakeServer host, HttpContext http)
     {
         byte[]? response;
+        http.Response.Headers.Server = $"orch/{host.Version} (linux)";
         lock (guard)
             response = Respond(host, http, ((MemoryStream)http.Request.Body).ToArray());
         if (response is null)
@@ -143,8 +141,6 @@ internal sealed class FakeServers(string release) : IAsyncDisposable
                 return Refuse(http, 400, "invalid key provided");
             case not null when !IsServing(host) || !hasQuorum || path == "/orch/proxy/logs":
                 return Refuse(http, 503, "unavailable");
-            case not null when Responses.TryGetValue(path, out var response):
-                return response ?? Refuse(http, 404, "page not found");
             case "/orch/problems":
                 return [.. "{}"u8];
             case "/swarm/update" when http.Request.Query["version"] != $"{Swarm.Version.Index}":

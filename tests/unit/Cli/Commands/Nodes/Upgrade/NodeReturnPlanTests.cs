@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Nodes.Upgrade;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Upgrade;
 
@@ -10,18 +11,18 @@ public sealed class NodeReturnPlanTests
         new()
         {
             Id = new("node"), Status = new() { State = NodeState.Ready },
-            Description = new() { Engine = new() { EngineVersion = "0.12.0" } },
+            Description = new() { Engine = new() { EngineVersion = "0.16.0" } },
             ManagerStatus = new() { Reachability = Reachability.Reachable },
         },
         [Task("web", TaskState.Running)], HasProxy: true);
 
     [Fact]
-    public void A_node_that_does_what_it_did_is_back() => Assert.Null(NodeReturnPlan.FindMissing(Back, Back, "0.12.0"));
+    public void A_node_that_does_what_it_did_is_back() => Assert.Null(NodeReturnPlan.FindMissing(Back, Back, "0.16.0"));
 
     [Fact]
     public void The_state_ready_is_no_proof_of_a_new_session()
     {
-        Assert.Equal("it has not reported to the leader", NodeReturnPlan.FindMissing(Back, Back, "0.13.0"));
+        Assert.Equal("it has not reported to the leader", NodeReturnPlan.FindMissing(Back, Back, "0.17.0"));
         Assert.Equal("it has not reported to the leader", FindMissing(Back with { Own = Back.Own with { Encryption = null } }));
     }
 
@@ -38,15 +39,15 @@ public sealed class NodeReturnPlanTests
     public void Faults_from_before_the_restart_and_faults_that_stop_no_traffic_do_not_count()
     {
         var faulty = With(ConditionTypes.TunnelDown) with { HasProxy = false, Tasks = [Task("web", TaskState.Starting)] };
-        Assert.Null(NodeReturnPlan.FindMissing(faulty, faulty, "0.12.0"));
+        Assert.Null(NodeReturnPlan.FindMissing(faulty, faulty, "0.16.0"));
         Assert.Null(FindMissing(With(ConditionTypes.DiskPressure)));
     }
 
-    private static string? FindMissing(NodeObservation now) => NodeReturnPlan.FindMissing(Back, now, "0.12.0");
+    private static string? FindMissing(NodeObservation now) => NodeReturnPlan.FindMissing(Back, now, "0.16.0");
 
     private static NodeObservation With(string condition) => Back with
     {
-        Node = Back.Node with { Status = Back.Node.Status with { Conditions = [new() { Type = condition, Message = "why" }] } },
+        Problems = [ProblemTypes.FindCondition(condition).On(ProblemSubject.For(Back.Node), ("error", "why"))],
     };
 
     private static ServiceTask Task(string service, TaskState state) =>

@@ -16,9 +16,36 @@ public sealed class NodeUpgradeCommandTests
             "install host4 20s, install host2 20s, unlock host2, install host3 20s, unlock host3, install host1 20s, unlock host1",
             string.Join(", ", servers.Acts));
         AssertReleased(servers);
-        Assert.EndsWith("4 nodes run orch 0.12.0.\n", result.Out, StringComparison.Ordinal);
+        Assert.EndsWith("4 nodes run orch 0.16.0.\n", result.Out, StringComparison.Ordinal);
         Assert.Matches(@"ProxyJump=root@10\.0\.0\.1 .* -l root -- 10\.0\.0\.4 ", servers.Logins);
         Assert.DoesNotContain(FakeServers.Key, servers.Logins + result.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--all --yes")]
+    [InlineData("host3 --dry-run")]
+    public async Task A_cluster_with_nodes_before_the_oldest_release_is_refused_with_their_names(string arguments)
+    {
+        await using var servers = await FakeServers.StartAsync(managers: 1, workers: 2);
+        servers[1].Version = servers[2].Version = "0.14.0";
+
+        var result = await servers.UpgradeAsync(arguments);
+
+        Assert.Equal((1, 0UL), (result.Code, servers.Swarm.Version.Index));
+        Assert.Matches(@"^host1: .*0\.14\.0\nhost2: .*0\.14\.0\n", result.Error);
+        Assert.Contains(OldestRelease.Advice, result.Error, StringComparison.Ordinal);
+        Assert.Empty(servers.Acts);
+    }
+
+    [Fact]
+    public async Task A_worker_that_was_off_follows_the_upgraded_managers()
+    {
+        await using var servers = await FakeServers.StartAsync(managers: 1, workers: 1);
+        (servers[1].Version, servers[2].Version) = ("0.16.0", "0.13.0");
+
+        var result = await servers.UpgradeAsync("host2 --yes");
+
+        Assert.Equal((0, "0.16.0"), (result.Code, servers[2].Version));
     }
 
     [Theory]
@@ -31,7 +58,7 @@ public sealed class NodeUpgradeCommandTests
         var result = await servers.UpgradeAsync(arguments, input: "y\n");
 
         Assert.Equal((code, error), (result.Code, result.Error));
-        Assert.Matches(@"host2 +worker +0.11.0 +root@10.0.0.2 via root@10.0.0.1 +orch_0.12.0_amd64.deb\nhost1 +leader ", result.Out);
+        Assert.Matches(@"host2 +worker +0.15.0 +root@10.0.0.2 via root@10.0.0.1 +orch_0.16.0_amd64.deb\nhost1 +leader ", result.Out);
         Assert.Contains("The cluster has 1 manager. While a manager restarts, commands fail", result.Out, StringComparison.Ordinal);
         Assert.Empty(servers.Acts);
         Assert.Equal(0UL, servers.Swarm.Version.Index);
@@ -82,7 +109,7 @@ public sealed class NodeUpgradeCommandTests
         var result = await servers.UpgradeAsync("--all --yes");
 
         Assert.Equal(1, result.Code);
-        Assert.Contains("host2: is back with orch 0.12.0", result.Out, StringComparison.Ordinal);
+        Assert.Contains("host2: is back with orch 0.16.0", result.Out, StringComparison.Ordinal);
         Assert.Contains("host3 is not upgraded, and the upgrade stops here", result.Error, StringComparison.Ordinal);
         Assert.Equal(["install host2 20s", "install host3 20s"], servers.Acts);
         AssertReleased(servers);
@@ -94,7 +121,7 @@ public sealed class NodeUpgradeCommandTests
         await using var servers = await FakeServers.StartAsync(managers: 3, workers: 0);
         servers.Swarm = servers.Swarm with { Spec = UpgradeLabels.Hold(servers.Swarm.Spec, "killed/7") };
         servers.Restart(servers[1]);
-        servers[2].Version = "0.12.0";
+        servers[2].Version = "0.16.0";
 
         var result = await servers.UpgradeAsync("--all --yes");
 
@@ -110,7 +137,7 @@ public sealed class NodeUpgradeCommandTests
     {
         await using var servers = await FakeServers.StartAsync(managers, workers: 0);
         servers.Swarm = servers.Swarm with { Spec = UpgradeLabels.Hold(servers.Swarm.Spec, "killed/7") };
-        servers[1].Version = "0.12.0";
+        servers[1].Version = "0.16.0";
         servers.Restart(servers[locked]);
 
         Assert.Contains("no unlock key was given", (await servers.UpgradeAsync("--all --yes")).Error, StringComparison.Ordinal);

@@ -348,14 +348,6 @@ public sealed class FolderTests : MountScene
         Assert.Contains("is outside the branch's files", ran.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task No_path_travels_while_a_node_runs_an_older_release()
-    {
-        OutdatedNodes = "host-b";
-        Assert.Contains("needs orch 0.13.0 on every node: upgrade host-b first", await DeployAsync(Site), StringComparison.Ordinal);
-        Assert.Equal([$"/site=bind:{At("site")}"], Describe("web"));
-    }
-
     /// <summary>Deploys a commit that adds the folder's only file.</summary>
     private async Task CommitPluginAsync(string compose)
     {

@@ -23,12 +23,8 @@ public abstract class MountScene : IAsyncLifetime
     /// <summary>The responses of the nodes to every question.</summary>
     private protected List<PathReport> Nodes { get; } = [new() { NodeId = "a", Hostname = "host-a" }, new() { NodeId = "b", Hostname = "host-b" }];
 
-    private protected string? OutdatedNodes { get; set; }
-
-    /// <summary>The daemon resolves the mounts and keeps their records. Otherwise it is of release 0.13.0.</summary>
+    /// <summary>The daemon keeps the mounts' records. Otherwise it derives them from the specs, as for a stack of release 0.13.0.</summary>
     private protected bool KeepsRecords { get; set; }
-
-    private protected string DaemonVersion { get; set; } = "";
 
     private protected TimeProvider Time { get; set; } = TimeProvider.System;
 
@@ -44,15 +40,22 @@ public abstract class MountScene : IAsyncLifetime
             .On("GET /orch/stacks/app/files", async (http, _) =>
                 await ReplyAsync(http, await images.Files.ReadManifestAsync(http.Request.Query["image"]!, "app", http.RequestAborted)))
             .On("GET /orch/stacks/app", (http, _) => ReplyAsync(http, Spec))
-            .On("GET /version", (http, _) => http.Response.WriteAsync($$"""{"Version":"{{DaemonVersion}}"}"""))
             .On("GET /services", "[]").On("GET /orch/volumes", "[]")
             .On("GET /images/db:latest/json", """{"Id":"sha256:0","Config":{"Volumes":{"/var/lib/db":{}}}}""")
             .On("GET /images/web:latest/json", """{"Id":"sha256:0"}""")
             .On("PUT /orch/stacks/app", (http, body) =>
             {
-                var resolved = KeepsRecords ? Resolve(body) : null;
-                (Spec, records) = (resolved?.Spec ?? ModelJson.Read<StackSpec>(Encoding.UTF8.GetBytes(body)), resolved?.Records ?? []);
-                return http.Response.WriteAsync("{}");
+                var resolved = Resolve(body);
+                if (resolved.Preview.Problems is [_, ..] problems)
+                {
+                    http.Response.StatusCode = 400;
+                    var reply = new ProblemsReply { Message = "refused", Problems = [.. problems.Select(text => new Problem("", text))] };
+                    return ReplyAsync(http, reply);
+                }
+
+                (Spec, records) = (resolved.Spec, KeepsRecords ? resolved.Records : []);
+                var warnings = resolved.Warnings.Select(warning => $"WARNING: {warning}");
+                return ReplyAsync(http, new StackReply { Warnings = [.. warnings], Plan = new() { Mounts = resolved.Lines } });
             });
         engine.Otherwise = RespondAsync;
     }
@@ -109,8 +112,7 @@ public abstract class MountScene : IAsyncLifetime
 
     private StackMounts ListMounts() => new()
     {
-        VolumesFollow = true, OutdatedNodes = OutdatedNodes, ResolvesMounts = KeepsRecords, RecordsHeldChanges = KeepsRecords,
-        Records = KeepsRecords ? MountRecords.Merge(records, [.. Spec.Services.Select(ServiceMounts.From)], []) : [],
+        VolumesFollow = true, Records = MountRecords.Merge(records, [.. Spec.Services.Select(ServiceMounts.From)], []),
         Services =
         [
             .. from service in Spec.Services
@@ -127,7 +129,6 @@ public abstract class MountScene : IAsyncLifetime
             return;
         }
 
-        http.Response.StatusCode = 404;
-        await http.Response.WriteAsync("""{"message":"page not found"}""");
+        await engine.RespondAsEmptyAsync(http);
     }
 }

@@ -1,3 +1,6 @@
+using System.Text;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -69,10 +72,9 @@ public sealed class OwnerTests : MountScene
     public async Task A_service_of_an_older_release_keeps_its_mounts()
     {
         const string Compose = $"services: {{db: {{image: db, volumes: ['./data:/db', /cache]}}, proxy: {{image: web, {Socket}}}}}";
-        OutdatedNodes = "host-b";
-        await DeployAsync(Compose);
+        var file = ComposeReader.Read(new() { Files = [new("compose.yml", Encoding.UTF8.GetBytes(Compose), null)], Folder = At("") }).File!;
+        Spec = StackConversion.Convert(file, "app", prune: false); // the mounts as the file has them
         List<string> before = [.. Describe("db"), .. Describe("proxy")];
-        OutdatedNodes = null;
         Nodes[0] = Nodes[0] with { Paths = [new(At("data")) { HasContent = true }] };
         Assert.Contains("Path ./data stays", await DeployAsync(Compose), StringComparison.Ordinal);
         Assert.Equal(before, [.. Describe("db"), .. Describe("proxy")]);

@@ -2,16 +2,23 @@ using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 
-namespace Orchestrator.Cli.Commands.Progress;
+namespace Orchestrator.Tests.Unit.Cli.Commands;
 
-/// <summary>
-/// A manager of a released version sends no verdict. The client then runs the managers' own plans on the tasks that it watches.
-/// </summary>
-internal sealed class ReleasedVerdicts
+/// <summary>The verdicts of a fake manager: the managers' own plans, run on a test's tasks.</summary>
+internal sealed class FakeVerdicts
 {
     private static readonly Dictionary<NodeId, Node> NoneDown = [];
 
     private readonly Dictionary<string, SlotJudge> judges = new(StringComparer.Ordinal);
+
+    /// <summary>A verdict that the test has stated stays.</summary>
+    internal Service AddTo(Service service, IEnumerable<ServiceTask> tasks, ChangeScope scope, DateTimeOffset now) => service with
+    {
+        ServiceStatus = (service.ServiceStatus ?? new()) with
+        {
+            Verdict = service.ServiceStatus?.Verdict ?? Judge(service, tasks, scope, now),
+        },
+    };
 
     /// <param name="tasks">The tasks of the service's current spec.</param>
     internal ServiceVerdict Judge(Service service, IEnumerable<ServiceTask> tasks, ChangeScope scope, DateTimeOffset now)
