@@ -8,7 +8,6 @@ using Orchestrator.Manager.State.Users;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths.Resolution;
@@ -39,7 +38,7 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
         // The command: what the cluster and the user allow, its images, and the data of its new volumes.
         var (allowed, ofLimits) = await ApplyLimitsAsync(CreateCommand(merged, adopted));
         var (pinned, ofImages) = await PinImagesAsync(allowed);
-        var (filled, ofBackups) = await ChooseBackupsAsync(pinned);
+        var (filled, ofBackups) = await ChooseBackupsAsync(ReleaseLabelPlan.AddToChanged(access.State, pinned));
 
         // The plan: a dry run of the command on this manager's newest state.
         var planned = new PlannedRequest(access, request, filled) { Mounts = mounts };
@@ -97,7 +96,8 @@ internal sealed class DeployAdmission(ClusterAccess access, ApiRequest request, 
     {
         var state = access.State;
         var warnings = spec.Networks.SelectMany(network => HostRanges.Warn(state, network)).ToList();
-        var services = spec.Services.Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
+        var services = spec.Services.Select(s => ReleaseLabelPlan.KeepStored(state, s))
+            .Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
 
         // Only a client that knows the setting removes it.
         var isProtected = spec.IsProtected ?? (!request.Flag("plan") && LossPlan.IsProtected(state, name));
