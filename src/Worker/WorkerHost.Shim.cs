@@ -90,5 +90,5 @@ public sealed partial class WorkerHost
     }
 
     private static LeaseSuspension OpenSuspension(WorkerHostOptions options, FreezerShimClient freezer) =>
-        new(Path.Combine(options.ExecRoot, "unfenced"), lease => freezer.TrySetLeaseAsync(lease, CancellationToken.None));
+        new(Path.Combine(options.ExecRoot, "unfenced"), lease => freezer.SetLeaseAsync(lease, CancellationToken.None));
 }

@@ -65,10 +65,7 @@ internal sealed class ImageLookupApi(ISwarmNode node, Func<RemoteEngineClient?> 
 
         async Task<bool> HasAsync(Node asked, CancellationToken ends)
         {
-            var response = await proxy.AskAsync(state, asked.Id, HttpMethod.Get, path, body: null, ends);
-            if (response.Status == StatusCodes.Status404NotFound)
-                return true; // its release lacks the route
-            var theirs = response.Read<ImageLookup>();
+            var theirs = (await proxy.AskAsync(state, asked.Id, HttpMethod.Get, path, body: null, ends)).Read<ImageLookup>();
 
             // The node asks without a login, so a refusal shows that it reaches the registry.
             return theirs.IsLocal || (failed.IsSilent && theirs.Outcome is ImageLookupOutcome.Found or ImageLookupOutcome.Refused);

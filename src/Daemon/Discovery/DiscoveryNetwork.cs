@@ -29,7 +29,7 @@ internal sealed class DiscoveryNetwork(CredentialHolder credentials, LinkQuery l
             return new(address, peer!.NodeId, contact);
         }
         catch (RpcException refusal) when (peer is not null
-            && refusal.Status is RpcStatus.Unimplemented or RpcStatus.PermissionDenied or RpcStatus.Unauthenticated)
+            && refusal.Status is RpcStatus.PermissionDenied or RpcStatus.Unauthenticated)
         {
             return new(address, peer.NodeId, new("")); // it is there, but refuses this node
         }

@@ -62,13 +62,6 @@ internal sealed class OnlyCopyClient(NodeMembership membership)
             throw new RpcException(RpcStatus.Unavailable, membership.UnavailableReason);
         using var managers = new ManagerFailoverClient<OnlyCopiesCall>(
             member.Manager, member.Managers, host => Serve(host, member.Identity.Current.NodeId), OnlyCopiesRpc.Client, keep: false);
-        try
-        {
-            return await managers.AskAsync(find => find(query, stop), stop);
-        }
-        catch (RpcException older) when (older.Status == RpcStatus.Unimplemented)
-        {
-            return null;
-        }
+        return await managers.AskAsync(find => find(query, stop), stop);
     }
 }

@@ -49,16 +49,18 @@ internal sealed record BackupOptions(string Folder, TimeSpan Every, int Keep, st
     /// <exception cref="BackupException">It cannot be used.</exception>
     internal BackupSecret Secret()
     {
-        var secret = new BackupSecret(Read(PassphraseFile)?.TrimEnd('\r', '\n'), Read(KeyFile));
+        var secret = new BackupSecret(Read(PassphraseFile, ReadPassphrase), Read(KeyFile, InputFile.ReadText));
         secret.Check();
         return secret;
     }
 
-    private static string? Read(string? path)
+    private static string ReadPassphrase(string path) => PasswordFile.ReadPassphrase(InputFile.Read(path));
+
+    private static string? Read(string? path, Func<string, string> read)
     {
         try
         {
-            return path is null ? null : InputFile.ReadText(path);
+            return path is null ? null : read(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -5,28 +5,17 @@ namespace Orchestrator.Runtime.Client;
 /// <summary>Calls the part of the shim that freezes the containers of a volume.</summary>
 public sealed class FreezerShimClient(IShimCaller shim)
 {
-    public const string Outdated = "the shim of the volume's node is of a release before 0.11.0, which cannot freeze a volume's "
-        + "containers. Restart the daemon there, which upgrades the shim; if that fails, its log says why";
-
     /// <summary>Null: every lease goes straight to the shim.</summary>
     public LeaseSuspension? Suspension { get; init; }
 
-    /// <summary>Returns the lease that is in force afterwards. Null: the shim is <see cref="Outdated"/>.</summary>
-    public async Task<ContainerLease?> TrySetLeaseAsync(ContainerLease lease, CancellationToken stop)
+    /// <summary>Returns the lease that is in force afterwards.</summary>
+    public async Task<ContainerLease> SetLeaseAsync(ContainerLease lease, CancellationToken stop)
     {
         if (Suspension is not null)
             return await Suspension.SetAsync(lease);
-        try
-        {
-            var reply = await shim.CallAsync(
-                FreezerOperations.ServiceName, FreezerOperations.Lease,
-                FreezerJson.ContainerLease.Write(lease), stop);
-            return FreezerJson.ContainerLease.Read(reply.Span);
-        }
-        catch (ShimException e) when (IsOutdated(e))
-        {
-            return null;
-        }
+        var reply = await shim.CallAsync(
+            FreezerOperations.ServiceName, FreezerOperations.Lease, FreezerJson.ContainerLease.Write(lease), stop);
+        return FreezerJson.ContainerLease.Read(reply.Span)!;
     }
 
     /// <summary>
@@ -48,19 +37,12 @@ public sealed class FreezerShimClient(IShimCaller shim)
                 freeze = new(shim, request, replies);
             return freeze;
         }
-        catch (ShimException e) when (IsOutdated(e))
-        {
-            throw new ShimException(Outdated, e);
-        }
         finally
         {
             if (freeze is null)
                 await replies.DisposeAsync();
         }
     }
-
-    /// <summary>These are the words of the shims before 0.11.0, which send no code. Every later shim has the freezer.</summary>
-    private static bool IsOutdated(ShimException refusal) => refusal.Message.Contains("has no service", StringComparison.Ordinal);
 
     private sealed class Freeze(IShimCaller shim, byte[] request, IAsyncEnumerator<ReadOnlyMemory<byte>> replies) : IAsyncDisposable
     {

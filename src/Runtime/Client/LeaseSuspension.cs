@@ -11,7 +11,7 @@ namespace Orchestrator.Runtime.Client;
 /// </summary>
 /// <param name="path">A file for the next daemon. It must end with a reboot, as the containers do.</param>
 /// <param name="send">Gives a lease to the shim, and returns the one in force.</param>
-public sealed class LeaseSuspension(string path, Func<ContainerLease, Task<ContainerLease?>> send)
+public sealed class LeaseSuspension(string path, Func<ContainerLease, Task<ContainerLease>> send)
 {
     private readonly AsyncLock changeLock = new();
     private readonly Dictionary<string, ContainerLease> leases = new(StringComparer.Ordinal);
@@ -20,13 +20,16 @@ public sealed class LeaseSuspension(string path, Func<ContainerLease, Task<Conta
     public DateTimeOffset? Since { get; private set; } =
         File.Exists(path) && DateTimeOffset.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out var since) ? since : null;
 
-    public Task<ContainerLease?> SetAsync(ContainerLease lease) => WithLockAsync(async () =>
+    public Task<ContainerLease> SetAsync(ContainerLease lease) => WithLockAsync(async () =>
     {
         if (lease.Until is null)
             leases.Remove(lease.Volume);
         else
             leases[lease.Volume] = lease;
-        return Since is null ? await send(lease) : await send(lease with { Until = null }) is null ? null : lease;
+        if (Since is null)
+            return await send(lease);
+        await send(lease with { Until = null });
+        return lease;
     });
 
     /// <summary>The file comes first: a daemon that does not find it takes the promise back at once.</summary>

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Runtime.Wire;
 
-/// <summary>The shim's operations that freeze the containers of a volume. Shims before release 0.11.0 do not have them.</summary>
+/// <summary>The shim's operations that freeze the containers of a volume.</summary>
 public static class FreezerOperations
 {
     public const string ServiceName = "freezer";

@@ -7,11 +7,10 @@ namespace Orchestrator.Cli.Commands.Swarms;
 
 /// <summary>The passphrase or the key of a backup.</summary>
 /// <param name="Content">The passphrase as its file has it. restic gets these bytes, as it got those of the secret.</param>
-/// <param name="Name">The passphrase's file, for messages.</param>
-internal sealed record BackupSecretInput(byte[]? Content, string? Key, string Name = "the passphrase")
+internal sealed record BackupSecretInput(byte[]? Content, string? Key)
 {
     /// <summary>For a backup in a file.</summary>
-    internal string? Passphrase => Content is null ? null : InputFile.Text(Content, Name).TrimEnd('\r', '\n');
+    internal string? Passphrase => Content is null ? null : PasswordFile.ReadPassphrase(Content);
 }
 
 /// <summary>
@@ -36,7 +35,7 @@ internal sealed class BackupSecretFlags(string keyHelp)
         if (call.Get(key) is { } pem)
             return new(null, InputFile.Text(Read(call, pem), pem));
         if (call.Get(file) is { } path)
-            return Read(call, path) is var read && PasswordFile.Candidates(read).Count > 0 ? new(read, null, path) : throw Empty(path);
+            return new BackupSecretInput(Read(call, path), null) is { Passphrase.Length: > 0 } read ? read : throw Empty(path);
         if (call.Shell.Environment.GetValueOrDefault(Variable) is { Length: > 0 } set)
             return new(Encoding.UTF8.GetBytes(set), null);
         if (!call.Shell.InputIsTerminal)

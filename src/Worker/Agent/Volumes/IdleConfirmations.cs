@@ -48,7 +48,6 @@ internal sealed class IdleConfirmations(TimeProvider time)
                 open.Remove(node);
         }
 
-        // To a node of 0.12.0, this is a request for a lease of no length.
         return await call(batch.Requests[0] with { Unchanged = null, Confirmations = batch.Requests });
     }
 

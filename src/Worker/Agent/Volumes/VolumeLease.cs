@@ -17,19 +17,14 @@ internal sealed class VolumeLease(VolumeContext volume)
     private readonly VolumeServices services = volume.Services;
     private readonly AsyncLock changeLock = new();
     private volatile InForce current = new("", TimeSpan.Zero, TimeSpan.Zero);
-    private volatile string? problem;
-
-    /// <summary>The reason why the shim cannot freeze containers; null: it can.</summary>
-    internal string? Problem => problem;
 
     internal bool IsHeld => current.Until > services.BootTime();
 
     /// <summary>The shim has frozen the containers. It has no lease while a planned stop has suspended the failover.</summary>
-    internal bool HasEnded => current.Term.Length > 0 && problem is null && !IsHeld && services.Freezer.Suspension?.Since is null;
+    internal bool HasEnded => current.Term.Length > 0 && !IsHeld && services.Freezer.Suspension?.Since is null;
 
     /// <summary>Grows while the lease has ended.</summary>
-    internal TimeSpan FrozenTime =>
-        current is { Term.Length: > 0 } lease && problem is null ? lease.FrozenAt(services.BootTime()) : TimeSpan.Zero;
+    internal TimeSpan FrozenTime => current is { Term.Length: > 0 } lease ? lease.FrozenAt(services.BootTime()) : TimeSpan.Zero;
 
     /// <summary>The length of a lease from the standbys.</summary>
     private TimeSpan Duration => volume.Stored?.Record.LeaseLength ?? FailoverPolicy.MaxLease;
@@ -55,8 +50,6 @@ internal sealed class VolumeLease(VolumeContext volume)
     internal async Task PrepareCopyAsync(VolumeRole role, NodeId standby, VolumePeerConnect connect, CancellationToken stop)
     {
         await RenewAsync(role);
-        if (problem is { } reason)
-            throw new IOException(reason);
         if (IsHeld && !(current.Until <= services.Leader.Current?.Until))
             await AskAsync(role, standby, Duration, connect, stop);
     }
@@ -135,13 +128,7 @@ internal sealed class VolumeLease(VolumeContext volume)
             volume.Wake(); // the leader waits for the report of this lease
     }
 
-    /// <summary>With a shim that has no leases the containers run on, and no standby gets a copy.</summary>
-    private async Task<ContainerLease> SetAsync(ContainerLease lease)
-    {
-        var inForce = await services.Freezer.TrySetLeaseAsync(lease, CancellationToken.None);
-        problem = inForce is null ? FreezerShimClient.Outdated : null;
-        return inForce ?? lease;
-    }
+    private Task<ContainerLease> SetAsync(ContainerLease lease) => services.Freezer.SetLeaseAsync(lease, CancellationToken.None);
 
     /// <param name="Until">A boot time.</param>
     /// <param name="Frozen">The time without a lease before this one.</param>

@@ -63,7 +63,7 @@ internal static class VolumeReportPlan
             Standbys =
             [
                 .. from node in record.Standbys
-                   let last = facts.CannotFreeze ? null : known.Standbys.FirstOrDefault(s => s.Node == node) // else it could be promoted
+                   let last = known.Standbys.FirstOrDefault(s => s.Node == node)
                    let standby = Standby(observed.Standbys.FirstOrDefault(s => s.Node == node), WithoutFork(facts, last))
                    where standby is not null
                    select standby,

@@ -135,9 +135,6 @@ internal sealed record VolumeFacts
     /// <summary>The lease of this node's own copy has not ended.</summary>
     public bool HoldsLease { get; init; }
 
-    /// <summary>The shim would not freeze the containers at the end of their lease.</summary>
-    public bool CannotFreeze { get; init; }
-
     /// <summary>The reason why the download that the record wants has failed.</summary>
     public string? DownloadError { get; init; }
 

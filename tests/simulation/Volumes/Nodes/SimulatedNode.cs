@@ -100,7 +100,7 @@ internal sealed class SimulatedNode : IContainerAccess
             Scheduler = TaskScheduler.FromCurrentSynchronizationContext(),
         });
         store.Recover([.. host.Running.Select(task => new RecoveredVolumeUser(task.Value, Running: true, mounts[task.Value]))]);
-        var suspension = new LeaseSuspension(SuspensionFile, lease => new FreezerShimClient(shim).TrySetLeaseAsync(lease, default));
+        var suspension = new LeaseSuspension(SuspensionFile, lease => new FreezerShimClient(shim).SetLeaseAsync(lease, default));
         var conditions = new NodeConditions(lab.Time);
         var agent = new VolumeAgent(new(
             store, this, new(shim) { Suspension = suspension }, conditions, $"{Disk}/state", new(Disk, lab.Time), shim.BootTime,

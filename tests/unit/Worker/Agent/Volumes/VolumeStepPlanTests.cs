@@ -216,18 +216,6 @@ public sealed class VolumeStepPlanTests
     }
 
     [Fact]
-    public void A_primary_whose_shim_cannot_freeze_reports_no_standby_copy_that_could_be_promoted()
-    {
-        var record = Record(Me, VolumeOriginKind.Existing) with
-        {
-            Standbys = [Other], Status = new() { Standbys = [new() { Node = Other, Epoch = 3 }] },
-        };
-        var failed = new VolumeStatus { Standbys = [new() { Node = Other, Error = "old shim" }] };
-        var report = VolumeReportPlan.Build(Facts(record) with { Local = Local(3), CannotFreeze = true }, new(VolumeStepKind.None), failed);
-        Assert.Equal(failed.Standbys, report!.Status!.Standbys);
-    }
-
-    [Fact]
     public void A_volume_keeps_its_name_and_its_containers_when_the_node_has_no_role_any_more() => Assert.Equal(
         VolumeStepKind.Release,
         VolumeStepPlan.Next(Facts(Record(Me, VolumeOriginKind.Existing)) with { Role = null, Local = Local(3, "c1") }).Action);
