@@ -158,7 +158,7 @@ internal sealed class ProxyFlags
             {
                 null => url == old?.Directory ? old.TrustedRoots : null,
                 Off => null,
-                var file => InputFile.ReadText(call.Shell.PathOf(file)),
+                var file => InputFile.ReadText(Path.GetFullPath(file, call.Shell.Folder)),
             },
             DnsHook = Text(call, hook, call.Get(provider) is null or Off ? old?.DnsHook : null),
             DnsProvider = Change(call.Get(provider)),

@@ -94,7 +94,7 @@ internal sealed class TraefikFlags
         {
             if (name.EndsWith(".toml", StringComparison.OrdinalIgnoreCase))
                 throw new CommandException($"{files.Name} {name}: orch reads only YAML: convert the file, as with \"yq -oy . {name}\"");
-            var text = InputFile.ReadText(call.Shell.PathOf(name));
+            var text = InputFile.ReadText(Path.GetFullPath(name, call.Shell.Folder));
             if (ComposeYaml.Parse(name, text, problems) is not { } root)
                 continue;
             var read = Flatten(root);

@@ -365,7 +365,8 @@ internal sealed class ContainerTaskExecutor(
 
     public async Task RemoveStraysAsync(IReadOnlySet<TaskId> known, CancellationToken stop)
     {
-        var strays = containers.Snapshots()
+        // A container whose image was committed from a task has that task's labels too.
+        var strays = containers.Snapshots().Where(c => TaskLabels.IsTask(c.Container))
             .Where(c => c.Container.Config.Labels.TryGetValue(TaskLabels.TaskId, out var id) && !known.Contains(new TaskId(id)));
         await Task.WhenAll(strays.Select(s => RemoveAsync(s.Id, stop))); // a container that cannot be removed does not stop the others
     }

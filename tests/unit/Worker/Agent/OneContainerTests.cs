@@ -119,6 +119,24 @@ public sealed class OneContainerTests
         Assert.Equal(ContainerStatus.Exited, again.Host.Containers.TryFind(id)!.State.Status);
     }
 
+    [Fact]
+    public async Task A_container_that_has_only_inherited_the_labels_of_a_task_is_no_stray()
+    {
+        await using var node = new TestNode();
+        var id = await RunAsync(node);
+        var config = node.Host.Containers.TryFind(id)!.Container.Config;
+        var copy = await node.Host.Containers.CreateAsync(
+            new() { Image = config.Image, Cmd = ["sleep"], Labels = config.Labels }, "copy", Stop);
+
+        node.Manager.Send(complete: true, []);
+        await FakeHost.UntilAsync(() => node.Host.Containers.TryFind(id) is null, "the task's container is removed");
+        node.Manager.Send(complete: true, []);
+        node.Manager.Send(complete: false, [TestNode.Assign(2)]);
+        await FakeHost.UntilAsync(() => node.Manager.Last.ContainsKey(TestNode.Id(2)), "the later message is handled");
+
+        Assert.NotNull(node.Host.Containers.TryFind(copy.Id));
+    }
+
     private static async Task<string> RunAsync(TestNode node)
     {
         node.Manager.Send(complete: true, [TestNode.Assign(1)]);
