@@ -35,7 +35,7 @@ public sealed record MemoryCounters(
 {
     public ImmutableDictionary<string, long> Stat { get; init => field = value ?? []; } = Stat ?? [];
 
-    /// <summary>The number of processes that the kernel has killed for memory. A shim of an older release reports none.</summary>
+    /// <summary>The number of processes that the kernel has killed for memory.</summary>
     public long OomKills { get; init; }
 }
 

@@ -114,7 +114,7 @@ public sealed record ContainerExit
     /// <summary>Whether the kernel killed a process of the container because its memory limit was reached.</summary>
     public bool OomKilled { get; init; }
 
-    /// <summary>The number of those processes. A shim of an older release reports none.</summary>
+    /// <summary>The number of those processes.</summary>
     public long OomKills { get; init; }
 
     public required DateTimeOffset ExitedAt { get; init; }

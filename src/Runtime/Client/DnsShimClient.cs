@@ -27,7 +27,7 @@ public sealed class DnsShimClient(IShimCaller shim)
         => shim.CallAsync(
             DnsOperations.ServiceName, "table", NetworkWireJson.DnsTable.Write(Split(table)), stop);
 
-    /// <summary>Returns false if the shim needs the whole table: it has another one, or is of an earlier release.</summary>
+    /// <summary>Returns false if the shim needs the whole table, because it has another one.</summary>
     public async Task<bool> TryChangeTableAsync(DnsChanges changes, CancellationToken stop)
     {
         var request = NetworkWireJson.DnsChanges.Write(changes with { Networks = Split(changes.Networks) });

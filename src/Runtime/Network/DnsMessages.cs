@@ -77,9 +77,7 @@ public sealed record DnsNetwork(string Id, ImmutableArray<DnsName> Names)
 /// <summary>A name on one network, with the addresses that the embedded DNS server returns for it.</summary>
 public sealed record DnsName(string Name, ImmutableArray<IPAddress> Addresses)
 {
-    /// <summary>
-    /// Further addresses. The daemon sends those of IPv6 here, because a shim of an earlier release would put them into A records.
-    /// </summary>
+    /// <summary>The addresses of IPv6.</summary>
     public ImmutableArray<IPAddress>? Addresses6 { get; init; }
 }
 

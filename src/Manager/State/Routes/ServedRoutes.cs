@@ -66,7 +66,4 @@ internal static class ServedRoutes
         var host = auth.Port is null or 80 ? name : FormattableString.Invariant($"{name}:{auth.Port}");
         return auth with { Service = service.FindAuthServer(auth)?.Value ?? "", Host = auth.PreserveHost ? null : host };
     }
-
-    private static bool IsProtected(HttpRoute route) =>
-        route is not { ForwardAuth: null, BasicAuth: null, Redirect: null, Allow.Count: 0, RedirectRules.Count: 0 };
 }

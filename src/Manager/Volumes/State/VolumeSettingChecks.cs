@@ -29,9 +29,6 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
                 .Select(text => new Problem(Where, text)));
     }
 
-    private static bool NeedsSharing(ServiceSpec spec, Mount mount) => !mount.ReadOnly && VolumeMounts.NeedsOwner(mount)
-        && VolumeMounts.IsOfSeveralSlots(mount, spec.Mode) && VolumeMounts.FindBlocker(mount, spec) is null;
-
     private IEnumerable<Problem> CheckAlone(ServiceSpec spec)
     {
         foreach (var mount in VolumeMounts.All(spec.TaskTemplate))

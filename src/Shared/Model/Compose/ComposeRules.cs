@@ -52,17 +52,6 @@ public static class ComposeRules
 
     public static string[] ListLinks(ContainerSpec container) => Split(container.Labels, LinksLabel);
 
-    internal static bool HasNames(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec?.Labels.Keys.Any(IsName) == true;
-
-    internal static ServiceSpec RemoveNames(ServiceSpec spec)
-    {
-        var container = spec.TaskTemplate.ContainerSpec!;
-        var labels = container.Labels.Where(label => !IsName(label.Key)).ToDictionary(StringComparer.Ordinal);
-        return spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container with { Labels = labels } } };
-    }
-
-    private static bool IsName(string label) => label is LinksLabel or DomainLabel;
-
     private static string[] Split(IReadOnlyDictionary<string, string> labels, string name) =>
         labels.GetValueOrDefault(name)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 }

@@ -24,13 +24,4 @@ public static class FixedMac
 
     internal static IEnumerable<string> List(ServiceSpec spec) =>
         spec.TaskTemplate.Networks.Select(network => network.DriverOpts.GetValueOrDefault(Option)).OfType<string>();
-
-    internal static ServiceSpec Remove(ServiceSpec spec)
-    {
-        var networks = spec.TaskTemplate.Networks.Select(network => network with
-        {
-            DriverOpts = network.DriverOpts.Where(option => option.Key != Option).ToDictionary(StringComparer.Ordinal),
-        });
-        return spec with { TaskTemplate = spec.TaskTemplate with { Networks = [.. networks] } };
-    }
 }

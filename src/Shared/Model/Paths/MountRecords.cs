@@ -4,7 +4,7 @@ namespace Orchestrator.Shared.Model.Paths;
 
 /// <summary>
 /// Brings a stack's records in line with its services and volumes. So a stack of release 0.13.0 gets its first records, and they follow
-/// a rollback, a <c>service update</c> and the deploy of an older client.
+/// a rollback and a <c>service update</c>.
 /// </summary>
 public static class MountRecords
 {

@@ -5,7 +5,7 @@ namespace Orchestrator.Shared.Model.Paths;
 
 /// <summary>
 /// The mounts that a deploy makes of the paths in a stack file. Their labels repeat a part of their <see cref="MountRecord"/>: for the
-/// nodes, for a rollback, and for clients of release 0.13.0.
+/// nodes, and for a rollback.
 /// </summary>
 public static class PathMounts
 {
@@ -51,7 +51,6 @@ public static class PathMounts
 
     public static bool IsAnonymous(Mount mount) => Label(mount, AnonymousLabel) is not null;
 
-    /// <summary>Whether a node of an older release would misread the mount.</summary>
     public static bool IsMadeByDeploy(Mount mount) =>
         VolumeMounts.Labels(mount).Keys.Any(name => name is PathLabel or PlacementLabel or AnonymousLabel);
 

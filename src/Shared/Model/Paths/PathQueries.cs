@@ -5,16 +5,16 @@ namespace Orchestrator.Shared.Model.Paths;
 /// <summary>Response of <c>GET /orch/stacks/{name}/mounts</c>: what the paths of a stack have become so far.</summary>
 public sealed record StackMounts
 {
-    /// <summary>The nodes that have to be upgraded before a deploy can send files; null if there are none.</summary>
+    /// <summary>Always null. Clients of 0.15.0 read it, like the two members that are always true.</summary>
     public string? OutdatedNodes { get; init; }
 
     /// <summary>The cluster's default for volumes is <c>follow</c>.</summary>
     public bool VolumesFollow { get; init; }
 
-    /// <summary>The manager takes <see cref="StackSpec.Paths"/>. For one of release 0.13.0, the client resolves the mounts.</summary>
+    /// <summary>The manager takes <see cref="StackSpec.Paths"/>.</summary>
     public bool ResolvesMounts { get; init; }
 
-    /// <summary>The managers take <see cref="StackPaths.HeldBack"/>. Otherwise every deploy names all that it holds back.</summary>
+    /// <summary>The managers take <see cref="StackPaths.HeldBack"/>.</summary>
     public bool RecordsHeldChanges { get; init; }
 
     public IReadOnlyList<MountRecord> Records { get; init => field = value ?? []; } = [];

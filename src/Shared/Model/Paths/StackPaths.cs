@@ -35,7 +35,6 @@ public sealed record StackPaths
 
     public IReadOnlyList<SentFolder> Sent { get; init => field = value ?? []; } = [];
 
-    /// <summary>Null unless <see cref="StackMounts.RecordsHeldChanges"/>, because an older manager refuses the member.</summary>
     public IReadOnlyList<HeldFolder>? HeldBack { get; init; }
 }
 

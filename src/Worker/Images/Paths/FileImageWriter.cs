@@ -60,8 +60,6 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
 
         var deleted = upload.Deleted.ToHashSet(StringComparer.Ordinal);
         var kept = (below?.Manifest.Entries ?? []).Where(old => !sent.ContainsKey(old.Name) && !deleted.Contains(old.Name)).ToList();
-        if (upload.Tracking is null)
-            KeepTracked(below?.Manifest ?? new());
         var manifest = new FileManifest { Entries = WithSent(kept).ConvertAll(entry => WithTracking(entry, upload)) };
         DemandLimits(manifest.Entries.Count, manifest.Entries.Sum(entry => entry.Size));
         FileManifestCheck.Demand(manifest);
@@ -90,16 +88,6 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
 
         all.AddRange(kept.Skip(next));
         return all;
-    }
-
-    /// <summary>A client of release 0.13.0 does not say what Git tracks, so the word of the last client that did stays.</summary>
-    private void KeepTracked(FileManifest below)
-    {
-        foreach (var old in below.Entries.Where(old => old.Tracking == FileTracking.Tracked))
-        {
-            if (sent.TryGetValue(old.Name, out var entry))
-                sent[old.Name] = entry with { Tracking = FileTracking.Tracked };
-        }
     }
 
     private static FileEntry WithTracking(FileEntry entry, FileUpload upload) =>

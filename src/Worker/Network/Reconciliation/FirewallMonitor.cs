@@ -57,7 +57,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         Changed.Set();
     }
 
-    /// <summary>It is admitted like the proxy's ports, because the firewalls of older nodes have no rule for it. TLS protects it.</summary>
+    /// <summary>It is admitted like the proxy's ports, because a firewall may have no rule for it. TLS protects it.</summary>
     internal void UseSharedFolderPort(int? port)
     {
         if (Interlocked.Exchange(ref sharedFolderPort, port ?? 0) != (port ?? 0))

@@ -20,8 +20,7 @@ public sealed record MountResolution(StackSpec Spec, MountPreview Preview, IRead
 public sealed record GroupedServices(List<ServiceSpec> Services, IReadOnlyList<string> Lines, IReadOnlyList<string> Warnings);
 
 /// <summary>
-/// Gives the services of a request the mounts that <see cref="SourcePlan"/> decides on. A manager runs it. A client does so only for a
-/// manager of an older release.
+/// Gives the services of a request the mounts that <see cref="SourcePlan"/> decides on. A manager runs it.
 /// </summary>
 public sealed class MountResolver
 {
@@ -44,10 +43,7 @@ public sealed class MountResolver
     public Func<List<ServiceSpec>, GroupedServices> PlanHostGroups { get; init; } = services => new(services, [], []);
 
     /// <summary>The paths and volumes that the nodes must inspect, or null when the stack needs no inspection.</summary>
-    public PathQuery? Query => HasPaths && sources.Query is not { Paths.Count: 0, Volumes.Count: 0 } ? sources.Query : null;
-
-    /// <summary>While a node runs a release before 0.13.0, every path is one of a node.</summary>
-    private bool HasPaths => context.Deployed.OutdatedNodes is null;
+    public PathQuery? Query => sources.Query is not { Paths.Count: 0, Volumes.Count: 0 } ? sources.Query : null;
 
     /// <summary>The paths that ask for a volume, outermost first. In a preview, every writable folder does.</summary>
     private ILookup<string?, BoundPath> AskingByVolume => field ??= sources.Travelling.Where(path => path.Stated.AsksForVolume)
@@ -69,7 +65,7 @@ public sealed class MountResolver
 
     public MountResolution Resolve(IReadOnlyList<PathReport> reports)
     {
-        var grouped = HasPaths ? ResolvePaths(reports) : new(stated, [], []);
+        var grouped = ResolvePaths(reports);
         var services = VolumeDefaultsPlan.Plan(grouped.Services, context).GetRange(0, spec.Services.Count);
         services.ForEach(service => ReplicaVolumePlan.Describe(service, grouped.Services, context));
         var uses = services.SelectMany(one => MountContext.MountsOf(one).InContainer(), (service, mount) => new PathUse(service, mount))
@@ -90,7 +86,7 @@ public sealed class MountResolver
         {
             Lines = [.. context.Lines, .. grouped.Lines], Sources = context.Paths.Sources,
             Warnings = [.. context.Warnings.Distinct(StringComparer.Ordinal).Concat(grouped.Warnings).Select(text => $"WARNING: {text}")],
-            UnreadImages = [.. services.Where(one => HasPaths && AnonymousVolumePlan.IsLeftToNodes(one, context)).Select(one => one.Name)],
+            UnreadImages = [.. services.Where(one => AnonymousVolumePlan.IsLeftToNodes(one, context)).Select(one => one.Name)],
         };
     }
 
