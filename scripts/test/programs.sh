@@ -12,7 +12,7 @@ prepare() {
     if is_root; then
         [[ ! $* =~ sample|integration|acceptance ]] || packages+=(busybox-static curl iproute2 iptables nftables openssl procps)
         [[ ! $* =~ integration|acceptance ]] || packages+=(zstd xz-utils bzip2 lzip ncompress e2fsprogs jq restic wireguard-go)
-        [[ $* != *integration* ]] || packages+=(postgresql skopeo umoci docker-registry dbus-daemon rpm)
+        [[ $* != *integration* ]] || packages+=(postgresql skopeo umoci docker-registry dbus-daemon rpm glusterfs-client keepalived)
     fi
     [[ ! $* =~ unit|integration|acceptance ]] || provide "${packages[@]}"
 }

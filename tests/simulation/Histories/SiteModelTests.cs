@@ -39,7 +39,7 @@ public sealed class SiteModelTests
     [InlineData(FolderListing.Unlinked, "plain:descriptor")]
     public void An_application_that_still_runs_keeps_its_file(string openFile, string? symptom)
     {
-        var model = Deploy(KnownFaults.Released);
+        var model = Deploy(KnownFaults.Mended);
         model.RecordAct(Open);
         model.RecordDeploy(Second, Success);
         Assert.Equal(symptom, model.Judge(Observe("index=2 rows=1", openFile))?.Symptom);
@@ -75,7 +75,7 @@ public sealed class SiteModelTests
     [InlineData("index=2=33:33 rows=1", "plain:owner")]
     public void A_known_fault_excuses_only_its_own_result(string files, string? symptom)
     {
-        var model = Deploy(KnownFaults.Released);
+        var model = Deploy(KnownFaults.Mended);
         model.RecordDeploy(Migrate(Second, "rm -rf rows"), Success);
         Assert.Equal(symptom, Judge(model, files));
     }
@@ -83,7 +83,7 @@ public sealed class SiteModelTests
     [Fact]
     public void A_fault_of_unwritten_folders_is_not_excused_in_a_written_one()
     {
-        var model = Deploy(KnownFaults.Released);
+        var model = Deploy(KnownFaults.Mended);
         model.RecordAct(new(ActKind.Append, "note", "written"));
         model.RecordDeploy(Migrate(Second, "rm -rf rows"), Success);
         Assert.Equal("plain:name", Judge(model, "index=2 note=written rows=1"));
@@ -92,7 +92,7 @@ public sealed class SiteModelTests
     [Fact]
     public void A_fault_of_new_releases_is_not_excused_without_one()
     {
-        var model = Deploy(KnownFaults.Released);
+        var model = Deploy(KnownFaults.Mended);
         model.RecordDeploy(Migrate(First, "rm -rf rows"), Success);
         Assert.Equal("plain:name", Judge(model, "index=1 rows=1"));
     }
@@ -100,7 +100,7 @@ public sealed class SiteModelTests
     [Fact]
     public void A_history_goes_on_from_the_folder_that_a_known_fault_has_left()
     {
-        var model = Deploy(KnownFaults.Released);
+        var model = Deploy(KnownFaults.Mended);
         model.RecordDeploy(Migrate(Second, "rm -rf rows"), Success);
         model.Accept([Observe("index=2 rows=1")]);
         Assert.Single(model.Met);

@@ -17,8 +17,8 @@ internal static class KnownFaults
             "mount-site deploy app-chowns app-chmods power-cut", ResetsAttributeAtFailover),
     ];
 
-    /// <summary>Those of the last release, whose histories go on beside today's.</summary>
-    internal static ImmutableArray<KnownFault> Released { get; } =
+    /// <summary>Faults that have been mended. The tests of the model show with them that it finds such faults.</summary>
+    internal static ImmutableArray<KnownFault> Mended { get; } =
     [
         .. All,
         new("A file that a migration deletes or renames in an unwritten folder stays",

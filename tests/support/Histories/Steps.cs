@@ -126,7 +126,7 @@ internal static class Steps
 
     internal static Step Paste { get; } = Operate("paste", None, run => run.PasteAsync());
 
-    /// <summary>No seed draws them, because the last release lacks the key. See <see cref="MixSharing"/>.</summary>
+    /// <summary>No seed draws them, so that the listed seeds keep their histories. See <see cref="MixSharing"/>.</summary>
     internal static ImmutableArray<Step> Sharing { get; } =
     [
         Edit("toggle-shared-uploads", Nodes, (p, _) => p.ChangeMount(Targets.Uploads, ToggleShared)),

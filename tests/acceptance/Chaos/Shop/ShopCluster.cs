@@ -22,7 +22,7 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
     /// <summary>The program of each host's daemon, and of the commands against it.</summary>
     internal Dictionary<string, string> Binaries { get; } = lab.Hosts.ToDictionary(host => host, _ => binary);
 
-    /// <summary>It also runs <c>uploads.yml</c>, which the last release cannot.</summary>
+    /// <summary>It also runs <c>uploads.yml</c>.</summary>
     internal bool HasSharedFolder { get; init; }
 
     /// <summary>The kinds of writes that the clients send.</summary>

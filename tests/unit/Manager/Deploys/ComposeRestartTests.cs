@@ -51,11 +51,12 @@ public sealed class ComposeRestartTests
     }
 
     [Fact]
-    public void In_a_stack_of_0_14_a_deploy_starts_ended_services_but_no_job_or_migration_and_makes_no_version()
+    public void A_deploy_starts_a_service_that_asks_for_it_but_no_job_or_migration_and_makes_no_version()
     {
         ServiceSpec[] file =
         [
-            OneShot("seed", "work 1 0"), OneShot("schema", "work 1 0"), WithLabel(Job("job", 1), Dialect.Label, "compose"),
+            OneShot("seed", "work 1 0") with { Orch = new() { RunsAtEveryDeploy = true } }, OneShot("once", "work 1 0"),
+            OneShot("schema", "work 1 0"), WithLabel(Job("job", 1), Dialect.Label, "compose"),
             WithLabel(Spec("old", RestartCondition.None, "work 1 0"), Dialect.Label, "swarm"),
             OneShot("web", "serve", Needs("schema", DependencyCondition.Completed)),
         ];
@@ -112,13 +113,17 @@ public sealed class ComposeRestartTests
         Assert.Equal(["seed:1", "seed:1"], lab.Started);
     }
 
-    [Fact]
-    public void An_entry_that_a_manager_of_0_14_also_applies_starts_every_ended_service()
+    [Theory]
+    [InlineData(11, true, true)]
+    [InlineData(12, false, true)]
+    [InlineData(12, true, false)]
+    [InlineData(13, false, false)]
+    public void A_replayed_deploy_runs_a_completed_service_again_if_its_release_did(int rules, bool isLabelled, bool runsAgain)
     {
-        var seed = WithoutDialect(OneShot("seed", "work 1 0"));
+        var seed = isLabelled ? Labelled(OneShot("seed", "work 1 0")) : OneShot("seed", "work 1 0");
         Deploy(seed);
-        var applied = CommandApplier.Run(lab.State, lab.State.Index + 1, Request(seed) with { Rules = 11 });
-        Assert.Empty(applied.State.Tasks.OfService(lab.Service("seed").Id));
+        var applied = CommandApplier.Run(lab.State, lab.State.Index + 1, Request(seed) with { Rules = rules });
+        Assert.Equal(runsAgain, !applied.State.Tasks.OfService(lab.Service("seed").Id).Any());
     }
 
     [Theory]

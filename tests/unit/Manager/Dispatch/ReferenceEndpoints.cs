@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 using NameTable = System.Collections.Generic.Dictionary<
     (Orchestrator.Shared.Model.NetworkId Network, string Name), System.Collections.Generic.SortedSet<string>>;

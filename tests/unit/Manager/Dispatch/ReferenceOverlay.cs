@@ -5,7 +5,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;

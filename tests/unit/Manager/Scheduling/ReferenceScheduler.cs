@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Scheduling;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;

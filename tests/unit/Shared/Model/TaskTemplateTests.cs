@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;
