@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;

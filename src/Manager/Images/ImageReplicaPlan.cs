@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Leadership;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;

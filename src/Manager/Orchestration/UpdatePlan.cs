@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Manager.Orchestration;

@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Histories.Model;
 
 namespace Orchestrator.Tests.Simulation.Histories;

@@ -3,7 +3,6 @@ using System.Threading.Channels;
 using Orchestrator.Linux;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Histories;
 using Orchestrator.Tests.Histories.Model;
 using Orchestrator.Tests.Histories.Site;

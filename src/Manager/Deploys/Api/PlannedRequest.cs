@@ -7,7 +7,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Users;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;

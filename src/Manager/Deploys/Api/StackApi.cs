@@ -1,10 +1,8 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;

@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Manager.Deploys.State;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

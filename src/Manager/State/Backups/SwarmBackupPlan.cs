@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.Volumes.State;

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;

@@ -1,16 +1,13 @@
-using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Previews;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Manager.State.Proposals;

@@ -4,7 +4,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Proposals;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
 

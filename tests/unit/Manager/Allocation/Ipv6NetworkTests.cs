@@ -1,7 +1,5 @@
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.State.Backups;
 

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;

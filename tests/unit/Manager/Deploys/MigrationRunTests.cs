@@ -1,5 +1,4 @@
 using Orchestrator.Cli.Commands.Progress;
-using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;

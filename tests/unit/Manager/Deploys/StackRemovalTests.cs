@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Users;
 

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Volumes;
 

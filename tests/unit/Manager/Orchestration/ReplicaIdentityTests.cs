@@ -1,9 +1,7 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Apply;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 

@@ -4,7 +4,6 @@ using Orchestrator.Manager.Registry;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Tests.Unit.Manager.Dispatch;

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Dispatch.Autoscaling;
 using Orchestrator.Manager.Dispatch.Quotas;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Quotas;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Quotas;

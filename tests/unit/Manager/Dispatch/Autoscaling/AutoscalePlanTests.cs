@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch.Autoscaling;

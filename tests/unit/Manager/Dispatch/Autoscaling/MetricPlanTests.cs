@@ -1,7 +1,5 @@
-using Orchestrator.Manager.Dispatch.Autoscaling;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Unit.Manager.Rebalancing;
 
 namespace Orchestrator.Tests.Unit.Manager.Dispatch.Autoscaling;
 
