@@ -77,7 +77,7 @@ public sealed class TraefikExtensionTests
         Assert.Equal(($"a.test {options}", 0), (RoutedSpecs.Lines(found).Single(), found.Problems.Count));
         var older = RouteLabels.Effective(
             RoutedSpecs.Labelled([.. labels.Select(Expand)]), new() { TraefikLabels = true }, null, TraefikSupport.Basic);
-        Assert.DoesNotContain(older.Routes, route => route.HasExtendedOptions());
+        Assert.DoesNotContain(older.Routes, route => route.NeedsExtendedProxy() || route.Compress || route.Cors is not null);
         Assert.NotEmpty(older.Problems);
     }
 

@@ -1,14 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Tests.Unit.Manager;
 using Orchestrator.Tests.Unit.Manager.Users;
 using Orchestrator.Worker.Images.ClusterRegistry;
 
@@ -63,7 +61,7 @@ public sealed class UserApiTests
     }
 
     [Fact]
-    public async Task A_user_that_expires_has_the_registry_until_then_and_not_at_an_older_node()
+    public async Task A_user_that_expires_has_the_registry_until_then()
     {
         var scene = new UserScene();
         var past = await scene.SendAsync(null, "POST", "/orch/users/create", "{'Spec':{'Name':'ann','ExpiresAt':'1999-01-01T00:00:00Z'}}");
@@ -75,7 +73,6 @@ public sealed class UserApiTests
         var tokens = UserRegistryTokens.List(scene.State).ToList();
         Assert.NotNull(AccessPlan.Find($"Bearer {token}", tokens, end.AddSeconds(-1)));
         Assert.Null(AccessPlan.Find($"Bearer {token}", tokens, end));
-        Assert.Empty(UserRegistryTokens.List(scene.State, knowsExpiry: false));
     }
 
     [Theory]

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Builds;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;

@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Users;
 
 namespace Orchestrator.Tests.Unit.Manager.Alerts;

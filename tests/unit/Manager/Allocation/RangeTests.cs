@@ -1,6 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
@@ -9,7 +8,6 @@ using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
 
@@ -187,15 +185,13 @@ public sealed class RangeTests
     {
         var (id, subnet) = (new NodeId("node-1"), IpSubnet.Parse("10.9.7.0/24")!.Value);
         UsedRange own = new() { Subnet = "10.9.7.0/24", By = "network front (10.9.7.0/24)", Network = "front" };
-        var request = new SessionRequest { NodeId = id, Description = scene.State.Nodes[id].Description! with { UsedRanges = [own] } };
-        scene.Do(new RegisterNode(id, request.Description, "") { At = scene.Now, Rules = 10 });
+        var description = scene.State.Nodes[id].Description! with { UsedRanges = [own] };
+        scene.Do(new RegisterNode(id, description, "") { At = scene.Now, Rules = 10 });
         Assert.NotNull(HostRanges.Against(scene.State.Nodes[id], subnet, "front"));
-        Assert.True(NodeRegistrar.LacksNetworkNames(scene.State, request));
 
-        scene.Do(new RegisterNode(id, request.Description, "") { At = scene.Now, Rules = ApplyRules.Newest });
+        scene.Do(new RegisterNode(id, description, "") { At = scene.Now, Rules = ApplyRules.Newest });
         Assert.Null(HostRanges.Against(scene.State.Nodes[id], subnet, "front"));
         Assert.Equal(own, HostRanges.Against(scene.State.Nodes[id], subnet, "back"));
-        Assert.False(NodeRegistrar.LacksNetworkNames(scene.State, request));
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class ComposeRestartTests
     {
         ServiceSpec[] file =
         [
-            OneShot("seed", "work 1 0") with { Orch = new() { RunsAtEveryDeploy = true } }, OneShot("once", "work 1 0"),
+            EveryDeploy("seed", "work 1 0"), OneShot("once", "work 1 0"),
             OneShot("schema", "work 1 0"), WithLabel(Job("job", 1), Dialect.Label, "compose"),
             WithLabel(Spec("old", RestartCondition.None, "work 1 0"), Dialect.Label, "swarm"),
             OneShot("web", "serve", Needs("schema", DependencyCondition.Completed)),
@@ -175,9 +175,9 @@ public sealed class ComposeRestartTests
     [Fact]
     public void A_setup_service_that_a_migration_needs_runs_once_in_a_deploy()
     {
-        Deploy(OneShot("setup", "work 1 0"), Migration(1, "work 3 0", Needs("setup")));
+        Deploy(EveryDeploy("setup", "work 1 0"), Migration(1, "work 3 0", Needs("setup")));
         lab.Started.Clear();
-        Assert.Equal(DeployState.Done, Deploy(OneShot("setup", "work 1 0"), Migration(2, "work 3 0", Needs("setup"))));
+        Assert.Equal(DeployState.Done, Deploy(EveryDeploy("setup", "work 1 0"), Migration(2, "work 3 0", Needs("setup"))));
         lab.Pass(10);
         Assert.Equal(["setup:1", "migrate:2"], lab.Started);
     }
@@ -185,8 +185,8 @@ public sealed class ComposeRestartTests
     [Fact]
     public void A_seed_that_refuses_a_second_run_neither_fails_the_release_nor_repeats()
     {
-        Deploy(OneShot("seed", "work 4 0"), WebServer("web", 1));
-        lab.Apply(Request(OneShot("seed", "work 4 0"), WebServer("web", 2)));
+        Deploy(EveryDeploy("seed", "work 4 0"), WebServer("web", 1));
+        lab.Apply(Request(EveryDeploy("seed", "work 4 0"), WebServer("web", 2)));
         lab.Pass(2);
         Fail("seed");
         Assert.Equal(DeployState.Done, lab.Finish());
@@ -325,6 +325,9 @@ public sealed class ComposeRestartTests
 
     private static ServiceSpec WithLabel(ServiceSpec spec, string name, string value) =>
         spec with { Labels = new Dictionary<string, string>(spec.Labels) { [name] = value } };
+
+    private static ServiceSpec EveryDeploy(string name, string program) =>
+        OneShot(name, program) with { Orch = new() { RunsAtEveryDeploy = true } };
 
     private static ServiceSpec Labelled(ServiceSpec spec) => WithLabel(spec, ReleaseLabel.Name, ReleaseLabel.Value);
 

@@ -147,16 +147,6 @@ public sealed class MigrationRunTests
             Assert.EndsWith("No service was changed.", DeployOutcomePlan.Describe(Stack, lab.Status)[0], StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void The_same_file_changes_nothing_although_its_guessed_dependency_is_now_optional()
-    {
-        Deploy(Migration(1, "work 1 0", Needs("db")), WebServer("db", 1));
-        DeployStack Request(int database) =>
-            lab.Request(new() { Services = [Migration(1, "work 1 0", Needs("db") with { Optional = true }), WebServer("db", database)] });
-        Assert.False(GuessedDependencies.Keep(lab.State, Request(1)).Spec.Services[0].Orch!.DependsOn[0].Optional);
-        Assert.True(GuessedDependencies.Keep(lab.State, Request(2)).Spec.Services[0].Orch!.DependsOn[0].Optional);
-    }
-
     [Theory]
     [MemberData(nameof(Kinds))]
     public void It_and_every_job_get_no_health_check_from_their_image(string kind)

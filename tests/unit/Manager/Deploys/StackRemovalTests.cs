@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Users;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;

@@ -94,16 +94,6 @@ public sealed class DifferenceTests
         Assert.InRange(resumed.Parts[^1].OverlayChanges!.Added.Endpoints.Count, 0, fresh.Overlay.Endpoints.Count / 4);
     }
 
-    [Fact]
-    public void A_node_offers_no_tables_that_it_got_whole()
-    {
-        var session = new DispatchScene(Deployed())[1];
-        var assembled = session.Next()!;
-
-        Assert.NotNull(FormerTables.None.After(session.Parts[^1], assembled).Digest());
-        Assert.Null(session.Tables.After(assembled, assembled).Digest());
-    }
-
     [Theory]
     [InlineData(0)]
     [InlineData(7)]

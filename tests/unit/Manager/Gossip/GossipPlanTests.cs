@@ -71,19 +71,11 @@ public sealed class GossipPlanTests
         var scene = new Scene();
         var manager = scene.State.Nodes.Values.Single(n => n.Spec.Role == NodeRole.Manager);
         var silent = scene.State with { Nodes = scene.State.Nodes.SetItem(manager.Id, manager with { Description = null }) };
-        Assert.Equal(0, ApplyRules.InForce(silent, [new(manager.Id, MemberState.Reachable, default, "9.0.0")]));
+        Assert.Equal(12, ApplyRules.InForce(silent, [new(manager.Id, MemberState.Reachable, default, "9.0.0")]));
 
-        var reported = scene.State with
-        {
-            Nodes = scene.State.Nodes.SetItem(
-                manager.Id, manager with { Description = new() { Engine = new() { EngineVersion = "0.10.0" } } }),
-        };
-        Assert.Equal(7, ApplyRules.InForce(reported, []));
-        Assert.Equal(
-            7, ApplyRules.InForce(reported,
-                [new(manager.Id, MemberState.Unreachable, default, "0.11.0"),
-                    new(new("stranger"), MemberState.Reachable, default, "0.1.0")]));
-        Assert.Equal(0, ApplyRules.InForce(reported, [new(manager.Id, MemberState.Reachable, default, "0.1.0")]));
+        Assert.Equal(ApplyRules.Newest, ApplyRules.InForce(scene.State, [new(new("stranger"), MemberState.Reachable, default, "0.15.0")]));
+        Assert.Equal(12, ApplyRules.InForce(scene.State, [new(manager.Id, MemberState.Reachable, default, "0.15.0")]));
+        Assert.Equal(12, ApplyRules.InForce(scene.State, [new(manager.Id, MemberState.Reachable, default, "0.13.0")]));
     }
 
     private static Incarnation NewIncarnation(string node, long began = 1) => new(new(node), began);

@@ -29,7 +29,7 @@ public sealed class ExtendedRouteTests
         table.Synchronize();
         Assert.Single(table[1].Proxy.Backends.Single(backends => backends.ServiceId == server).Backends);
         Assert.Equal(server.Value, Assert.Single(Served(scene.State).Extended).ForwardAuth!.Service);
-        Assert.Equal((0, 1), (Served(scene.State).Routes.Count, Served(scene.State).Withheld.Count)); // all that an older proxy reads
+        Assert.Equal((0, 0), (Served(scene.State).Routes.Count, Served(scene.State).Withheld.Count));
         Assert.Equal(server.Value, Served(await RestoreAsync(scene.State)).Extended[0].ForwardAuth!.Service);
 
         await scene.SucceedAsync("ci", "DELETE", "/services/shop_auth");

@@ -82,7 +82,7 @@ public sealed class RouteApiTests : AppliedApiScene
     {
         Configure(new() { NodeLabel = "edge" });
         await RunAsync(Site with { Port = 80 });
-        Assert.Equal("no node runs a proxy: none of release 0.11.0 or later has the label edge", await ProblemAsync());
+        Assert.Equal("no node runs a proxy: none has the label edge", await ProblemAsync());
     }
 
     [Fact]

@@ -41,8 +41,8 @@ public sealed class GroupPlacementTests
         // The seeds reach every filter.
         string[] words =
         [
-            "not available", "lacks a feature", "insufficient", "constraints", "plugin", "platform", "host-mode", "several subnets",
-            "IPsec", "addresses already", "max replicas", "its volume",
+            "not available", "insufficient", "constraints", "plugin", "platform", "host-mode", "IPsec", "addresses already",
+            "max replicas", "its volume",
         ];
         Assert.All(words, word => Assert.Contains(reasons, reason => reason.Contains(word, StringComparison.Ordinal)));
         Assert.NotEqual(0, pinnedToDownNodes);

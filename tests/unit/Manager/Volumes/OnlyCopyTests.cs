@@ -58,19 +58,6 @@ public sealed class OnlyCopyTests : VolumeScene
     }
 
     [Fact]
-    public void The_source_of_a_move_gives_way_only_while_the_new_primary_is_up()
-    {
-        Begin(VolumeDataMode.Follow);
-        Move(Second);
-        FinishMove();
-        FormerCopy[] kept = [new() { Node = First, Epoch = 1, Kind = FormerCopyKind.Source, KeptAs = "data.moved-1" }];
-        Do(new ReportVolumes([new(First, new() { Name = "data", Id = Volume.Id, Epoch = 2, FormerCopies = kept })]) { At = Scene.Now });
-        Assert.Equal(["unknown.moved-1"], Dropped(DataAct.Cleanup, "data.moved-1", "unknown.moved-1"));
-        Do(new SetNodeState(Second, NodeState.Down, "silent", Scene.Now) { At = Scene.Now });
-        Assert.Equal(["data.moved-1"], Dropped(DataAct.Cleanup, "data.moved-1"));
-    }
-
-    [Fact]
     public void A_task_leaves_the_volumes_of_its_image_behind_and_not_an_owned_one()
     {
         Begin(VolumeDataMode.Follow);

@@ -38,6 +38,6 @@ public sealed class LeaseSuspensionTests : IDisposable
     private LeaseSuspension Open() => new(Path.Combine(folder.FullName, "unfenced"), lease =>
     {
         inShim = lease.Until;
-        return Task.FromResult<ContainerLease?>(lease);
+        return Task.FromResult(lease);
     });
 }

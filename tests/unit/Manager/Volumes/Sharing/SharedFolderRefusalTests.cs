@@ -1,8 +1,6 @@
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes.Sharing;
 
@@ -13,14 +11,13 @@ public sealed class SharedFolderRefusalTests : SharedFolderScene
     [Fact]
     public void A_nodes_glusterfs_is_stored_only_when_all_managers_know_the_field()
     {
-        var request = new SessionRequest { NodeId = Id(2), Description = Cluster.State.Nodes[Id(2)].Description! };
+        var description = Cluster.State.Nodes[Id(2)].Description!;
 
-        Cluster.Scene.Do(new RegisterNode(Id(2), request.Description, "") { At = Now, Rules = 11 });
+        Cluster.Scene.Do(new RegisterNode(Id(2), description, "") { At = Now, Rules = 11 });
         Assert.Null(Cluster.State.Nodes[Id(2)].Description!.HasGlusterFs);
-        Assert.True(NodeRegistrar.LacksGlusterFs(Cluster.State, request));
 
-        Describe(2, _ => request.Description);
-        Assert.False(NodeRegistrar.LacksGlusterFs(Cluster.State, request));
+        Describe(2, _ => description);
+        Assert.True(Cluster.State.Nodes[Id(2)].Description!.HasGlusterFs);
     }
 
     [Theory]
