@@ -48,7 +48,8 @@ internal static class EnvFileFlag
         {
             foreach (var path in paths ?? [])
             {
-                foreach (var (name, value) in VariableFile.Parse(path, Text(call.Shell, "--env-file", path), Find, problems, budget))
+                var source = new EnvSource(path, Text(call.Shell, "--env-file", path), EnvSyntax.Basic);
+                foreach (var (name, value) in EnvFile.Parse(source, Find, problems, budget))
                     found[name] = value;
             }
         }

@@ -190,8 +190,6 @@ public sealed class DaemonHost
         var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
         var sockets = listeners.OpenApiSockets(log);
 
-        parts.Add("links for cAdvisor",
-            async () => await Task.Run(() => DockerLayerIds.UnlinkMounts(options.DataRoot), CancellationToken.None));
         var worker = await WorkerHost.StartAsync(WorkerOptionsFactory.Create(options, time), logs, stop);
         parts.Add("worker", worker.DisposeAsync);
         var proxy = new ProxySupervisor(

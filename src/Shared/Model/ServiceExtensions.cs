@@ -31,7 +31,7 @@ public sealed record ServiceExtension
     /// <summary>The job runs to its end before a deploy changes any other service of the stack.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsBeforeDeploy { get; init; }
 
-    /// <summary>Whether a deploy runs the service again after it has completed. Null: the stack's release decides.</summary>
+    /// <summary>Whether a deploy runs the service again after it has completed. Null: the file does not say, and it does not.</summary>
     public bool? RunsAtEveryDeploy { get; init; }
 
     /// <summary>A migration fails if one of its tasks runs for longer. Zero: no limit.</summary>

@@ -14,7 +14,7 @@ public static class DispatcherRpc
     private const string Service = "orch.Dispatcher";
 
     /// <summary>The call is then made again, so that it does not keep a connection for longer than its certificate allows.</summary>
-    internal static readonly TimeSpan ElectionCallTimeout = TimeSpan.FromHours(1);
+    private static readonly TimeSpan ElectionCallTimeout = TimeSpan.FromHours(1);
 
     private static readonly RpcMethod<SessionRequest, Assignments> Session = new(
         RpcKind.ServerStreaming, Service, "Session", Codec<SessionRequest>(), Codec<Assignments>()) { MaxMessageBytes = 64 << 20 };

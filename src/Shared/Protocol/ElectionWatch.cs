@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Shared.Protocol;
 
@@ -94,9 +93,6 @@ internal sealed class ElectionWatch(ClusterDispatcherOptions options, Action<Man
             {
                 // The manager is away, or the call has run out. Without it, the search asks that manager.
                 follower.IsCalled = false;
-                if (failure is RpcException { Status: RpcStatus.Unimplemented })
-                    await Task.Delay(DispatcherRpc.ElectionCallTimeout, options.Time, follower.Stop).ConfigureAwait(
-                        ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
         }
     }

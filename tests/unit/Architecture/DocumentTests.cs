@@ -116,7 +116,8 @@ public sealed partial class DocumentTests
     public void No_page_names_a_version_that_was_not_released()
     {
         var present = Version.Parse(Release.Version);
-        List<Version> released = [.. ReleasedLists.Versions("commands"), present];
+        var fixtures = Directory.GetDirectories(Checkout.At("tests/integration/Compatibility/Released"));
+        List<Version> released = [.. fixtures.Select(directory => Version.Parse(Path.GetFileName(directory))), present];
         AssertNone(
             from page in DocumentPage.All
             from mention in VersionMention().Matches(page.Text)

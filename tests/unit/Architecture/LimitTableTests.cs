@@ -74,7 +74,6 @@ public sealed partial class LimitTableTests
         ["ServiceHistory.MaxRevisions", "StackHistory.MaxBytes"],
         ["EntryLimits.MaxEntryBytes"],
         ["EntryLimits.MaxCommandBytes"],
-        ["EntryLimits.MaxUndividedBytes"],
         ["PortSet.MaxPorts"],
         ["DeregistrationDelay.Max"],
         ["TaskTemplate.MaxCharacters"],

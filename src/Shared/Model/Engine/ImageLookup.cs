@@ -36,7 +36,7 @@ public sealed record ImageLookup
     /// <summary>The registry works, and refuses the request by a rule of its own, as Harbor does for a vulnerable image (412).</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsRejected { get; init; }
 
-    /// <summary>The lookup has failed, but a node has built or loaded the image, reaches its registry, or is too old to say.</summary>
+    /// <summary>The lookup has failed, but a node has built or loaded the image, or reaches its registry.</summary>
     public bool IsOnNodes { get; init; }
 
     /// <summary>The image was built or loaded on this host, so no registry was asked.</summary>

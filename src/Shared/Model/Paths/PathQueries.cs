@@ -155,7 +155,7 @@ public sealed record FolderVolumeStatus(string Name)
     /// <summary>The first files that a rollback leaves because they may be data, beside the conflicts.</summary>
     public IReadOnlyList<string> Held { get; init => field = value ?? []; } = [];
 
-    /// <summary>Null if they were not asked for, or the node's release is older.</summary>
+    /// <summary>Null if they were not asked for.</summary>
     public FolderWrites? Writes { get; init; }
 
     /// <summary>Those of the query's parts that no task has written.</summary>

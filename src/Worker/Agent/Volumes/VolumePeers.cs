@@ -47,7 +47,10 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
 }
 
 /// <summary>Some parts of a <see cref="RedundantCopy"/>, with its members of the same names.</summary>
-internal sealed record ReadRequest(IReadOnlyList<FilePart> Parts, string? KeptAs, bool IsEqual);
+internal sealed record ReadRequest(IReadOnlyList<FilePart> Parts, string? KeptAs, bool IsEqual)
+{
+    public IReadOnlyList<FilePart> Parts { get; init => field = value ?? []; } = Parts ?? [];
+}
 
 /// <summary>Asks to commit the copies of so many volumes together. Each comes in a call of its own, with the same id.</summary>
 internal sealed record GroupCommitRequest(string Id, int Volumes);

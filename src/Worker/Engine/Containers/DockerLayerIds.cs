@@ -4,7 +4,7 @@ namespace Orchestrator.Worker.Engine.Containers;
 /// The files by which cAdvisor finds a container's writable layer. It reads <c>image/overlay2/layerdb/mounts/ID/mount-id</c> below the data
 /// root, ignores a container without that file, and measures <c>overlay2/MOUNT-ID/diff</c> and <c>containers/ID</c>.
 /// </summary>
-public static class DockerLayerIds
+internal static class DockerLayerIds
 {
     /// <summary>Links Docker's directory of mounts to the containers, so that a container's file is removed with it.</summary>
     internal static void LinkMounts(string dataRoot)
@@ -12,17 +12,6 @@ public static class DockerLayerIds
         var mounts = Path.Combine(Directory.CreateDirectory(Path.Combine(dataRoot, "image/overlay2/layerdb")).FullName, "mounts");
         if (!Path.Exists(mounts))
             Directory.CreateSymbolicLink(mounts, "../../../containers");
-    }
-
-    /// <summary>Reverts <see cref="LinkMounts"/>. Version 0.10.0 refuses a data root with a directory <c>image</c> as Docker's.</summary>
-    public static void UnlinkMounts(string dataRoot)
-    {
-        var mounts = new FileInfo(Path.Combine(dataRoot, "image/overlay2/layerdb/mounts"));
-        if (mounts.LinkTarget is null)
-            return;
-        File.Delete(mounts.FullName);
-        foreach (var directory in (string[])["image/overlay2/layerdb", "image/overlay2", "image"])
-            Directory.Delete(Path.Combine(dataRoot, directory));
     }
 
     /// <summary>Writes a container's files unless it has them.</summary>

@@ -13,8 +13,8 @@ namespace Orchestrator.Worker.Engine.Containers;
 /// no later daemon can listen on that file. So each daemon mounts its own sockets in their place when it starts.
 /// </summary>
 /// <remarks>
-/// Keeping the listening socket open in the shim would not be enough: it would be lost with the shim, and shims of earlier releases do not
-/// have it. Clients would also wait for a daemon that is stopped, instead of being refused.
+/// Keeping the listening socket open in the shim would not be enough: it would be lost with the shim. Clients would also wait for a daemon
+/// that is stopped, instead of being refused.
 /// </remarks>
 internal sealed class SocketMounts(ContainerHost containers, IReadOnlyList<string> sockets, NodeConditions conditions, ILogger log)
 {

@@ -25,27 +25,10 @@ public sealed class StackVariableTests : IDisposable
     }
 
     [Theory]
-    [InlineData("k7$$x #9", "k7$x", "WARNING.* stored literally, in KEY\\.")]
-    [InlineData("\"k7\"", "k7", "stored literally, in KEY\\.")]
-    [InlineData("'k7$$x #9'", "k7$$x #9", "^\\S+: the text between the single quotes is stored for KEY\nThe change")]
-    [InlineData("k7 ", "k7", "stored literally, in KEY\\.")]
-    [InlineData("k7#9=", "k7#9=", "^The change")]
-    [InlineData("'k7", "'k7", "each value is the rest of its line")]
-    [InlineData("k7${x", "k7${x", "each value is the rest of its line")]
-    public async Task A_plain_line_is_stored_whole_or_its_variable_is_named(string written, string stored, string message)
-    {
-        await using var engine = (await FakeEngine.StartAsync()).On("POST /orch/stacks/shop/env", "", 204);
-        await WriteAsync($"HOST=shop\r\nKEY={written}\n");
-        var ran = await engine.RunAsync("stack", "env", "set", "--env-file", file, "shop");
-        Assert.Matches(message, ran.Error);
-        Assert.DoesNotContain("k7", ran.Error.Replace(file, "", StringComparison.Ordinal), StringComparison.Ordinal);
-        Assert.Equal(["HOST=shop", $"KEY={stored}"], ModelJson.Read<StackEnvChange>(Encoding.UTF8.GetBytes(engine.Calls[^1].Body)).Set);
-    }
-
-    [Theory]
     [InlineData("A='a'\nB='b\n")]
+    [InlineData("A=a\nB=b${x\n")]
     [InlineData("A=${UNSET:?}\n")]
-    public async Task A_mistake_in_a_file_that_uses_the_syntax_of_dot_env_stores_nothing(string text)
+    public async Task A_mistake_in_a_file_stores_nothing(string text)
     {
         await using var engine = (await FakeEngine.StartAsync()).On("POST /orch/stacks/shop/env", "", 204);
         await WriteAsync(text);

@@ -107,15 +107,15 @@ public sealed class UsageTests
         Assert.Equal([1, null, 2], UsageApi.Read(Host1, new(200, "application/json", sent)).Nodes[0].MilliCpus);
     }
 
-    [Theory]
-    [InlineData(404, """{"message":"page not found"}""", "older than 0.11.0")]
-    [InlineData(200, """{"Nodes":[{"NodeID":"host2"}]}""", "another node")]
-    public void A_node_without_samples_is_listed_with_the_reason(int status, string body, string reason)
+    [Fact]
+    public void A_node_without_samples_is_listed_with_the_reason()
     {
-        var node = Assert.Single(UsageApi.Read(Host1, new(status, "application/json", Encoding.UTF8.GetBytes(body))).Nodes);
+        var body = Encoding.UTF8.GetBytes("""{"Nodes":[{"NodeID":"host2"}]}""");
+
+        var node = Assert.Single(UsageApi.Read(Host1, new(200, "application/json", body)).Nodes);
 
         Assert.Equal(Host1, node.NodeId);
-        Assert.Contains(reason, node.Problem, StringComparison.Ordinal);
+        Assert.Contains("another node", node.Problem, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -35,18 +35,6 @@ public sealed class ElectionWatchTests
     }
 
     [Fact]
-    public async Task Followers_of_an_older_release_are_searched()
-    {
-        managers[1].IsOlder = managers[2].IsOlder = true;
-        using var dispatcher = Connect(TimeSpan.FromSeconds(10));
-        await (await OpenAsync(dispatcher)).DisposeAsync();
-        managers[0].IsGone = true;
-        managers[2].Elected.SetResult();
-        await using var second = await OpenAsync(dispatcher);
-        Assert.Equal("third", second.Current.SessionId);
-    }
-
-    [Fact]
     public async Task A_node_of_a_small_cluster_has_no_connection_to_the_followers()
     {
         using var dispatcher = Connect(TimeSpan.Zero);
@@ -84,7 +72,6 @@ public sealed class ElectionWatchTests
         internal TaskCompletionSource Elected { get; } = new();
         internal TimeSpan Spread { get; set; }
         internal bool IsGone { get; set; }
-        internal bool IsOlder { get; set; }
         internal int Dials { get; set; }
         internal int Sessions { get; private set; }
         internal int Watches { get; private set; }
@@ -101,8 +88,8 @@ public sealed class ElectionWatchTests
         public async Task<AwaitElectionReply> AwaitElectionAsync(AwaitElectionRequest request, CancellationToken stop)
         {
             Watches++;
-            if (IsOlder || IsGone)
-                throw new RpcException(IsGone ? RpcStatus.Unavailable : RpcStatus.Unimplemented, "refused");
+            if (IsGone)
+                throw new RpcException(RpcStatus.Unavailable, "refused");
             await Elected.Task.WaitAsync(stop);
             return new();
         }
