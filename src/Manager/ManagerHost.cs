@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Dispatch.Capacity;
 using Orchestrator.Manager.DnsRecords;
+using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Acme;
@@ -99,7 +100,7 @@ public sealed partial class ManagerHost : IAsyncDisposable
                 peers.ChannelOptions, options.Time, options.Logs.CreateLogger<RpcPeerNetwork>(), () => options.Random.Fraction())
         {
             Address = options.Address,
-            Heard = Heard,
+            Heard = new PeerStreams(peers, outdated, log).Accept,
             IsIgnored = outdated.IsVoteOfOne,
         });
         raft = new(
@@ -378,6 +379,14 @@ public sealed partial class ManagerHost : IAsyncDisposable
 
     private AkkaGossip StartGossip(Incarnation incarnation) =>
         new(incarnation, options.Release, GossipCalls, options.Time, options.Logs.CreateLogger<GossipLoop>());
+
+    private ImmutableArray<MemberStatus> MemberStatuses() => gossip?.MemberStatuses ?? MemberStatus.None;
+
+    /// <summary>Managers that are unreachable or leaving are asked last.</summary>
+    private bool IsAway(ManagerPeer peer) => MemberStatuses().Any(s => s.Node == peer.NodeId && s.State != MemberState.Reachable);
+
+    /// <summary>The leader's address; null if it is not known here.</summary>
+    private string? LeaderAddress() => raft.Current.Leader is { } leads ? peers.Find(leads)?.Address : null;
 
     private static PeerId NumberOf(ManagerOptions options) => new(MemberNumber.For(options.NodeId, options.Member).Value);
 }

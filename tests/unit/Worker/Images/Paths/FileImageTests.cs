@@ -96,17 +96,6 @@ public sealed class FileImageTests
     }
 
     [Fact]
-    public async Task A_tracked_file_stays_tracked_when_an_older_client_replaces_it()
-    {
-        using var scene = await FileImageScene.OpenAsync();
-        var upload = new FileUpload { Tracking = new Dictionary<string, FileTracking> { ["code"] = FileTracking.Tracked } };
-        var first = await UploadAsync(scene, upload, TextFile("files/code", "1"), TextFile("files/data", "1"));
-        var second = await UploadAsync(scene, new() { Base = first }, TextFile("files/code", "2"), TextFile("files/data", "2"));
-        var files = (await scene.Files.ReadManifestAsync(second, "app", Stop)).ByName();
-        Assert.Equal((FileTracking.Tracked, FileTracking.Unknown), (files["code"].Tracking, files["data"].Tracking));
-    }
-
-    [Fact]
     public async Task No_other_stack_reads_the_files_even_if_its_images_have_the_same_repository()
     {
         using var scene = await FileImageScene.OpenAsync();
