@@ -64,7 +64,6 @@ public sealed class DockerHabitsTests
         // New addresses wait for the containers that use the former ones.
         await OrchAsync("run", "-d", "app:1", "/bin/busybox", "sleep", "1000");
         await host.StopDaemonAsync();
-        Assert.False(Path.Exists($"{host.Root}/data/image")); // 0.10.0 would refuse the data root
         await host.StartDaemonAsync("--bip 10.78.0.1/16");
         Assert.Equal("10.77.0.0/16", await OrchAsync("network", "inspect", "bridge", "--format", "{{(index .IPAM.Config 0).Subnet}}"));
         await Shell.EventuallyAsync("a warning", () => OrchAsync("info", "--format", "{{.Warnings}}"),

@@ -15,8 +15,8 @@ public sealed class SlowestFirstOrderer : ITestCollectionOrderer
 {
     private static readonly string[] SlowestIntegrationTests =
     [
-        "labs", "hosts", "TlsApiTests", "ReleasedClusterTests", "OneHostTests", "HealthTests", "RoleCrashTests", "BuiltImageTests",
-        "OverlayTests", "SecretTests", "GossipTests",
+        "labs", "hosts", "TlsApiTests", "ReleasedClusterTests", "ReleasedRestoreTests", "ReleasedStandbyTests", "OneHostTests",
+        "HealthTests", "RoleCrashTests", "BuiltImageTests", "OverlayTests", "SecretTests", "GossipTests",
     ];
 
     /// <summary>The longest of a full run, and then the longest of the gate.</summary>
