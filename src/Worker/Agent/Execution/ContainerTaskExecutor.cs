@@ -326,7 +326,7 @@ internal sealed class ContainerTaskExecutor(
         health.Status switch
         {
             HealthStatus.Healthy => HealthState.Healthy,
-            HealthStatus.Unhealthy when !state.StoppedByClient => HealthState.Unhealthy,
+            HealthStatus.Unhealthy when !state.IsHeldByClient => HealthState.Unhealthy,
             _ => HealthState.Starting,
         },
         HealthPlan.FailureOutput(health));

@@ -126,7 +126,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
     private async Task RestartAsync(ApiRequest request)
     {
         var (grace, signal) = (Grace(request), request.Query("signal"));
-        var id = await parts.Containers.Replicas.AnnounceClientRestartAsync(request.Argument("id"), signal, request.Stop);
+        var id = parts.Containers.Replicas.AdmitClientStart(request.Argument("id"));
         await parts.Containers.RestartAsync(id, grace, signal, request.Stop);
         await request.ReplyAsync(204);
     }

@@ -33,7 +33,7 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     internal int OwnOomKills => int.CreateSaturating(State.OomKills - State.ConsoleOomKills);
 
     /// <summary>A client has stopped the container, and may start it again.</summary>
-    internal bool AwaitsStart => State is { Status: ContainerStatus.Exited, StoppedByClient: true, IsRetired: false };
+    internal bool AwaitsStart => State is { Status: ContainerStatus.Exited, IsHeldByClient: true, IsRetired: false };
 
     /// <summary>The container belongs to a task, so only the task's own state can let it run.</summary>
     internal bool IsTask => TaskLabels.IsTask(Container);

@@ -97,7 +97,7 @@ internal sealed partial class ContainerSupervisor
     /// <summary>Stops the container if it is running, then starts it with the same addresses.</summary>
     internal async Task RestartAsync(TimeSpan? grace, string? signal, CancellationToken stop)
     {
-        await inbox.InvokeAsync("restart", () => Task.FromResult(isRestarting = true), stop);
+        await inbox.InvokeAsync("restart", () => Task.FromResult(SetRestarting(true)), CancellationToken.None);
         try
         {
             await StopAsync(grace, signal, stop);
@@ -107,7 +107,7 @@ internal sealed partial class ContainerSupervisor
         {
             await inbox.PostAsync("restarted", async () =>
             {
-                isRestarting = false;
+                SetRestarting(false);
                 ReleaseAddressesUnlessNeeded();
                 if (recorded.Container.HostConfig.AutoRemove && recorded.State.Status == ContainerStatus.Exited)
                     await RemoveNowAsync();

@@ -100,6 +100,19 @@ internal sealed partial class ContainerSupervisor
         return Task.CompletedTask;
     }, stop);
 
+    /// <summary>A running task outlasts a restart. After an interrupted one, its container's exit ends it.</summary>
+    private bool SetRestarting(bool begins)
+    {
+        var holdsTask = begins && Snapshot is { IsTask: true, State.Status: ContainerStatus.Running };
+        if (holdsTask != recorded.State.IsRestartedByClient)
+        {
+            recorded.Keep(recorded.State with { IsRestartedByClient = holdsTask });
+            recorded.WakeHealthWatchers();
+        }
+
+        return isRestarting = begins;
+    }
+
     /// <summary>Refuses all later starts.</summary>
     internal Task RetireAsync(CancellationToken stop) => inbox.InvokeAsync("retire", () =>
     {

@@ -17,16 +17,6 @@ internal sealed class ReplicaContainers(ContainerIndex index)
         return supervisor.Id;
     }
 
-    /// <summary>Lets any task outlast the restart that follows.</summary>
-    /// <inheritdoc cref="AdmitClientStart"/>
-    internal async Task<string> AnnounceClientRestartAsync(string reference, string? signal, CancellationToken stop)
-    {
-        var supervisor = index.Find(AdmitClientStart(reference));
-        if (supervisor.Snapshot.IsTask)
-            await supervisor.AnnounceClientStopAsync(signal, stop);
-        return supervisor.Id;
-    }
-
     /// <summary>Leaves the first start of a task's container to the agent: the task that it replaces may still run.</summary>
     /// <returns>The container's id.</returns>
     /// <exception cref="ContainerConflictException">The container's task has not started.</exception>

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text.Json.Serialization;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -156,6 +157,12 @@ public sealed record StoredState
 
     /// <summary>A client of the API has stopped the container, and may start it again. Neither a kill nor the agent sets it.</summary>
     public bool StoppedByClient { get; init; }
+
+    /// <summary>A client is restarting the running task. It is not stored, because that call ends with the daemon.</summary>
+    [JsonIgnore] public bool IsRestartedByClient { get; init; }
+
+    /// <summary>The container's exit is a client's doing, and does not end its task.</summary>
+    [JsonIgnore] public bool IsHeldByClient => StoppedByClient || IsRestartedByClient;
 
     /// <summary>Its task has ended, so another container may have its addresses, volumes and files. It never starts again.</summary>
     public bool IsRetired { get; init; }

@@ -24,6 +24,40 @@ public sealed class OneContainerTests
         await UntilAsync(node, status => status.State == TaskState.Failed);
     }
 
+    [Fact]
+    public async Task A_task_ends_with_its_container_after_the_client_has_given_its_restart_up()
+    {
+        await using var node = new TestNode();
+        using var client = new CancellationTokenSource();
+        var id = await RunAsync(node);
+        var restart = await BeginRestartAsync(node, id, client.Token);
+
+        await client.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => restart);
+        node.Host.Runtime.Exit(id, 1);
+
+        await UntilAsync(node, status => status.State == TaskState.Failed);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_call_that_has_ended_with_the_daemon_does_not_hide_a_later_crash(bool isRestart)
+    {
+        var node = new TestNode();
+        var id = await RunAsync(node);
+        await node.StopDaemonAsync();
+        var directory = DirectoryOf(node, id);
+        directory.Write(directory.ReadState()! with { StoppedByUser = true, IsRestartedByClient = isRestart, StoppedByClient = !isRestart });
+        await using var again = new TestNode(node.Host);
+        again.Manager.Send(complete: true, [TestNode.Assign(1)]);
+        await UntilAsync(again, status => status.State == TaskState.Running);
+
+        again.Host.Runtime.Exit(id, 1);
+
+        await UntilAsync(again, status => status.State == TaskState.Failed);
+    }
+
     [Theory]
     [InlineData("stop")]
     [InlineData("kill")]
@@ -144,15 +178,26 @@ public sealed class OneContainerTests
         return node.ContainerOf(1);
     }
 
-    private static async Task RestartAsync(TestNode node, string id) => await node.Host.Containers.RestartAsync(
-        await node.Host.Containers.Replicas.AnnounceClientRestartAsync(id, null, Stop), null, null, Stop);
+    private static async Task RestartAsync(TestNode node, string id) =>
+        await node.Host.Containers.RestartAsync(node.Host.Containers.Replicas.AdmitClientStart(id), null, null, Stop);
+
+    /// <summary>The program ignores the signal, so the restart waits.</summary>
+    private static async Task<Task> BeginRestartAsync(TestNode node, string id, CancellationToken stop)
+    {
+        node.Host.Runtime.Ignored.Add(15);
+        var restart = node.Host.Containers.RestartAsync(id, Timeout.InfiniteTimeSpan, null, stop);
+        await FakeHost.UntilAsync(() => node.Host.Containers.TryFind(id)!.State.StoppedByUser, "the signal is sent");
+        return restart;
+    }
 
     private static void EditContainer(TestNode node, string id, Func<StoredContainer, StoredContainer> change)
     {
-        var folder = Path.GetDirectoryName(node.Host.Runtime.Requests[id].Root.Upper)!;
-        var directory = new ContainerDirectory(Path.GetDirectoryName(folder)!, id);
+        var directory = DirectoryOf(node, id);
         directory.Write(change(directory.ReadContainer()!));
     }
+
+    private static ContainerDirectory DirectoryOf(TestNode node, string id) =>
+        new(Path.GetDirectoryName(Path.GetDirectoryName(node.Host.Runtime.Requests[id].Root.Upper))!, id);
 
     private static void Edit(string file, string text, string replacement)
     {

@@ -58,6 +58,8 @@ internal sealed record RecoveryPlan(ImmutableArray<RecoveredContainer> Keep, Imm
         if (record is not null)
         {
             // If the container has ended, the watch for exits reports it. Until then its state is that of a running container.
+            // A client's stop that has not ended it was interrupted with the daemon, and says nothing about a later exit.
+            var isStopped = state.Status == ContainerStatus.Running && state.StoppedByClient && record.Exit is not null;
             var taken = state with
             {
                 Status = ContainerStatus.Running,
@@ -65,7 +67,7 @@ internal sealed record RecoveryPlan(ImmutableArray<RecoveredContainer> Keep, Imm
                 Pid = record.Pid,
                 StartedAt = record.StartedAt,
                 StoppedByUser = state.Status == ContainerStatus.Running && state.StoppedByUser,
-                StoppedByClient = state.Status == ContainerStatus.Running && state.StoppedByClient,
+                StoppedByClient = isStopped,
             };
             return new RecoveredContainer(container, taken, WasRunning: true, Changed: true);
         }
