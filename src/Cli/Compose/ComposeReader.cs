@@ -121,6 +121,8 @@ internal static class ComposeReader
         try
         {
             var ofUser = Variables(inputs, problems, budget);
+            if (problems.HasUnreadable)
+                return null; // every variable of that env file would be reported as missing
             var variables = project?.AddTo(ofUser, problems) ?? ofUser;
             var folder = new StackFolder(inputs.Folder, Path.GetDirectoryName(inputs.Files[0].Name) ?? "");
             return new StackLoader(inputs, problems, budget).Load(inputs.Files, folder, variables, []) is { } merged

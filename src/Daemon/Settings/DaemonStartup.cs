@@ -83,7 +83,7 @@ public sealed record DaemonStartup
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            problems.Add(new("--config-file", $"{path} cannot be read: {e.Message}"));
+            problems.Add(new("--config-file", e.Message));
         }
 
         return FileSettings.None;

@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Compose.Syntax;
@@ -19,11 +18,11 @@ internal static class FileText
         {
             if (bytes.Length <= MaxBytes)
                 return InputFile.Text(bytes, "the file");
-            problems.Add(new SourceLocation(file, 1, 1), InputFile.TooLong("the file", MaxBytes));
+            problems.AddUnreadable(file, InputFile.TooLong("the file", MaxBytes));
         }
         catch (IOException e)
         {
-            problems.Add(new SourceLocation(file, 1, 1), e.Message);
+            problems.AddUnreadable(file, e.Message);
         }
 
         return null;

@@ -26,6 +26,9 @@ internal sealed class ProblemList
 
     internal bool Any => found.Count > 0;
 
+    /// <summary>Whether a whole file could not be read.</summary>
+    internal bool HasUnreadable => found.Exists(problem => problem.At.Line == 0);
+
     /// <summary>Whether the messages of further problems are dropped.</summary>
     internal bool IsFull => found.Count > MaxProblems;
 
@@ -60,6 +63,9 @@ internal sealed class ProblemList
         if (!IsFull && known.Add((at, message)))
             found.Add((at, found.Count < MaxProblems ? message : $"more than {MaxProblems} problems: the others are not shown"));
     }
+
+    /// <summary>Adds the problem of a whole file. It has no line.</summary>
+    internal void AddUnreadable(string file, string message) => Add(new SourceLocation(file, 0, 0), message);
 
     /// <summary>Adds the problem that ended the reading, also to a full list.</summary>
     internal void Add(StackLimitException limit) => found.Add((limit.At, limit.Message));
@@ -97,7 +103,9 @@ internal sealed class ProblemList
         return [.. found
             .OrderBy(p => rank.GetValueOrDefault(p.At.File, int.MaxValue))
             .ThenBy(p => p.At)
-            .Select(p => new Problem(p.At.ToString(), causes.TryGetValue(p.At, out var cause) ? $"{p.Message}; {cause}" : p.Message))];
+            .Select(p => new Problem(
+                p.At.Line == 0 ? p.At.File : p.At.ToString(),
+                causes.TryGetValue(p.At, out var cause) ? $"{p.Message}; {cause}" : p.Message))];
     }
 
     private static string Shortened(string message) =>

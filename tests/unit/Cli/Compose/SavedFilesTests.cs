@@ -32,6 +32,14 @@ public sealed class SavedFilesTests
         Assert.Matches("^web.env:.* UTF-8", Assert.Single(result.Problems).ToString());
     }
 
+    [Fact]
+    public void The_variables_of_such_a_file_are_not_reported_as_missing()
+    {
+        var result = Read(Encoding.UTF8.GetBytes("services: {web: {image: '${A:?}', command: $B}}"),
+            path => path == "/stack/.env" ? [.. "A=x\nB=caf"u8, 0xE9] : null);
+        Assert.Equal((".env", 0), (Assert.Single(result.Problems).Where, result.Warnings.Count));
+    }
+
     [Theory]
     [InlineData("--env-file")]
     [InlineData("--label-file")]
@@ -67,7 +75,7 @@ public sealed class SavedFilesTests
 
     [Fact]
     public void A_file_beyond_the_limit_is_refused() =>
-        Assert.Equal("stack.yml:1:1: the file is longer than 4 MiB", Problem(new byte[FileText.MaxBytes + 1]));
+        Assert.Equal("stack.yml: the file is longer than 4 MiB", Problem(new byte[FileText.MaxBytes + 1]));
 
     [Theory]
     [InlineData("services:\n  web:\n\u00A0   image: x\n", "line 3, column 1 contains a non-breaking space (U+00A0): type a plain space")]
