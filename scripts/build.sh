@@ -113,7 +113,7 @@ publish() {
     esac
     rm -rf "$out"
     # A native build compacts its heap, which lowers its peak from 4.1 to 3.2 GB.
-    [[ ${options[*]} != *PublishAot=true* ]] || local -x DOTNET_GCConserveMemory=6
+    [[ ${options[*]} != *PublishAot=true* ]] || local -x DOTNET_GCConserveMemory=${DOTNET_GCConserveMemory:-6}
     write_program "$1" publish $project "$out" "${options[@]}"
     printf '%s\n' "$stamp" >"$out/stamp"
     [ -L "$root/build/$1" ] || rm -rf "${root:?}/build/$1"
