@@ -59,7 +59,7 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
         }
     }
 
-    /// <summary>Only the word of all nodes refuses a deploy, and only that of a file that states its dialect.</summary>
+    /// <summary>Only the word of all nodes refuses a deploy.</summary>
     private async Task<DeployNotices> SearchNodesAsync(ComposeVolume volume, string name, CancellationToken stop)
     {
         var nodes = await NodeVolumeList.AskAsync(call.Client, name, stop);
@@ -75,8 +75,6 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
             return Warn($"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it");
         if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
             return Warn($"{subject} is not on any node's disk, and starts empty unless a volume plugin on its task's node has it");
-        if (file.Dialect is not { IsStated: true })
-            return Warn($"{subject} is not on any node, and starts empty. If it should have data, correct its name and deploy again");
         var problem = $"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"";
         return new() { Problems = [problem] };
 

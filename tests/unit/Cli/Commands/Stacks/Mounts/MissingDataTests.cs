@@ -13,17 +13,9 @@ public sealed class MissingDataTests
     [InlineData("/nodes", """[{"ID":"b","Spec":{},"Description":{"Engine":{"Plugins":[{"Type":"Volume","Name":"s"}]}}}]""", 0, "plugin on")]
     public async Task An_external_volume_is_refused_only_if_no_node_can_have_it(string path, string response, int code, string error)
     {
-        var ran = await DeployAsync(External + "\nx-orch: {dialect: compose}", $"GET {path}", response);
+        var ran = await DeployAsync(External, $"GET {path}", response);
         Assert.Matches(error, ran.Error);
         Assert.Equal(code, ran.Code);
-    }
-
-    [Fact]
-    public async Task A_file_that_states_no_dialect_is_deployed_with_a_warning()
-    {
-        var ran = await DeployAsync(External, "GET /nodes", "[]");
-        Assert.Matches("^WARNING: .*the external volume db is not on any node, and starts empty", ran.Error);
-        Assert.Equal(0, ran.Code);
     }
 
     [Fact]
