@@ -8,16 +8,15 @@ public sealed class VolumeRemoveTests
         """;
 
     [Fact]
-    public async Task A_script_that_names_only_the_data_of_a_stopped_service_deletes_it_with_a_warning()
+    public async Task A_script_that_names_only_the_data_of_a_stopped_service_is_refused()
     {
         await using var engine = await StartAsync();
         var ran = await engine.RunAsync("volume", "rm", "data", "log");
-        Assert.Equal((0, "data\nlog\n", 2), (ran.Code, ran.Out, CountResets(engine)));
-        Assert.StartsWith("WARNING: this deletes the data of db\n", ran.Error, StringComparison.Ordinal);
+        Assert.Equal((1, "", 0), (ran.Code, ran.Out, CountResets(engine)));
     }
 
     [Fact]
-    public async Task A_command_that_also_names_other_volumes_leaves_that_data()
+    public async Task A_script_removes_the_unused_volumes_and_leaves_that_data_also_with_force()
     {
         await using var engine = await StartAsync();
         var ran = await engine.RunAsync("volume", "rm", "--force", "data", "junk");
