@@ -190,7 +190,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
 
     private static string StopsFirst(Service service, string data) =>
         $"WARNING: {service.Spec.Name} stops first in spite of \"order: start-first\", because it has data in {data}. "
-        + "If two tasks may write that at once, give its mount \"x-orch: {shared: true}\"";
+        + "If two tasks may write that at once, give its mount \"x-orch: {shared: true}\". If it is a cache, use \"data: local\"";
 
     private string? FindNotice(Service service, OwnedVolume volume)
     {

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Compose;
-using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Paths.Resolution;
@@ -96,10 +95,7 @@ public static class AnonymousVolumePlan
         // A dialect that the deploy has chosen may be wrong, and must not cost data.
         if (context.Paths.IsDialectStated && context.Paths.Dialect == Dialect.Swarm.Name)
             return "as in Swarm";
-        if (service.Mode.IsJob || MountContext.IsAutoscaled(service))
-            return "because its tasks come and go";
-        var overlaps = service.UpdateConfig?.Order == "start-first" || CanaryOptions.Effective(service) is not null;
-        return overlaps ? "because an update runs two tasks of a replica at once" : null;
+        return service.Mode.IsJob || MountContext.IsAutoscaled(service) ? "because its tasks come and go" : null;
     }
 
     private static string? FindFormerReason(ServiceMounts? deployed, string target, MountContext context)

@@ -103,6 +103,16 @@ public sealed class OwnerTests : MountScene
     }
 
     [Theory]
+    [InlineData("deploy: {update_config: {order: start-first}}", true)]
+    [InlineData("x-orch: {canary: {replicas: 1}}, deploy: {replicas: 2}", true)]
+    [InlineData("deploy: {update_config: {order: start-first}}, volumes: [{type: volume, target: /var/lib/db, x-orch: {data: local}}]", false)]
+    public async Task An_update_that_overlaps_its_tasks_keeps_the_image_s_volume_unless_that_is_a_cache(string keys, bool isKept)
+    {
+        await DeployAsync($"services: {{db: {{image: db, {keys}}}}}");
+        Assert.Equal(isKept, MountsOf("db").Any(mount => mount.Source == "app_db_var-lib-db_{{.Task.Slot}}"));
+    }
+
+    [Theory]
     [InlineData("", true)]
     [InlineData("x-orch: {dialect: swarm}", false)]
     public async Task Only_a_file_that_states_the_dialect_swarm_gives_up_the_data_of_anonymous_volumes(string top, bool isKept)
