@@ -23,6 +23,10 @@ internal static class StackTagPlan
             .Where(tag => tag.WithData.Count > 0),
     ];
 
+    /// <summary>A pipeline pushes its application's tag in order to release it. A database's tag moves without anybody's wish.</summary>
+    internal static bool IsOfApplication(MovedTag tag) =>
+        DataServices.IsOneApplication([.. tag.Users.Select(user => user.Deployed).OfType<ServiceSpec>()], ListWritten);
+
     /// <summary>Gives a service that is new to a tag the digest with which its stack runs that tag.</summary>
     /// <remarks>Among several digests, that of the service's own data goes first, and then that of any data.</remarks>
     internal static WantedImage WithPeer(WantedImage wanted, IEnumerable<ServiceSpec> deployed)

@@ -165,15 +165,15 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
         const string advice = "With \"x-orch: {images: pinned}\" or \"pull_policy: missing\", only --pull updates the image";
         var services = string.Join(", ", tag.WithData);
         var moved = $"WARNING: the tag {tag.Image} now points to a different image, which may convert the data of {services}";
+        var mayMove = options.Asks
+            ? await Confirmation.AskAsync(call, $"{moved}.\n{advice}.\nDeploy the new image?", stop)
+            : StackTagPlan.IsOfApplication(tag);
+        var users = string.Join(", ", tag.Users.Select(user => user.Service));
+        var outcome = mayMove ? advice : $"Keeping the image of {users}. To update it, deploy with --pull";
         if (!options.Asks)
-        {
-            await call.WarnAsync([$"{moved}. {advice}"]);
-            return true;
-        }
-
-        if (await Confirmation.AskAsync(call, $"{moved}.\n{advice}.\nDeploy the new image?", stop))
-            return true;
-        await call.WarnAsync([$"Keeping the image of {string.Join(", ", tag.Users.Select(user => user.Service))}"]);
-        return false;
+            await call.WarnAsync([$"{moved}. {outcome}"]);
+        else if (!mayMove)
+            await call.WarnAsync([outcome]);
+        return mayMove;
     }
 }

@@ -61,12 +61,8 @@ internal sealed class DowngradePlan(ClusterState before, ClusterState after)
     private bool RunsApplication(Service service)
     {
         var same = before.ServiceIndex.InStack(StackNames.FromLabels(service.Spec.Labels) ?? "")
-            .Where(other => !other.Spec.Mode.IsJob && ImageOf(other) == ImageOf(service)).ToList();
-        if (same.Exists(other => DataServices.IsApplication(other.Spec)))
-            return true;
-
-        // A database lets no second program write its files.
-        return same.Exists(other => other.Id != service.Id && WrittenData.BySpec(other).Intersect(WrittenData.BySpec(service)).Any());
+            .Where(other => ImageOf(other) == ImageOf(service)).ToDictionary(other => other.Spec.Name, StringComparer.Ordinal);
+        return DataServices.IsOneApplication(same.Values.Select(other => other.Spec), spec => WrittenData.BySpec(same[spec.Name]));
     }
 
     private sealed record Downgrade(ClusterProblem Problem, bool HasData, bool IsApplication);

@@ -70,12 +70,25 @@ public sealed class StackTagTests : IAsyncLifetime
         Assert.Equal(("", "new new"), ((await Run.OrchAsync(Deploy(Pinned))).Error, Sent()));
     }
 
-    [Fact]
-    public async Task A_script_gets_the_moved_tag_and_a_warning_that_names_the_data_and_the_key()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_script_gets_the_moved_tag_of_an_application_with_uploads(bool hasRoute)
     {
-        var ran = await Run.OrchAsync(Deploy(flag: "-q"));
-        Assert.Equal((0, "new new"), (ran.Code, Sent()));
-        Assert.Contains($"the data of app_db. With \"{Pinned}\"", ran.Error, StringComparison.Ordinal);
+        var uploads = new Mount { Type = "volume", Source = "app_uploads", Target = "/d" };
+        var web = Spec("app_db", uploads) with { Orch = hasRoute ? new() { Routes = [new() { Host = "shop.example" }] } : null };
+        Respond("GET /orch/stacks/app", () => new StackSpec { Services = [web, Spec("app_cron", hasRoute ? [] : [uploads])] });
+        Assert.Equal((0, "new new"), ((await Run.OrchAsync(Deploy())).Code, Sent()));
+    }
+
+    [Theory]
+    [InlineData("-q")]
+    [InlineData("--force")]
+    public async Task A_script_keeps_the_image_of_a_database_and_learns_the_flag_that_updates_it(string flag)
+    {
+        var ran = await Run.OrchAsync(Deploy(flag: flag));
+        Assert.Equal((0, "old old"), (ran.Code, Sent()));
+        Assert.Matches("app_db.*--pull", ran.Error);
         Assert.Single(engine.Calls, call => call.Call.StartsWith($"GET /orch/images/db:1/lookup?known={Old}&", StringComparison.Ordinal));
     }
 
