@@ -26,9 +26,15 @@ public static class SwarmBackupPlan
         ? new() { Id = FormattableString.Invariant($"{swarm.Id}-{restored.ToUnixTimeSeconds()}") }
         : new() { Id = swarm.Id, BeganEmpty = true };
 
-    /// <summary>A digest of the CA, the join tokens and the unlock key. A restore would bring back those that were replaced.</summary>
+    /// <summary>
+    /// A digest of the CA, the join tokens, the unlock key, and the users' credentials and rights. A restore would bring back those that
+    /// were replaced.
+    /// </summary>
     public static string KeyDigest(ClusterState state) => state.Security is not { } keys ? "" : Digest(
-        [keys.RootPem, $"{keys.Rotation is null}", keys.WorkerSecret, keys.ManagerSecret, Convert.ToHexString(keys.UnlockKey ?? [])]);
+    [
+        keys.RootPem, $"{keys.Rotation is null}", keys.WorkerSecret, keys.ManagerSecret, Convert.ToHexString(keys.UnlockKey ?? []),
+        .. state.Users.Values.Select(stored => $"{stored.Login.TokenHash} {stored.Login.CertificateHash} {stored.User.Version.Index}"),
+    ]);
 
     /// <summary>
     /// Changes when a restore would lock nodes out, or lack an image or the way to a volume's snapshots. It passes over those objects.

@@ -85,6 +85,19 @@ public sealed class BackupAdmissionTests
     }
 
     [Fact]
+    public async Task A_removed_user_outdates_the_swarms_snapshot_at_once_and_a_users_call_does_not()
+    {
+        var scene = await WithSwarmBackupsAsync();
+        var before = SwarmBackupPlan.KeyDigest(scene.State);
+        await scene.SucceedAsync("eve", "GET", "/services");
+        Assert.Equal(before, SwarmBackupPlan.KeyDigest(scene.State));
+
+        await scene.AdminAsync("DELETE", "/orch/users/eve");
+
+        Assert.NotEqual(before, SwarmBackupPlan.KeyDigest(scene.State));
+    }
+
+    [Fact]
     public async Task A_restored_swarm_begins_a_history_that_counts_as_the_latest()
     {
         var scene = await WithSwarmBackupsAsync();
