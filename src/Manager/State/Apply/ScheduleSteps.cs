@@ -86,6 +86,30 @@ internal static class ScheduleSteps
         }
     }
 
+    /// <summary>The lost cluster may have done what was due since its backup, so a restored schedule begins at the present.</summary>
+    internal static void BeginAfterRestore(Draft draft, Service job)
+    {
+        const string Reason = "the swarm was restored from a backup, after which it may have run";
+        if (job.ScheduleStatus is not { } status)
+            return;
+        if (status.Running is { ScheduledAt: not null } running)
+        {
+            status = Replace(status, running with { State = RunState.Failed, EndedAt = draft.At, Reason = Reason });
+            foreach (var task in draft.Tasks.OfService(job.Id).Where(task => task.IsLive).ToList())
+                draft.Put(task, task with { DesiredState = TaskState.Shutdown });
+        }
+
+        if (status.Queued is { ScheduledAt: not null } queued)
+            status = Replace(status, queued with { State = RunState.Missed, EndedAt = draft.At, Reason = Reason });
+        if (status.Next <= draft.At)
+        {
+            var missed = new JobRun { State = RunState.Missed, ScheduledAt = status.Next, ScheduledUntil = draft.At, Reason = Reason };
+            status = Append(draft, status with { Next = null }, missed);
+        }
+
+        Store(draft, job, status);
+    }
+
     /// <summary>A time that was handled is refused, whichever leader names it and whatever its clock says.</summary>
     internal static void Advance(Draft draft, AdvanceSchedule command)
     {

@@ -33,6 +33,8 @@ public static class RestorePlan
             draft.Put(self with { CreatedAt = draft.Nodes.GetValueOrDefault(self.Id)?.CreatedAt ?? now });
             NodeSteps.ForceNewCluster(draft, force);
             draft.Record(draft.Swarm! with { RestoredAt = now });
+            foreach (var service in draft.Services.Values)
+                ScheduleSteps.BeginAfterRestore(draft, service);
             foreach (var task in draft.Tasks.OnNode(self.Id).Where(t => !t.Status.State.IsTerminal()))
                 draft.Put(
                     task, task with
