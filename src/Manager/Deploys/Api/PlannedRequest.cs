@@ -78,7 +78,7 @@ internal sealed class PlannedRequest
         var refusals = findings.Where(finding => finding.Refuses).Select(finding => new Problem("", finding.Text)).ToList();
         Require(RefusalKind.Conflict, refusals.Count == 0 ? [] : [.. refusals, new("", "nothing was changed")]);
         ofMounts = findings.ConvertAll(finding => finding.Text);
-        Require(RefusalKind.Conflict, [.. writers, .. decision.CheckProtection()]);
+        Require(RefusalKind.Conflict, [.. writers, .. new ForeignDataPlan(Before, DryRun.State).Check(), .. decision.CheckProtection()]);
         return DryRun;
     }
 

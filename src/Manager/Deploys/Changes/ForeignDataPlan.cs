@@ -1,0 +1,59 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>
+/// Refuses a change after which a stack writes another stack's volume as its own, as when a file with a fixed <c>name</c> is deployed
+/// again for staging. A mount that is <c>external</c> says that the volume is somebody else's.
+/// </summary>
+internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
+{
+    /// <summary><c>--force</c> lifts none of these, because some pipelines always have that flag.</summary>
+    internal IEnumerable<Problem> Check() =>
+        from service in after.Services.ChangesSince(before.Services).Select(change => change.After).OfType<Service>()
+        where StackOf(service) is not null
+        from mount in ListWritten(service).Where(IsDeclared)
+        let writer = FindForeignWriter(service, mount)
+        where writer is not null
+        select new Problem(
+            $"services.{service.Spec.Name}",
+            $"volume {mount.Source} has the data of {writer.Spec.Name}, which is in another stack. Give the volume another name, or "
+                + "none. If both stacks may write it, declare it with \"external: true\"")
+        {
+            Member = "TaskTemplate.ContainerSpec.Mounts",
+        };
+
+    private static string? StackOf(Service service) => StackNames.FromLabels(service.Spec.Labels);
+
+    private static bool IsDeclared(Mount mount) => VolumeMounts.Labels(mount).ContainsKey(StackSpec.NamespaceLabel);
+
+    /// <summary>A stopped service counts too, because it will start on that data.</summary>
+    private static IEnumerable<Mount> ListWritten(Service service) => service.PendingDelete
+        ? []
+        : VolumeMounts.All(service.Spec.TaskTemplate).Where(mount => mount is { ReadOnly: false, Source.Length: > 0 });
+
+    /// <summary>Null also if the service's own stack wrote the volume before the change.</summary>
+    private Service? FindForeignWriter(Service service, Mount mount)
+    {
+        var (key, stack) = (VolumeMounts.Key(service.Id.Value, mount), StackOf(service));
+        if (before.Services.GetValueOrDefault(service.Id) is { } former && ListMounts(former).Any())
+            return null;
+
+        // The index lacks global services, and the volumes whose data orch does not store.
+        var ids = VolumeMounts.IsOwnable(mount)
+            ? before.ServiceIndex.References.Mounting(key).Select(use => use.Service).Union(before.ServiceIndex.Global.Keys)
+            : before.Services.Keys;
+        var writers = ids.Select(id => before.Services[id]).Where(other => StackOf(other) is not null && ListMounts(other).Any()).ToList();
+        if (writers.Exists(other => StackOf(other) == stack))
+            return null;
+
+        // A guest of this stack's volume may have been deployed first.
+        var hasOwnName = mount.Source!.StartsWith($"{stack}_", StringComparison.Ordinal);
+        return writers.Find(other => !hasOwnName || ListMounts(other).Any(IsDeclared));
+
+        IEnumerable<Mount> ListMounts(Service user) => ListWritten(user).Where(own => VolumeMounts.Key(user.Id.Value, own) == key);
+    }
+}
