@@ -64,7 +64,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
         catch (ImageException failure)
         {
             Array.ForEach(failure.Message.Split('\n'), Add);
-            return "failed to fetch";
+            return $"{BuildWatch.FailedTo}fetch";
         }
     }
 
@@ -82,9 +82,9 @@ internal sealed class WatchedBuild(SwarmParts parts)
     private async Task<string> BuildAsync(BuildWatch watch, string folder, CancellationToken stop)
     {
         if (!await OrchAsync(folder, stop, "build", "--tag", watch.Tag, "."))
-            return "failed to build";
+            return $"{BuildWatch.FailedTo}build";
         if (watch.Push && !await OrchAsync(folder, stop, "push", "--", watch.Tag))
-            return "failed to push";
+            return $"{BuildWatch.FailedTo}push";
         if (watch.Deploys)
             return await DeployAsync(watch, folder, folder, stop);
         return watch.Push ? "pushed" : "built";
@@ -95,7 +95,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
     {
         environment[ProjectPath.ConfineVariable] = root;
         var files = FileArguments(watch, name => File.Exists(Path.Combine(folder, name)));
-        return await OrchAsync(folder, stop, ["stack", "deploy", .. files, "--", watch.Name]) ? "deployed" : "failed to deploy";
+        return await OrchAsync(folder, stop, ["stack", "deploy", .. files, "--", watch.Name]) ? "deployed" : $"{BuildWatch.FailedTo}deploy";
     }
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)

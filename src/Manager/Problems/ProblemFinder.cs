@@ -38,6 +38,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
     private readonly ProblemDelays delays = new();
     private readonly TableSweep<string, OwnedVolume> volumes = new();
     private readonly TableSweep<string, StoredDeploy> deploys = new();
+    private readonly TableSweep<string, Config> watches = new();
     private readonly TableSweep<ServiceId, RoutedService> routes = new();
 
     /// <summary>The problems of the last report by key, with those that are not shown.</summary>
@@ -113,6 +114,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 state.Volumes, onChangedNodes.Concat(deadlines.ListOpen(state)), volume => deadlines.ListProblems(state, volume, now)),
             .. DivergedCopyProblems.List(state, DivergedCopies.Read(state)),
             .. deploys.Evaluate(state.Deploys, [], deploy => DeployProblems.List(state, deploy, now)),
+            .. watches.Evaluate(state.Configs, [], WatchProblems.List),
             .. state.Lifetimes.Values.SelectMany(ExpiryProblems.List),
             .. Services.List(state, now, unknown),
             .. routes.Evaluate(state.RouteIndex.ByService, [], service => RouteProblems.List(state, service, now)),

@@ -12,6 +12,9 @@ public sealed record BuildWatch
     /// <summary>Marks the config as a watch, and holds the image's name.</summary>
     public const string Marker = Prefix + "tag";
 
+    /// <summary>Begins the <see cref="State"/> of every run that has failed.</summary>
+    public const string FailedTo = "failed to ";
+
     private const string Prefix = "orch.watch.";
 
     /// <summary>Begins the config's name.</summary>
@@ -53,6 +56,8 @@ public sealed record BuildWatch
     public bool IsOfStack => Tag.Length == 0;
 
     public bool Deploys => IsOfStack || Stack.Length > 0;
+
+    public bool HasFailed => State.StartsWith(FailedTo, StringComparison.Ordinal);
 
     /// <summary>Reads a config; null if it is not a watch.</summary>
     public static BuildWatch? FromConfig(ConfigSpec spec)

@@ -92,5 +92,7 @@ public sealed class StackWatchTests
         await lab.Orch().EventuallyAsync("stack watch ls --format {{.Commit}}", commit);
         await lab.Orch().ShowsAsync($"stack watch logs {watch}", log);
         await lab.Orch().ShowsAsync("stack watch ls", $"{state} {commit[..12]}");
+        var problems = await lab.Orch().TryAsync("problems --all");
+        Assert.Equal(state != "deployed", problems.Output.Contains($"WatchFailed {watch}", StringComparison.Ordinal));
     }
 }

@@ -12,7 +12,7 @@ public sealed class AdviceTests
     {
         NodeCases.All, TaskCases.OnNodes, TaskCases.WithoutNodes, ServiceCases.OfUpdates, ServiceCases.OfJobs, ServiceCases.OfLosses,
         RouteCases.All, VolumeCases.OfLostNodes, VolumeCases.OfMoves, VolumeCases.OfReports, VolumeCases.OfFailovers,
-        RecordCases.All, DataCases.All, PreviewCases.All,
+        RecordCases.All, DataCases.All, PreviewCases.All, WatchCases.All,
     }.SelectMany(cases => cases).ToDictionary(one => one.Name);
 
     /// <summary>The codes with a command that neither the simulation nor a lab of <see cref="LabAdvice"/> provokes.</summary>

@@ -287,6 +287,19 @@ public static partial class ProblemTypes
         Command = "orch stack start {name}",
     });
 
+    public static ProblemType WatchFailed { get; } = Add(new(
+        Warning, "the newest commit of watch {name} has not arrived", "its run has {state}")
+    {
+        Advice = "fix the cause, and push a commit or run the watch again", Command = "orch {command} watch logs {name}", Aspect = "watch",
+        Needs = Resources.Deploy,
+    });
+
+    public static ProblemType WatchCannotRead { get; } = Add(new(
+        Warning, "watch {name} cannot read its branch", "new commits have gone unnoticed since {since}")
+    {
+        Command = "orch {command} watch logs {name}", Aspect = "watch", Delay = TimeSpan.FromMinutes(5),
+    });
+
     public static ProblemType ServiceAwaitsRemoval { get; } = Add(new(
         Notice, "service {name} is no longer in its stack", "it keeps its tasks, routes and ports until a deploy of the stack has succeeded")
     {
