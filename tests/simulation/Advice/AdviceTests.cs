@@ -20,7 +20,6 @@ public sealed class AdviceTests
     {
         [nameof(TooManyProblems)] = "it is an alert, and is never listed",
         [nameof(SharedFolderLacksProgram)] = "its command installs a package over ssh",
-        [nameof(StackUnprotected)] = "its change is refused without consent, and a loss with consent is never listed",
         [nameof(FilesNotRolledBack)] = "its change is refused without consent, and a loss with consent is never listed",
     };
 
@@ -46,7 +45,7 @@ public sealed class AdviceTests
     public void Every_code_with_a_command_has_a_case_or_a_reason()
     {
         var typed = Cases.Values.Select(one => one.Step.Type.Code).Concat(LabAdvice.All).ToList();
-        var advising = All.Where(HasCommand).Select(type => type.Code).ToList();
+        var advising = All.Where(HasCommand).Where(type => !NeedsConsent(type)).Select(type => type.Code).ToList();
         Assert.Equal("", string.Join(' ', advising.Except(typed).Except(WithoutCase.Keys)));
         Assert.Equal("", string.Join(' ', WithoutCase.Keys.Except(advising.Except(typed))));
     }

@@ -102,22 +102,9 @@ internal static class ServiceCases
     /// <summary>A deploy without a terminal takes these things away without a question.</summary>
     internal static IEnumerable<AdviceCase> OfLosses =>
     [
-        Ends(BackupsEnded, lab => DropAsync(lab, VolumeCases.Backup)),
-        Ends(StandbysRemoved, lab => DropAsync(lab, "copies: 1")),
-        Ends(RouteUnprotected, async lab =>
-        {
-            await lab.DeployWebAsync("x-orch: {routes: [{host: shop.example, tls: false, port: 80, allow: 10.0.0.0/8}]}");
-            await lab.DeployWebAsync("x-orch: {routes: [{host: shop.example, tls: false, port: 80}]}");
-        }),
         Ends(HostRemoved, async lab =>
         {
             await lab.DeployWebAsync("x-orch: {routes: [{host: shop.example, tls: false, port: 80}]}");
-            await lab.DeployWebAsync();
-        }),
-        Ends(FileDropped, async lab =>
-        {
-            var first = await lab.WriteAsync("project/base.yml", "services: {web: {user: a}}");
-            await lab.DeployAsync($"web: {{{Sleeper}}}", flags: $"-c {first}");
             await lab.DeployWebAsync();
         }),
         Ends(VolumeUnmounted, async lab =>
@@ -139,22 +126,5 @@ internal static class ServiceCases
                 await lab.DeployWebAsync($"volumes: ['{path}:/app/data']");
             }
         }),
-        Ends(DatabaseDowngraded, async lab =>
-        {
-            foreach (var version in new[] { 1, 2 })
-            {
-                await lab.DeployAsync(
-                    $"db: {{image: 'localhost:1/app:{version}', command: [sleep, 1d], volumes: ['data:/app/data']}}", "volumes: {data: }");
-                await lab.WriteRowAsync();
-            }
-
-            await lab.RunAsync("stack rollback --detach app");
-        }),
     ];
-
-    private static async Task DropAsync(AdviceLab lab, string settings)
-    {
-        await VolumeCases.DeployAsync(lab, settings);
-        await lab.DeployAsync(VolumeCases.Database, VolumeCases.Declare("data: follow"));
-    }
 }

@@ -26,7 +26,7 @@ internal sealed class BrowserPreview : BrowserFrontEnd<StackPreview>
 {
     public override async Task<StackPreview> SubmitAsync(DeployRequest request, CancellationToken stop)
     {
-        var preview = await request.PreviewAsync(isForced: false, stop);
+        var preview = await request.PreviewAsync([("ask", "1")], stop);
         return preview with
         {
             Warnings = [.. Notices.Warnings, .. preview.Warnings],

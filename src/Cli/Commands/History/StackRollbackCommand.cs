@@ -15,10 +15,10 @@ internal static class StackRollbackCommand
         var to = HistoryCommand.ToFlag("stack", "the most recent earlier version that worked");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
-        var force = LossPrompt.ForceFlag();
+        var consent = new ConsentFlags();
         var name = Flags.One("STACK");
         return new Command("rollback", "Revert a stack's services, secrets and configs to an earlier version")
-            .WithAction(shell, [to, detach, force, quiet, name], async (call, stop) =>
+            .WithAction(shell, [to, consent.Accept, detach, consent.Force, quiet, name], async (call, stop) =>
         {
             var stack = call.Get(name);
             var path = EngineClient.Query(
@@ -26,7 +26,7 @@ internal static class StackRollbackCommand
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true, Stack = stack };
             if (!call.Get(detach))
                 await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
-            var reply = await new LossPrompt(call, call.Get(force)).SendAsync<StackReply>(HttpMethod.Post, path, stop);
+            var reply = await consent.Read(call).SendAsync<StackReply>(HttpMethod.Post, path, stop);
             if (reply.RestoredVersion is { } version && !call.Get(quiet))
                 await shell.Out.WriteLineAsync($"Rolling {stack} back to version {version}");
             await PlanText.WriteAsync(call, reply, call.Get(quiet) ? TerminalWriter.Discard : shell.Out, stop);

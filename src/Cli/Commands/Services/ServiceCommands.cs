@@ -126,12 +126,12 @@ internal static class ServiceCommands
 
     private static Command Remove(Shell shell)
     {
-        var (force, names) = (LossPrompt.ForceFlag(), Flags.Several("SERVICE"));
-        return new Command("rm", "Remove one or more services").Also("remove").WithAction(shell, [force, names], (call, stop) =>
-            call.EachAsync(call.Get(names), async name =>
+        var (consent, names) = (new ConsentFlags(), Flags.Several("SERVICE"));
+        return new Command("rm", "Remove one or more services").Also("remove")
+            .WithAction(shell, [consent.Accept, consent.Force, names], (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
                 var path = $"/services/{EngineClient.Name(name)}?plan=1";
-                var reply = await new LossPrompt(call, call.Get(force)).SendAsync<ServiceUpdateReply>(HttpMethod.Delete, path, stop);
+                var reply = await consent.Read(call).SendAsync<ServiceUpdateReply>(HttpMethod.Delete, path, stop);
                 await PlanText.WarnAsync(call, reply.Warnings);
                 await call.Shell.Out.WriteLineAsync(name);
             }));

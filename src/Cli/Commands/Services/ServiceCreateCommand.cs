@@ -22,10 +22,10 @@ internal static class ServiceCreateCommand
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
         var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");
-        var (force, image) = (LossPrompt.ForceFlag(), Flags.One("IMAGE"));
+        var (consent, image) = (new ConsentFlags(), Flags.One("IMAGE"));
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
         return new Command("create", "Create a new service").WithAction(
-            shell, [name, mode, envFile, detach, force, quiet, resolve, auth, .. flags.All, .. payloads.All,
+            shell, [name, mode, envFile, consent.Accept, detach, consent.Force, quiet, resolve, auth, .. flags.All, .. payloads.All,
                 .. routes.All, .. NoOpFlags.ForServices, image, words], async (call, stop) =>
         {
             var spec = new ServiceSpec
@@ -48,7 +48,7 @@ internal static class ServiceCreateCommand
                 ? RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop))
                 : await call.PullCredentialsAsync([call.Get(image)], stop);
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet) };
-            var reply = await new LossPrompt(call, call.Get(force)).SendAsync(
+            var reply = await consent.Read(call).SendAsync(
                 "/services/create", path => call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, path, spec, stop, asked), stop);
             await PlanText.WarnAsync(call, reply.Warnings ?? []);
             await call.Shell.Out.WriteLineAsync(reply.Id);

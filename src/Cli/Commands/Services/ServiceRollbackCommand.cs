@@ -14,7 +14,6 @@ internal sealed record RollbackOptions(string Name, ulong? Version = null)
 {
     public bool Quiet { get; init; }
     public bool Detach { get; init; }
-    public bool Force { get; init; }
 }
 
 /// <summary><c>orch service rollback</c>, and <c>service update --rollback</c>.</summary>
@@ -23,20 +22,16 @@ internal static class ServiceRollbackCommand
     internal static Command Create(Shell shell)
     {
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
-        var (force, quiet) = (LossPrompt.ForceFlag(), Flags.Quiet("Suppress progress output"));
+        var (consent, quiet) = (new ConsentFlags(), Flags.Quiet("Suppress progress output"));
         var to = HistoryCommand.ToFlag("service", "the previous version");
         var name = Flags.One("SERVICE");
         return new Command("rollback", "Revert changes to a service's configuration")
-            .WithAction(shell, [to, detach, force, quiet, name], (call, stop) => RunAsync(
-                call,
-                new(call.Get(name), FlagValues.Count(call, to))
-                {
-                    Quiet = call.Get(quiet), Detach = call.Get(detach), Force = call.Get(force),
-                },
-                stop));
+            .WithAction(shell, [to, consent.Accept, detach, consent.Force, quiet, name], (call, stop) => RunAsync(
+                call, new(call.Get(name), FlagValues.Count(call, to)) { Quiet = call.Get(quiet), Detach = call.Get(detach) },
+                consent.Read(call), stop));
     }
 
-    internal static async Task<int> RunAsync(Invocation call, RollbackOptions options, CancellationToken stop)
+    internal static async Task<int> RunAsync(Invocation call, RollbackOptions options, LossPrompt prompt, CancellationToken stop)
     {
         var wait = new ServiceWaiter(call) { Quiet = options.Quiet, IsRollback = true };
         var service = await call.ServiceAsync(options.Name, stop);
@@ -45,7 +40,7 @@ internal static class ServiceRollbackCommand
             ? EngineClient.Query($"/services/{service.Id.Value}/update", ("version", $"{service.Version.Index}"), ("rollback", "previous"))
             : EngineClient.Query($"/orch/services/{service.Id.Value}/rollback", ("to", $"{options.Version}"));
         var body = options.Version is null ? ModelJson.Write(service.Spec) : null;
-        var reply = await new LossPrompt(call, options.Force).SendAsync(
+        var reply = await prompt.SendAsync(
             path,
             query => call.Client.SendRawAsync(HttpMethod.Post, query, body, json => ModelJson.Read<ServiceUpdateReply>(json), stop),
             stop);

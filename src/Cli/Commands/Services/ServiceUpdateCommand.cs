@@ -24,17 +24,18 @@ internal static class ServiceUpdateCommand
         var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to the nodes");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
-        var name = Flags.One("SERVICE");
+        var (consent, name) = (new ConsentFlags(), Flags.One("SERVICE"));
         Option[] changes = [image, args, force, resolve, auth, .. removals.All, .. flags.All, .. payloads.All, .. routes.All];
         return new Command("update", "Update a service")
-            .WithAction(shell, [rollback, detach, quiet, .. changes, .. NoOpFlags.ForServices, name], async (call, stop) =>
+            .WithAction(shell, [rollback, consent.Accept, detach, quiet, .. changes, .. NoOpFlags.ForServices, name], async (call, stop) =>
         {
+            var prompt = consent.Read(call, isForced: false); // the manager reads --force from the spec
             if (call.Get(rollback))
             {
                 return changes.Any(call.Has)
                     ? throw new CommandException("other flags may not be combined with --rollback")
                     : await ServiceRollbackCommand.RunAsync(
-                        call, new(call.Get(name)) { Quiet = call.Get(quiet), Detach = call.Get(detach) }, stop);
+                        call, new(call.Get(name)) { Quiet = call.Get(quiet), Detach = call.Get(detach) }, prompt, stop);
             }
 
             var service = await call.ServiceAsync(call.Get(name), stop);
@@ -62,7 +63,7 @@ internal static class ServiceUpdateCommand
             var asked = call.Get(auth)
                 ? RegistryHeader.From(await call.CredentialsAsync(spec.TaskTemplate.ContainerSpec!.Image, stop))
                 : await call.PullCredentialsAsync(pulled, stop);
-            await SendAsync(call, service, spec, stop, asked);
+            await SendAsync(call, service, spec, stop, asked, prompt);
             await call.Shell.Out.WriteLineAsync(call.Get(name));
             return call.Get(detach) ? 0 : await wait.WaitAsync([service.Id.Value], $"orch service ps {spec.Name}", stop);
         });
@@ -70,7 +71,7 @@ internal static class ServiceUpdateCommand
 
     /// <summary>Replaces the service's spec. The daemon rejects the change if the service has been changed since it was read.</summary>
     internal static async Task SendAsync(
-        Invocation call, Service service, ServiceSpec spec, CancellationToken stop, RegistryHeader? asked = null)
+        Invocation call, Service service, ServiceSpec spec, CancellationToken stop, RegistryHeader? asked = null, LossPrompt? prompt = null)
     {
         // An empty address removes the old one. Without an address, the port would keep it.
         if (spec.EndpointSpec is { Ports.Count: > 0 } endpoint)
@@ -79,8 +80,7 @@ internal static class ServiceUpdateCommand
                 EndpointSpec = endpoint with { Ports = [.. endpoint.Ports.Select(p => p with { HostIp = p.HostIp ?? "" })] },
             };
 
-        // The manager reads --force from the spec.
-        var reply = await new LossPrompt(call, isForced: false).SendAsync(
+        var reply = await (prompt ?? new(call, isForced: false)).SendAsync(
             EngineClient.Query($"/services/{service.Id.Value}/update", ("version", $"{service.Version.Index}")),
             path => call.Client.SendAsync<ServiceSpec, ServiceUpdateReply>(HttpMethod.Post, path, spec, stop, asked), stop);
         await PlanText.WarnAsync(call, reply.Warnings);

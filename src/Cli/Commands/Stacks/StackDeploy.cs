@@ -13,7 +13,7 @@ internal static class StackDeploy
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, without changing anything");
         var expire = PreviewDeploy.ExpireFlag();
-        var force = LossPrompt.ForceFlag();
+        var consent = new ConsentFlags();
         var only = Flags.List("--only", "Deploy only this service, and any migration that it needs", "list");
         var prune = Flags.Switch("--prune", "Prune services, secrets and configs that are no longer referenced");
         var pull = Flags.Switch("--pull", "Update every tag to its current image, even if pinned; fail if a registry cannot resolve a tag");
@@ -28,17 +28,17 @@ internal static class StackDeploy
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
             shell,
             [
-                files.Files, data, detach, dryRun, files.EnvFiles, expire, force, only, files.Profiles, prune, pull, quiet, resolve,
-                auth, name,
+                consent.Accept, files.Files, data, detach, dryRun, files.EnvFiles, expire, consent.Force, only, files.Profiles, prune,
+                pull, quiet, resolve, auth, name,
             ],
             async (call, stop) =>
         {
-            var began = shell.Time.GetTimestamp();
+            var (began, prompt) = (shell.Time.GetTimestamp(), consent.Read(call));
             if (call.Has(only) && call.Get(prune))
                 throw new CommandException("conflicting options: --only cannot be used with --prune");
             var tags = new TagOptions(FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always")
             {
-                Pulls = call.Get(pull), Asks = !call.Get(dryRun) && new LossPrompt(call, call.Get(force)).Asks,
+                Pulls = call.Get(pull), Asks = !call.Get(dryRun) && prompt.Asks,
             };
             if (tags is { Pulls: true, AsksRegistries: false })
                 throw new CommandException("conflicting options: --pull cannot be used with --resolve-image never");
@@ -49,7 +49,7 @@ internal static class StackDeploy
                 Detach = call.Get(detach), Only = call.Get(only) ?? [], DataFrom = ReadSource(call.Get(data)),
             };
             await PreviewDeploy.WriteChangesAsync(call, project.File, call.Get(quiet));
-            var terminal = new TerminalDeploy(call, options) { Force = call.Get(force), Quiet = call.Get(quiet), Began = began };
+            var terminal = new TerminalDeploy(call, options) { Prompt = prompt, Quiet = call.Get(quiet), Began = began };
             return await DeployPipeline.RunAsync(call, project, options, terminal, stop);
         });
     }

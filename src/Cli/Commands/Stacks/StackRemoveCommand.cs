@@ -16,19 +16,20 @@ internal static class StackRemoveCommand
     {
         var detach = new Option<bool>("--detach", "-d") { Description = "Do not wait for stack removal", DefaultValueFactory = _ => true };
         var volumes = Flags.Switch("--volumes", "Also delete the stack's volumes, their copies and its variables (asks first)", "-v");
-        var (force, names) = (LossPrompt.ForceFlag(), Flags.Several("STACK"));
+        var (consent, names) = (new ConsentFlags(), Flags.Several("STACK"));
+        Symbol[] symbols = [consent.Accept, detach, consent.Force, volumes, names];
         return new Command("rm", "Remove one or more stacks").Also("remove", "down")
-            .WithAction(shell, [detach, force, volumes, names], (call, stop) => call.EachAsync(call.Get(names), async name =>
+            .WithAction(shell, symbols, (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
                 if (call.Get(volumes))
                 {
-                    await RemoveWithDataAsync(call, name, call.Get(force), stop);
+                    await RemoveWithDataAsync(call, name, consent.Read(call), stop);
                     return;
                 }
 
                 // The flag is on by default. Only a user who gives it accepts that a slow service outlasts its dependencies.
                 var path = EngineClient.Query(PathOf(name), ("detach", call.Has(detach) && call.Get(detach) ? "1" : null));
-                await PrintAsync(call, await RemoveAsync(call, name, path, new(call, call.Get(force)), stop), stop);
+                await PrintAsync(call, await RemoveAsync(call, name, path, consent.Read(call), stop), stop);
                 if (!call.Get(detach))
                     await WaitUntilGoneAsync(call, name, stop);
             }));
@@ -66,23 +67,23 @@ internal static class StackRemoveCommand
     }
 
     /// <summary>The data outlasts its stack, so the command also works after a plain removal, and after its own failure.</summary>
-    private static async Task RemoveWithDataAsync(Invocation call, string name, bool isForced, CancellationToken stop)
+    private static async Task RemoveWithDataAsync(Invocation call, string name, LossPrompt prompt, CancellationToken stop)
     {
         // A pattern gives no ordinary stack, so a name without a preview has nothing else that its user could remove.
         if (await FindPreviewAsync(call, name, stop) is not null || await PreviewDeploy.FindPatternUserAsync(call, name, stop) is not null)
         {
-            await RemovePreviewAsync(call, name, isForced, stop);
+            await RemovePreviewAsync(call, name, prompt, stop);
             return;
         }
 
         var data = await StackData.ReadAsync(call, name, stop);
         var question = ControlCharacters.EscapeKeepingLines(string.Join('\n', data.Describe()));
-        if (data.HasContent && !isForced && !await Confirmation.ConfirmAsync(call, question, stop))
+        if (data.HasContent && !prompt.IsForced && !await Confirmation.ConfirmAsync(call, question, stop))
             throw new CommandException("nothing was changed. To confirm in a script, use --force");
         try
         {
             var path = EngineClient.Query(PathOf(name), ("volumes", "1"));
-            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
+            var reply = await prompt.SendAsync<StackReply>(HttpMethod.Delete, path, stop);
             await PlanText.WarnAsync(call, reply.Warnings);
             await PrintAsync(call, reply.Changes, stop);
         }
@@ -96,16 +97,16 @@ internal static class StackRemoveCommand
     }
 
     /// <summary>The leader deletes the data, as it does at the expiry, so the removal does not depend on this command's wait.</summary>
-    private static async Task RemovePreviewAsync(Invocation call, string name, bool isForced, CancellationToken stop)
+    private static async Task RemovePreviewAsync(Invocation call, string name, LossPrompt prompt, CancellationToken stop)
     {
         var question =
             $"WARNING! This removes preview {ControlCharacters.Escape(name)}, and permanently deletes its volumes and variables.";
-        if (!isForced && !await Confirmation.ConfirmAsync(call, question, stop))
+        if (!prompt.IsForced && !await Confirmation.ConfirmAsync(call, question, stop))
             throw new CommandException("nothing was changed. To confirm in a script, use --force");
         try
         {
             var path = EngineClient.Query(PathOf(name), ("preview", "1"));
-            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
+            var reply = await prompt.SendAsync<StackReply>(HttpMethod.Delete, path, stop);
             await PlanText.WarnAsync(call, reply.Warnings);
             await PrintAsync(call, reply.Changes, stop);
         }

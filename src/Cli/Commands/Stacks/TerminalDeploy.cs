@@ -13,8 +13,7 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Consents to every loss, and to a second writer of a volume.</summary>
-    public bool Force { get; init; }
+    public LossPrompt Prompt { get; init; } = new(call, isForced: false);
 
     /// <summary>Prints no progress.</summary>
     public bool Quiet { get; init; }
@@ -39,7 +38,7 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
 
     private async Task<int> PreviewAsync(DeployRequest request, CancellationToken stop)
     {
-        var preview = await request.PreviewAsync(Force, stop);
+        var preview = await request.PreviewAsync(Prompt.Query, stop);
         await call.WarnAsync(preview.Warnings);
         if (request.Builds.Count > 0)
             await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", request.Builds)}"]);
@@ -53,7 +52,7 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
         var wait = new ServiceWaiter(call) { Quiet = Quiet, Stack = stack, Period = Monitor };
         var path = EngineClient.Query(
             request.Path, ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));
-        var reply = await new LossPrompt(call, Force).SendAsync(path, consented => SendInTurnAsync(request, consented, wait, stop), stop);
+        var reply = await Prompt.SendAsync(path, consented => SendInTurnAsync(request, consented, wait, stop), stop);
         await PlanText.WriteAsync(call, reply, Progress, stop);
         var code = options.Detach ? 0 : await wait.WaitAsync(reply, stop);
         if (code == 0)

@@ -12,7 +12,7 @@ const outdated = name => new Error(`${name} has changed since this preview was c
 
 /** Calls show(plan). */
 const withPlan = (path, number, show) =>
-    post(`${path}/rollback/preview`, undefined, { query: { to: number } }).then(show, refused);
+    post(`${path}/rollback/preview`, undefined, { query: { to: number, ask: 1 } }).then(show, refused);
 
 const summary = (plan, same) => plan.Changes?.length > 0 ? 'The rollback makes these changes:' : same;
 

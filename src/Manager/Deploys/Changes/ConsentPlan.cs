@@ -13,10 +13,10 @@ namespace Orchestrator.Manager.Deploys.Changes;
 /// <summary>A request's stand on the losses of its change.</summary>
 /// <param name="IsForced">It consents to all, also in a protected stack.</param>
 /// <param name="Asks">A person is there, so a loss without consent refuses the request, which is then sent again.</param>
-/// <param name="Accepted">The keys of the losses to which that person has consented.</param>
+/// <param name="Accepted">The keys or the codes of the losses to which the user has consented.</param>
 internal sealed record Consent(bool IsForced, bool Asks, IReadOnlyList<string> Accepted)
 {
-    internal bool Covers(ClusterProblem loss) => IsForced || Accepted.Contains(loss.Key, StringComparer.Ordinal);
+    internal bool Covers(ClusterProblem loss) => IsForced || Accepted.Any(accepted => accepted == loss.Key || accepted == loss.Code);
 }
 
 /// <summary>Decides whether a change may take something away, and what the cluster records of it.</summary>
@@ -25,33 +25,36 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
     /// <summary>The argument of a loss that needs consent also from a script. It says how to avoid the loss.</summary>
     internal const string Alternative = "alternative";
 
-    private static readonly TimeSpan CopiesKeptFor = TimeSpan.FromDays(1);
-
     /// <summary>The limits for the keys in the audit trail, whose records are all kept in memory.</summary>
     private const int MaxAuditedKeys = 8, MaxAuditedKeyLength = 60, MaxAuditedServices = 20;
 
-    /// <summary>The reasons why the change is refused unless it is forced.</summary>
+    /// <summary>The reasons why the change is refused without the user's flag, which the last one names.</summary>
     internal List<Problem> CheckProtection()
     {
         if (consent.IsForced)
             return [];
         var removed = plan.Changes.Where(change => change is { Kind: StackItem.ServiceKind, Action: StackAction.Removed })
             .Select(change => state.ServiceIndex.Named(change.Name)!.Spec);
-        List<Problem> problems =
+        List<Problem> ofProtection =
         [
             .. from loss in plan.Losses
                where LossPlan.IsProtected(state, loss.Stack) && !IsRepair(loss) && loss.Argument(RouteLossPlan.Renamed) is null
                select new Problem("", $"stack {loss.Stack} is protected, and {Describe(loss)}"),
-            .. from loss in plan.Losses
-               where loss.Argument(Alternative) is not null && !LossPlan.IsProtected(state, loss.Stack)
-               where !consent.Asks && !consent.Covers(loss)
-               select new Problem("", Describe(loss)),
             .. from spec in removed
                let stack = StackNames.FromLabels(spec.Labels)
                where LossPlan.IsProtected(state, stack)
                select new Problem("", $"stack {stack} is protected, and this change removes service {spec.Name}"),
         ];
-        return problems.Count == 0 ? [] : [.. problems, new("", "nothing was changed. To make this change anyway, run orch with --force")];
+        var unasked = plan.Losses.Where(loss => NeedsConsent(loss) && !consent.Asks && !consent.Covers(loss))
+            .Where(loss => !LossPlan.IsProtected(state, loss.Stack)).ToList();
+        if (ofProtection.Count + unasked.Count == 0)
+            return [];
+        var flags = ofProtection.Count > 0 ? ["--force"] : unasked.Select(loss => $"--accept {loss.Code}").Distinct(StringComparer.Ordinal);
+        return
+        [
+            .. ofProtection, .. unasked.Select(loss => new Problem("", Describe(loss))),
+            new("", $"nothing was changed. To make this change anyway, run orch with {string.Join(' ', flags)}"),
+        ];
     }
 
     /// <summary>The losses about which the person has to be asked.</summary>
@@ -84,15 +87,10 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
                 .. events.Where(loss => ProblemFinder.Silenced(state, ExpiryProblems.Mark(state, loss), command.At).NeedsPerson)
                     .Select(loss => AlertText.From(loss, command.At) with { IsEvent = true }),
             ],
-            Copies =
-            [
-                .. from loss in plan.Losses
-                   where loss.Type == ProblemTypes.StandbysRemoved
-                   from volume in VolumeLossPlan.ListRecords(state, loss)
-                   select new KeptCopies(volume, KeptUntil(loss)),
-            ],
         };
     }
+
+    private static bool NeedsConsent(ClusterProblem loss) => ProblemTypes.NeedsConsent(loss.Type) || loss.Argument(Alternative) is not null;
 
     /// <summary>A service that was scaled to zero has nothing that its start could take away.</summary>
     private static bool IsRepair(ClusterProblem loss) => loss.Type == ProblemTypes.ReplicasReset && loss.Argument("former") == "0";
@@ -109,17 +107,12 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         return $"after this change {loss.Message}{(advice is null ? "" : $"; {advice}")}";
     }
 
-    private DateTimeOffset? KeptUntil(ClusterProblem loss) =>
-        loss.Type == ProblemTypes.StandbysRemoved && !consent.Covers(loss) ? command.At + CopiesKeptFor : null;
-
     /// <summary>Each occurrence has a key of its own.</summary>
     private ClusterProblem ToEvent(ClusterProblem loss)
     {
         var arguments = new Dictionary<string, string>(loss.Arguments, StringComparer.Ordinal);
         if (command.By is { } client)
             arguments["by"] = client;
-        if (KeptUntil(loss) is { } until)
-            arguments["until"] = ProblemType.Time(until);
         return loss with
         {
             Key = FormattableString.Invariant($"{loss.Key}/{command.At.ToUnixTimeMilliseconds()}"), Since = command.At, Arguments = arguments,

@@ -28,17 +28,6 @@ internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
         return losses;
     }
 
-    /// <summary>The records that a mount's name stands for: several, if it is a template.</summary>
-    internal static IEnumerable<string> ListRecords(ClusterState state, ClusterProblem loss)
-    {
-        if (state.Volumes.ContainsKey(loss.Subject))
-            return [loss.Subject];
-        if (state.ServiceIndex.Named(loss.Argument("service") ?? "") is not { } service)
-            return [];
-        return state.VolumeIndex.UsedBy(service.Id).Distinct(StringComparer.Ordinal).Where(name =>
-            state.Volumes[name].Users.Any(user => VolumeMounts.Render(loss.Subject, service.Id, service.Spec.Name, user.Slot) == name));
-    }
-
     private static List<Mount> ListMounts(Service? service) => service is { PendingDelete: false }
         ? [.. DataVolumes.MountedBy(service.Spec.TaskTemplate).Where(mount => mount.Source is { Length: > 0 })]
         : [];
@@ -64,10 +53,7 @@ internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
         if (FindBackupLoss(old.Backup, policy.Backup) is { } part)
             yield return ProblemTypes.BackupsEnded.On(subject, (part, true));
         if (policy.Copies < old.Copies)
-        {
-            yield return ProblemTypes.StandbysRemoved.On(
-                subject, ("copies", policy.Copies), ("former", old.Copies), ("service", service.Spec.Name));
-        }
+            yield return ProblemTypes.StandbysRemoved.On(subject, ("copies", policy.Copies), ("former", old.Copies));
     }
 
     /// <summary>Null unless the mount's name is a template.</summary>

@@ -17,6 +17,7 @@ public sealed record ChangeEffects
     /// <summary>The announcements of those events that are not silenced.</summary>
     public IReadOnlyList<Alert> Alerts { get; init => field = value ?? []; } = [];
 
+    /// <summary>Only in entries before release 0.16.0, which removed standby copies without consent and kept them for a day.</summary>
     public IReadOnlyList<KeptCopies> Copies { get; init => field = value ?? []; } = [];
 
     /// <summary>The records that change. An empty one is removed.</summary>

@@ -260,6 +260,10 @@ public static partial class ProblemTypes
         "service {name} runs its earlier image {image} on {data}, whose files the newer image may have upgraded",
         "if it does not start, go back to the newer image, or restore a backup of that time");
 
+    /// <summary>Whether the loss refuses a change about which nobody can be asked. The others only warn a script.</summary>
+    public static bool NeedsConsent(ProblemType loss) =>
+        new[] { BackupsEnded, StandbysRemoved, RouteUnprotected, StackUnprotected, FileDropped, DatabaseDowngraded }.Contains(loss);
+
     public static ProblemType MigrationLasts { get; } = Add(new(
         Warning, "migration {name} has not finished", "it has been running since {since}, and blocks every other change to its stack")
     {

@@ -29,22 +29,30 @@ public sealed class LossTests
         "BackupsEnded", "no more scheduled backups")]
     [InlineData($"volumes: {{data: {{x-orch: {{{Backup}}}}}}}}}", $"volumes: {{data: {{x-orch: {{{Backup}, keep: {{last: 1}}}}}}}}}}",
         "BackupsEnded", "keeps fewer snapshots")]
-    [InlineData(Copies, "{}", "StandbysRemoved", "has 0 standby copies instead of 1; it keeps the others until")]
+    [InlineData(Copies, "{}", "StandbysRemoved", "has 0 standby copies instead of 1")]
     [InlineData(Admin + "basic_auth: vault}]}}}", "{}", "RouteUnprotected", "route shop.example/admin is served without its password")]
     [InlineData(Admin + "forward_auth: {service: db, port: 80}, allow: [10.0.0.0/8]}]}}}", Admin + "}]}}}", "RouteUnprotected", "its login and its allow list")]
-    public async Task A_script_goes_on_with_a_warning_and_an_event_that_lasts_until_it_is_acknowledged(
-        string before, string after, string code, string words)
+    public async Task A_script_is_refused_until_it_accepts_the_code_of_the_loss(string before, string after, string code, string words)
     {
         await scene.RunAsync(FileScene.Read(Base, before));
-        Assert.Empty(scene.Events);
+        var index = scene.State.Index;
 
-        var reply = await scene.RunAsync(FileScene.Read(Base, after));
+        var refused = await scene.DeployAsync(null, FileScene.Read(Base, after), "&accept=HostRemoved");
 
-        Assert.Contains(reply.Warnings, warning => warning.Contains(words, StringComparison.Ordinal));
-        await scene.RunAsync(FileScene.Read(Base, before));
-        Assert.Equal([code], scene.Events);
-        await scene.SendAsync(null, "POST", "/orch/problems/ack", new ProblemRequest { Code = code, Subject = reply.Plan!.Losses[0].Subject });
+        Assert.Equal((409, index), (refused.Status, scene.State.Index));
+        Assert.Contains(words, FileScene.MessageOf(refused), StringComparison.Ordinal);
+        Assert.EndsWith($"--accept {code}", FileScene.MessageOf(refused), StringComparison.Ordinal);
+        await scene.RunAsync(FileScene.Read(Base, after), $"&accept={code}");
         Assert.Empty(scene.Events);
+    }
+
+    [Theory]
+    [InlineData("", 409)]
+    [InlineData("?ask=1", 200)]
+    public async Task A_preview_is_refused_only_if_its_deploy_would_be(string query, int status)
+    {
+        await scene.RunAsync(FileScene.Read(Base, Copies));
+        Assert.Equal(status, (await scene.SendAsync(null, "POST", $"/orch/stacks/shop/preview{query}", FileScene.Read(Base))).Status);
     }
 
     [Theory]
@@ -68,20 +76,17 @@ public sealed class LossTests
             FileScene.Read($"{{services: {{db: {{image: 'db:1', volumes: {list}}}}}, volumes: {{data: , old: , new: }}}}");
     }
 
-    [Theory]
-    [InlineData("basic_auth: vault", 1)]
-    [InlineData("allow: [10.0.0.0/8]", 2)]
-    public async Task A_repeated_loss_is_listed_once_and_one_acknowledgement_ends_it(string second, int listed)
+    [Fact]
+    public async Task A_script_drops_a_host_name_with_an_event_that_is_listed_once_and_ends_with_one_acknowledgement()
     {
-        foreach (var protection in new[] { "basic_auth: vault", second })
+        for (var round = 0; round < 2; round++)
         {
-            await scene.RunAsync(FileScene.Read(Base, Admin + protection + "}]}}}"));
+            await scene.RunAsync(FileScene.Read(Base, "services: {web: {x-orch: {routes: [shop.example, old.example]}}}"));
             await scene.RunAsync(FileScene.Read(Base));
         }
 
-        Assert.Equal((2, listed), (scene.State.ProblemRecords.Count, scene.Events.Length));
-        var request = new ProblemRequest { Code = "RouteUnprotected", Subject = "shop.example" };
-        await scene.SendAsync(null, "POST", "/orch/problems/ack", request);
+        Assert.Equal((2, 1), (scene.State.ProblemRecords.Count, scene.Events.Length));
+        await scene.SendAsync(null, "POST", "/orch/problems/ack", new ProblemRequest { Code = "HostRemoved", Subject = "old.example" });
         Assert.Empty(scene.Events);
     }
 
@@ -125,10 +130,12 @@ public sealed class LossTests
     }
 
     [Fact]
-    public async Task Copies_that_go_without_consent_are_kept_for_a_day()
+    public async Task Copies_that_a_manager_of_0_15_has_removed_without_consent_are_kept_for_their_day()
     {
         await scene.RunAsync(FileScene.Read(Base, Copies));
-        await scene.RunAsync(FileScene.Read(Base));
+        scene.Users.Node.Apply = command => scene.Users.Propose(
+            command with { Effects = command.Effects! with { Copies = [new("shop_data", command.At.AddDays(1))] } });
+        await scene.RunAsync(FileScene.Read(Base), "&force=1");
         var volume = scene.State.Volumes["shop_data"];
         Assert.Equal((1, TimeSpan.FromSeconds(5)), (volume.Policy.Copies, volume.Policy.Every));
         Assert.InRange((volume.CopiesKeptUntil!.Value - TimeProvider.System.GetUtcNow()).TotalHours, 23.9, 24);
@@ -172,10 +179,10 @@ public sealed class LossTests
     [Fact]
     public async Task No_loss_outlives_its_stack_or_returns_with_another_stack_of_that_name()
     {
-        await scene.RunAsync(FileScene.Read(Base, Copies, Admin + "basic_auth: vault}]}}}"));
+        await scene.RunAsync(FileScene.Read(Base, "services: {web: {x-orch: {routes: [shop.example, old.example]}}}"));
         await scene.ScaleAsync(null, "shop_web", 3);
         await scene.RunAsync(FileScene.Read(Base));
-        Assert.Equal(["ReplicasReset", "RouteUnprotected", "StandbysRemoved"], scene.Events.Order(StringComparer.Ordinal));
+        Assert.Equal(["HostRemoved", "ReplicasReset"], scene.Events.Order(StringComparer.Ordinal));
 
         await scene.Users.AdminAsync("DELETE", "/orch/stacks/shop");
         scene.Users.Run();
