@@ -70,7 +70,7 @@ internal static class GitCheckout
             throw ImageException.Invalid(
                 $"'{url}' is not a Git repository: expected https://HOST/NAME.git#BRANCH:FOLDER, or git:// or ssh://");
         var reference = source.Reference.Length > 0 ? source.Reference : "HEAD";
-        var found = await RunAsync(source, folder, ["ls-remote", source.Url, reference], stop);
+        var found = await RunAsync(source, folder, ["ls-remote", source.Url, reference, $"{reference}^{{}}"], stop);
         return Find(found, reference) ?? throw ImageException.Invalid($"{source.ShownUrl} has no branch or tag {reference}");
     }
 
@@ -79,7 +79,10 @@ internal static class GitCheckout
     {
         var lines = listed.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split('\t')).Where(l => l.Length == 2).ToList();
         string[] names = [reference, $"refs/heads/{reference}", $"refs/tags/{reference}"];
-        return names.Select(name => lines.Find(l => l[1] == name)?[0]).FirstOrDefault(commit => commit is not null);
+
+        // An annotated tag is an object of its own. The list has its commit under the name with "^{}".
+        return names.Select(name => (lines.Find(l => l[1] == $"{name}^{{}}") ?? lines.Find(l => l[1] == name))?[0])
+            .FirstOrDefault(commit => commit is not null);
     }
 
     private static bool IsCommit(string reference) => reference.Length is >= 7 and <= 64 && reference.All(char.IsAsciiHexDigitLower);
