@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Orchestrator.Shared.Model.Masking;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -13,13 +14,9 @@ internal static partial class SecretValues
     {
         if (variable.Split('=', 2) is not [var name, { Length: > 0 } value])
             return "";
-        return SecretName().IsMatch(name) || SecretValue().IsMatch(value) ? Hidden : UrlPassword().Replace(value, $"${{user}}{Hidden}@");
+        var isSecret = SecretNames.MayBeSecret(name) || SecretValue().IsMatch(value);
+        return isSecret ? Hidden : UrlPassword().Replace(value, $"${{user}}{Hidden}@");
     }
-
-    [GeneratedRegex(
-        "pass|pwd|secret|token|key|salt|credential|private|auth|dsn|webhook|(^|_)pw($|_)",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex SecretName();
 
     /// <summary>Several lines, a password's hash, a setting of a password, or a long run of letters and digits.</summary>
     [GeneratedRegex(

@@ -22,7 +22,8 @@ export function mask(text) {
     return text.includes('=') ? withoutUsers.replace(parameter, `$1${hidden}`) : withoutUsers;
 }
 
-const secretName = /pass|pwd$|secret|token|key|credential/i;
+/** The words of SecretNames.cs. */
+const secretName = /password|passwd|passphrase|pass|pwd|pw|secret|token|key|salt|credential|auth|private|dsn|webhook/i;
 
 export const isSecretName = name => secretName.test(name);
 

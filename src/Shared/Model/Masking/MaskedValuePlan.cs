@@ -1,13 +1,13 @@
 namespace Orchestrator.Shared.Model.Masking;
 
-/// <summary>Chooses the stored values that can be replaced in any text without harm to what the text says about other things.</summary>
+/// <summary>Chooses the variables' values that can be replaced in any text without harm to what the text says about other things.</summary>
 public static class MaskedValuePlan
 {
     /// <summary>A longer run of letters or digits is no word, version, date or address.</summary>
     private const int MaxOrdinaryLength = 15;
 
-    /// <summary>Parts of the names of variables that are hidden even if their value is a word.</summary>
-    private static readonly string[] SecretNames = ["PASS", "PW", "SECRET", "TOKEN", "KEY", "SALT"];
+    /// <summary>A longer number hardly occurs in a text by chance, and may be a PIN.</summary>
+    private const int MaxOrdinaryDigits = 7;
 
     /// <param name="names">The names of objects. Clients refer to objects by them, so a value that is part of one is shown.</param>
     public static List<KeyValuePair<string, string>> Choose(IEnumerable<KeyValuePair<string, string>> values, Lazy<string> names) =>
@@ -20,13 +20,11 @@ public static class MaskedValuePlan
     /// <summary>A program may print the password of a URL by itself.</summary>
     private static IEnumerable<KeyValuePair<string, string>> ListSecretParts(KeyValuePair<string, string> variable)
     {
-        if (!IsOrdinary(variable.Value) || IsSecretName(variable.Key))
+        if (!IsOrdinary(variable.Value) || SecretNames.IsSecret(variable.Key))
             yield return variable;
         if (Uri.TryCreate(variable.Value, UriKind.Absolute, out var url) && url.UserInfo.Split(':', 2) is [_, var password])
             yield return new(variable.Key, Uri.UnescapeDataString(password));
     }
-
-    private static bool IsSecretName(string name) => SecretNames.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Such as <c>warning</c>, <c>Production</c>, <c>604800</c> and <c>2027-01-04</c>.</summary>
     private static bool IsOrdinary(string value) => value.Length <= MaxOrdinaryLength && (IsWord(value) || IsNumber(value));
@@ -34,5 +32,6 @@ public static class MaskedValuePlan
     private static bool IsWord(string value) =>
         value.All(char.IsAsciiLetterUpper) || (char.IsAsciiLetter(value[0]) && value.Skip(1).All(char.IsAsciiLetterLower));
 
-    private static bool IsNumber(string value) => value.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or ':');
+    private static bool IsNumber(string value) =>
+        value.All(char.IsAsciiDigit) ? value.Length <= MaxOrdinaryDigits : value.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or ':');
 }

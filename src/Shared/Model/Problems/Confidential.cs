@@ -4,6 +4,7 @@ using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json.Contracts;
+using Orchestrator.Shared.Model.Masking;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -21,8 +22,8 @@ public static class Confidential
     private const string MemoryShortage = "the node is nearly out of memory, or has run out of it: limit a program of yours that grows, "
         + "or ask an admin, who sees the largest users";
 
-    /// <summary>Parts of the names of labels that hold password hashes, headers for a backend, or a repository's login.</summary>
-    private static readonly string[] Labels = ["auth", "header", "key", "password", "secret", "token", VolumeLabels.BackupTo];
+    /// <summary>Parts of the names of labels that hold headers for a backend, or a repository's login.</summary>
+    private static readonly string[] Labels = ["header", VolumeLabels.BackupTo];
 
     /// <summary>The attributes of events that hold errors.</summary>
     private static readonly string[] ErrorAttributes = ["error", "reason", "condition.subject", "condition.message"];
@@ -154,7 +155,8 @@ public static class Confidential
 
     private static string HideVariable(string variable) => variable.Split('=', 2) is [var name, _] ? $"{name}={Hidden}" : variable;
 
-    private static bool IsLabel(string name) => Labels.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
+    private static bool IsLabel(string name) =>
+        SecretNames.MayBeSecret(name) || Labels.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
 
     public static bool IsShown(ChangedSetting setting) => setting.Key is { } key
         && (ShownSettings.Any(start => key.StartsWith(start, StringComparison.Ordinal))
