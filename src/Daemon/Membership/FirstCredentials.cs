@@ -16,7 +16,11 @@ internal static class FirstCredentials
         var call = new JoinCall(
             async manager => await ClusterJoin.RunAsync(
                 RpcConnects.Tcp(manager), plan.Token,
-                new(key, plan.Endpoints.Advertised, plan.Availability, await parts.Worker.DescribeAsync()), parts.Time, stop),
+                new(key, plan.Endpoints.Advertised, plan.Availability, await parts.Worker.DescribeAsync())
+                {
+                    DataAddress = plan.Endpoints.DataPath is { Length: > 0 } dataPath ? dataPath : null,
+                },
+                parts.Time, stop),
             timeout, parts.Time);
         return await call.RunAsync(plan.Remotes, stop);
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Encryption;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
@@ -26,8 +27,7 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
         var role = Admit(Security(state), request);
         var node = Named(request.Csr);
         if (!state.Nodes.ContainsKey(node))
-            await JoinAsync(node, role, request, stop);
-        return Certify(cluster.Current, node, request.Csr);
+            await JoinAsync(node, role, request, stop);        return Certify(cluster.Current, node, request.Csr);
     }
 
     public async Task<IssueReply> RenewAsync(RenewRequest request, PeerIdentity peer, CancellationToken stop) =>
@@ -88,6 +88,25 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
         }
     }
 
+    /// <summary>The joining node repeats its request while the manager is unavailable.</summary>
+    private async Task RequireEncryptionAsync(ClusterState state, Node joining, CancellationToken stop)
+    {
+        const string Reason = "traffic to this node would cross public addresses, so the cluster first encrypts it with WireGuard";
+        const string Advice = "If the network is private all the same, run \"orch swarm update --encrypt=false\" on a manager";
+        var need = JoinEncryptionPlan.Decide(state, joining);
+        if (need == JoinEncryption.Settled)
+            return;
+        if (need == JoinEncryption.Needed && state.Swarm is { } swarm)
+        {
+            var encrypted = swarm.Spec with { WireGuard = new() { Enabled = true } };
+            await ProposeAsync(new UpdateSwarm(swarm.Version.Index, encrypted) { At = time.GetUtcNow() }, stop);
+        }
+
+        throw JoinEncryptionPlan.FindFailure(state) is { } failure
+            ? new RpcException(RpcStatus.FailedPrecondition, $"{Reason}, which fails on {failure}. {Advice}")
+            : new RpcException(RpcStatus.Unavailable, $"{Reason}, and has not finished: see \"orch problems\". {Advice}");
+    }
+
     private async Task JoinAsync(NodeId id, NodeRole role, IssueRequest request, CancellationToken stop)
     {
         var node = new Node
@@ -99,6 +118,7 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
             ClusterAddr = request.Address.Length > 0 ? request.Address : null,
             ManagerStatus = role == NodeRole.Manager ? new() { Addr = request.Address } : null,
         };
+        await RequireEncryptionAsync(cluster.Current, node with { DataPathAddr = request.DataAddress }, stop);
         await ProposeAsync(new JoinNode(node) { At = time.GetUtcNow(), RequestId = $"join-{id}" }, stop);
         log.NodeJoined(id.Value, role, request.Address);
     }

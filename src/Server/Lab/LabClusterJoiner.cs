@@ -6,6 +6,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Server.Lab;
 
@@ -23,8 +24,14 @@ internal sealed class LabClusterJoiner(LabPaths paths, LabState state, Shell she
     internal async Task FormAsync(CancellationToken stop)
     {
         var first = state.Hosts[0];
-        await WithAsync(first.Name, client => client.SendAsync<SwarmInitRequest, string>(
-            HttpMethod.Post, "/swarm/init", new SwarmInitRequest { ListenAddr = ListenAddress, AdvertiseAddr = first.Address }, stop));
+
+        // A lab's public addresses never leave this machine, so its user decides about the encryption.
+        var isPublic = AddressText.TryRead(first.Address, out var address) && !AddressScope.IsPrivate(address);
+        var request = new SwarmInitRequest
+        {
+            ListenAddr = ListenAddress, AdvertiseAddr = first.Address, Spec = new() { WireGuard = isPublic ? new() : null },
+        };
+        await WithAsync(first.Name, client => client.SendAsync<SwarmInitRequest, string>(HttpMethod.Post, "/swarm/init", request, stop));
         await PrintAsync($"{first.Name} initialized a cluster");
         if (state.Hosts.Length == 1)
             return;

@@ -29,6 +29,9 @@ public sealed record IssueRequest
     /// </summary>
     public required string Address { get; init; }
 
+    /// <summary>The address of the node's tunnels; null: that of <see cref="Address"/>.</summary>
+    public string? DataAddress { get; init; }
+
     public NodeAvailability Availability { get; init; }
 
     public NodeDescription? Description { get; init; }

@@ -13,7 +13,11 @@ public sealed record JoinedNode(NodeCredentials Credentials, IReadOnlyList<Manag
 /// <param name="Key">The key and the request of this join. Use the same ones for a second attempt, which then does not create a second
 /// node.</param>
 /// <param name="Address">The address of its cluster port for other nodes, <c>host:port</c>.</param>
-public sealed record JoiningNode(SigningRequest Key, string Address, NodeAvailability Availability, NodeDescription? Description);
+public sealed record JoiningNode(SigningRequest Key, string Address, NodeAvailability Availability, NodeDescription? Description)
+{
+    /// <inheritdoc cref="IssueRequest.DataAddress"/>
+    public string? DataAddress { get; init; }
+}
 
 /// <summary>Makes a host a member: fetches the roots, compares them with the token's digest, and only then sends the token.</summary>
 public static class ClusterJoin
@@ -28,7 +32,11 @@ public static class ClusterJoin
         var root = await PinAsync(transport, token, time, stop);
         using var channel = new RpcChannel(new() { Connect = MutualTls.Joining(transport, root, time), Time = time });
         var reply = await CertificatesRpc.Client(channel).IssueAsync(
-            new() { Csr = key.Der, Token = token.Reveal(), Address = address, Availability = availability, Description = description },
+            new()
+            {
+                Csr = key.Der, Token = token.Reveal(), Address = address, DataAddress = node.DataAddress, Availability = availability,
+                Description = description,
+            },
             stop);
         return new(Take(reply, key, time.GetUtcNow()), reply.Managers);
     }

@@ -68,7 +68,7 @@ internal sealed class HostPair(PeerDaemon first, PeerDaemon second) : IAsyncDisp
         }
 
         await BenchProgram.ConnectAsync(first.Pid, second.Pid);
-        await RunAsync(first, $"swarm init --advertise-addr {Addresses[0]}");
+        await RunAsync(first, $"swarm init --encrypt=false --advertise-addr {Addresses[0]}");
         var token = await RunAsync(first, "swarm join-token --quiet worker");
         await RunAsync(second, $"swarm join --advertise-addr {Addresses[1]} --token {token} {Addresses[0]}:2377");
     }

@@ -94,7 +94,7 @@ internal static class FiveHostBench
                 var role = index < 3 ? "manager" : "worker";
                 var token = index == 0 ? "" : await HostPair.RunAsync(first, $"swarm join-token --quiet {role}");
                 await HostPair.RunAsync(host, index == 0
-                    ? $"swarm init --advertise-addr {address}"
+                    ? $"swarm init --encrypt=false --advertise-addr {address}"
                     : $"swarm join --advertise-addr {address} --token {token} 198.51.100.1:2377");
             }
 

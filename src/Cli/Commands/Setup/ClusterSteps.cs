@@ -66,7 +66,7 @@ internal sealed class ClusterSteps(Invocation call, SetupPlan plan, ServerLogins
     /// <param name="cluster">Has the client of a manager.</param>
     private async Task CompleteClusterAsync(Invocation cluster, CancellationToken stop)
     {
-        if (plan.State.Swarm is not null && (plan.StartsEncryption || plan.ChangesAuthority))
+        if (plan.State.Swarm is not null && (plan.StartsEncryption || plan.DeclinesEncryption || plan.ChangesAuthority))
         {
             var swarm = await cluster.Client.GetAsync<Swarm>("/swarm", stop);
             await cluster.Client.SendAsync(HttpMethod.Post, EngineClient.Query("/swarm/update", ("version", $"{swarm.Version.Index}")),

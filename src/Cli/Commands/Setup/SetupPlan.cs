@@ -31,6 +31,9 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
 
     internal bool StartsEncryption => Spec.WireGuard is { Enabled: true } && State.Swarm?.Spec.WireGuard is not { Enabled: true };
 
+    /// <summary>Without this record, the managers would encrypt when a node joins over a public address.</summary>
+    internal bool DeclinesEncryption => Spec.WireGuard is { Enabled: false } && State.Swarm is { Spec.WireGuard: null };
+
     internal bool ChangesAuthority => Spec.Acme != State.Swarm?.Spec.Acme;
 
     internal bool IsEmpty => Servers.All(server => server.IsEmpty) && Promoted.Count == 0 && !StartsEncryption && !ChangesAuthority;
@@ -43,7 +46,7 @@ internal sealed record SetupPlan(SetupState State, ClusterPorts Ports)
         var peers = ListPeers(state, network);
         var spec = (request.Encrypt ?? (state.NewServers.Any() && peers.Count > 1 && !network.IsPrivate))
             ? Encrypted(request.Spec, state.Servers)
-            : request.Spec;
+            : request.Spec with { WireGuard = request.Spec.WireGuard ?? (request.Encrypt is null ? null : new()) };
         var ports = ClusterPorts.Create(spec, state.Swarm);
         List<string> problems = [], warnings = [];
         List<ServerChanges> changes = [];

@@ -35,7 +35,6 @@ internal static class JoinCommand
             await call.Shell.Out.WriteLineAsync(
                 info.Swarm.ControlAvailable ? "This node joined a swarm as a manager." : "This node joined a swarm as a worker.");
             await call.WarnAsync(info.Swarm.Warnings);
-            await EncryptAdvice.WriteAsync(call, request.DataPathAddr, stop);
             return 0;
         });
     }

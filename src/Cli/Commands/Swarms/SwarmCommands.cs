@@ -72,7 +72,6 @@ internal static class SwarmCommands
             }
 
             await more.ReportAsync(call, stop);
-            await EncryptAdvice.WriteAsync(call, request.DataPathAddr, stop);
             if (request.AdvertiseAddr is not null)
                 await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
             return 0;

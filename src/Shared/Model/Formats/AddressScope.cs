@@ -13,4 +13,8 @@ public static class AddressScope
     ];
 
     public static bool IsPrivate(IPAddress address) => PrivateRanges.Any(range => range.Contains(address));
+
+    /// <summary>The node's tunnels end at a public address.</summary>
+    public static bool HasPublicDataPath(Node node) =>
+        AddressText.TryRead(node.DataPathAddr ?? node.Status.Addr ?? "", out var address) && !IsPrivate(address);
 }

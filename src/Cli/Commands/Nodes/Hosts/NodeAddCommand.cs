@@ -37,7 +37,8 @@ internal static class NodeAddCommand
             using var release = await source.OpenAsync(call, stop);
             await PrepareAsync(shell, host, release, stop);
             await HostInstaller.CheckAsync(host, stop);
-            if (swarm.Spec.WireGuard is { Enabled: true } && await HostInstaller.ProvideWireGuardAsync(host, stop))
+            var encrypts = swarm.Spec.WireGuard?.Enabled ?? await HasPublicAddressAsync(call, stop);
+            if (encrypts && await HostInstaller.ProvideWireGuardAsync(host, stop))
                 await PrintAsync(shell, $"{host.Name}: installed wireguard-go");
             await ProvideAsync(shell, host, packages, isAsked: true, stop);
             await ProvideAsync(shell, host, swarm.Spec.Floating is null ? [] : [OptionalPackage.Keepalived], isAsked: false, stop);
@@ -59,6 +60,10 @@ internal static class NodeAddCommand
                 await PrintAsync(shell, $"{host.Name}: {outcome}");
         }
     }
+
+    /// <summary>Such a cluster begins to encrypt when the host joins.</summary>
+    private static async Task<bool> HasPublicAddressAsync(Invocation call, CancellationToken stop) =>
+        (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).Any(AddressScope.HasPublicDataPath);
 
     /// <summary>Checks the host and installs orch there, unless it runs this program already.</summary>
     private static async Task PrepareAsync(Shell shell, SshHost host, ReleaseSource release, CancellationToken stop)
