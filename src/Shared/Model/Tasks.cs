@@ -179,6 +179,9 @@ public sealed record ServiceTaskStatus
     /// Whether the task's readiness check fails; <see cref="Err"/> has its output. A task is starting until the check has passed once.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool NotReady { get; init; }
+
+    /// <summary>The task is not ready because its container is paused. It gets connections only while no other task serves.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPaused { get; init; }
     /// <summary>The number of the task's processes that the kernel has killed for memory. The task may have gone on.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public int OomKills { get; init; }
     /// <summary>The reason why the task did not get the container's files of the slot's last task on its node.</summary>

@@ -20,7 +20,7 @@ internal enum TaskPhases
     /// <summary>It was started and has no health check, and its program has not opened its ports yet.</summary>
     AwaitsListener = 4,
 
-    /// <summary>It served when its node fell silent. It still does if only the daemon is away.</summary>
+    /// <summary>It served when its node fell silent, or when it was paused. It may answer, so it is better than no backend.</summary>
     Silent = 8,
 
     Serving = 16,
@@ -91,6 +91,7 @@ internal sealed record PlacedTask(TaskId Id, NodeEntry Node, string? Peer, IRead
             return TaskPhases.None;
         return task.Status switch
         {
+            { State: TaskState.Running, IsPaused: true } => TaskPhases.Silent,
             { State: TaskState.Starting, AwaitsListener: true } => TaskPhases.AwaitsListener,
             { State: TaskState.Starting } or { State: TaskState.Running, NotReady: true }
                 when task.NetworksAttachments.SelectMany(a => a.Aliases).Append(task.ServiceName)

@@ -63,6 +63,9 @@ internal static class ApplyRules
         return Math.Max(common, Oldest);
     }
 
+    /// <summary>Whether the next entry is applied with the capability.</summary>
+    internal static bool IsInForce(ClusterState state, ClusterCapability capability) => Includes(InForce(state), capability);
+
     /// <summary>The newest rules that a release knows.</summary>
     internal static int GetNumber(Version release)
     {

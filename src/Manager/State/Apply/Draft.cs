@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -90,6 +91,8 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
 
     /// <summary>Whether the entry is applied with the capability: every manager supported it when the leader wrote the entry.</summary>
     internal bool Has(ApplyChange change) => change.IsIn(command.Rules);
+
+    internal bool Has(ClusterCapability capability) => ApplyRules.Includes(command.Rules, capability);
 
     /// <summary>The entry's number of <see cref="ApplyRules"/>.</summary>
     internal int Rules => command.Rules;

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -199,6 +200,7 @@ internal static class TaskSteps
             RangeTaken = reported.RangeTaken && hasNetworkStatus,
             AwaitsListener = reported.AwaitsListener && draft.Has(ApplyChanges.ListenerStatus),
             NotReady = reported.NotReady && draft.Has(ApplyChanges.ReadinessChecks),
+            IsPaused = reported.IsPaused && draft.Has(ClusterCapabilities.PausedTasks),
             CleanStart = draft.Has(ApplyChanges.ReplicaIdentity) ? reported.CleanStart ?? stored.CleanStart : null,
             OomKills = draft.Has(ApplyChanges.OomKills) ? Math.Max(reported.OomKills, stored.OomKills) : 0,
             PortMismatch = draft.Has(ApplyChanges.PortMismatches) ? reported.PortMismatch : null,

@@ -14,6 +14,25 @@ public static class ClusterCapabilities
     /// <summary>A deploy runs a completed service again only if its file says so, whichever release has created the stack.</summary>
     public static ClusterCapability SeedsRunOnce { get; } = Add(new("a seed that runs once", Release16, CapabilityScope.Managers));
 
+    /// <summary>A stack records its answers, and which variables and services its last deploy had.</summary>
+    public static ClusterCapability Questions { get; } = Add(new("a stack's answers", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties =
+        [
+            "Inputs.Answers", "Inputs.HasAnswers", "Inputs.LocalFields", "Inputs.Services", "Inputs.Supplied", "Spec.Removed",
+            "StoredDeploy.StatesPause",
+        ],
+    });
+
+    /// <summary>A rollback gives a completed service its earlier spec, and does not run it.</summary>
+    public static ClusterCapability HeldRollbacks { get; } = Add(new("a rollback that runs no seed", Release16, CapabilityScope.Managers));
+
+    /// <summary>Under an older manager, a paused task only counts as not ready.</summary>
+    public static ClusterCapability PausedTasks { get; } = Add(new("a paused task", Release16, CapabilityScope.Managers)
+    {
+        StoredProperties = ["Updates[].Status.IsPaused", "Task.Status.IsPaused"],
+    });
+
     /// <summary>An older manager ignores the member, and writes its own snapshots without it.</summary>
     public static ClusterCapability SnapshotReleases { get; } = Add(new("a snapshot that names its release", Release16, CapabilityScope.Node)
     {

@@ -267,7 +267,7 @@ internal sealed class ContainerTaskExecutor(
     public async IAsyncEnumerable<TaskHealth> WatchHealthAsync(TaskAssignment task, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var container in containers.WatchHealthAsync(TaskContainerPlan.NameOf(task.Task), stop))
-            yield return Health(container.State) with { OomKills = container.OwnOomKills };
+            yield return Health(container.State) with { OomKills = container.OwnOomKills, IsPaused = container.IsPaused };
     }
 
     public async Task<ProbeResult?> ProbeAsync(TaskAssignment task, HealthConfig check, CancellationToken stop)

@@ -167,6 +167,9 @@ internal sealed record TaskHealth(HealthState State, string? FailureOutput)
 
     /// <summary>The number of its processes that the kernel has killed for memory.</summary>
     internal int OomKills { get; init; }
+
+    /// <summary>A client or a guard has paused the container. The short freeze for a copy of its volume is no pause.</summary>
+    internal bool IsPaused { get; init; }
 }
 
 /// <summary>The result of one run of a readiness check.</summary>

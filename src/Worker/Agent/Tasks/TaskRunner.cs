@@ -44,6 +44,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
 
     internal TaskId Id { get; } = first.Task.Id;
 
+    private string? NotReadyReason => health.IsPaused ? "not ready: its container is paused" : readiness.Reason;
+
     /// <summary>The addresses at which others reach the task.</summary>
     internal IReadOnlyCollection<string> Addresses { get; } = [.. first.Task.NetworksAttachments.SelectMany(a => a.Addresses)
         .Select(a => a.Split('/')[0])];
@@ -227,9 +229,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private async Task ReportNotReadyAsync(CancellationToken stop)
     {
         var now = services.Time.GetUtcNow();
-        if (status.State is TaskState.Starting or TaskState.Running && (readiness.Reason is not null || status.NotReady))
+        if (status.State is TaskState.Starting or TaskState.Running && (NotReadyReason is not null || status.NotReady))
         {
-            if (status.Err != readiness.Reason)
+            if (status.Err != NotReadyReason)
                 await ReportAsync(status.State, status.Message ?? "", stop);
             return;
         }
@@ -252,12 +254,14 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
 
     private async Task WatchHealthAsync(CancellationToken stop)
     {
+        var wasPaused = health.IsPaused;
         await services.Work.UntilDoneAsync($"watching the health of task {Id}", async () =>
         {
             await foreach (var now in services.Executor.WatchHealthAsync(assignment, stop))
             {
-                if (now != TaskHealth.Unchecked)
+                if (now != TaskHealth.Unchecked || wasPaused)
                     await inbox.SendAsync(new() { Health = now }, stop);
+                wasPaused = now.IsPaused;
             }
         }, stop);
     }
@@ -355,8 +359,9 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         State = state,
         Message = message,
         ContainerStatus = status.ContainerStatus,
-        Err = state is TaskState.Starting or TaskState.Running ? readiness.Reason : null,
-        NotReady = state is TaskState.Starting or TaskState.Running && readiness.Reason is not null,
+        Err = state is TaskState.Starting or TaskState.Running ? NotReadyReason : null,
+        NotReady = state is TaskState.Starting or TaskState.Running && NotReadyReason is not null,
+        IsPaused = state == TaskState.Running && health.IsPaused,
         OomKills = Math.Max(status.OomKills, health.OomKills),
         RunsHooks = state == TaskState.Starting && hookState != HookState.Done,
         AwaitsListener = state == TaskState.Starting && hookState == HookState.Done && listening is not null,

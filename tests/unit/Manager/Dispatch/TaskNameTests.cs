@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -72,6 +73,18 @@ public sealed class TaskNameTests
         Report(1, Running with { NotReady = true, Err = "not ready: no quorum" });
         Assert.Empty(Backends.Concat(Published));
         Report(0, Running);
+        Assert.Equal([Addresses(0), Addresses(0)], [Backends, Published]);
+    }
+
+    [Fact]
+    public void A_paused_task_gets_traffic_only_while_no_other_one_serves()
+    {
+        var paused = Running with { NotReady = true, IsPaused = true, Err = "not ready: its container is paused" };
+        Create(2);
+        scene.Obey();
+        scene.Report(Tasks[0], paused, ApplyRules.Newest);
+        Assert.Equal([Addresses(1), Addresses(1)], [Backends, Published]);
+        Report(1, Running with { NotReady = true, Err = "not ready: no quorum" });
         Assert.Equal([Addresses(0), Addresses(0)], [Backends, Published]);
     }
 

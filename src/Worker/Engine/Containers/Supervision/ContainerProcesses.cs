@@ -104,6 +104,7 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         await health.EndAsync(); // a probe would be paused, too, and time out
         await OnRuntimeAsync(() => services.Runtime.PauseAsync(recorded.Id, CancellationToken.None));
         recorded.Keep(recorded.State with { Paused = true });
+        recorded.WakeHealthWatchers();
         services.Events.Publish(recorded.Container, "pause");
     }
 
@@ -131,6 +132,7 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
     {
         await services.Runtime.ResumeAsync(recorded.Id, CancellationToken.None);
         recorded.Keep(recorded.State with { Paused = false });
+        recorded.WakeHealthWatchers();
         services.Events.Publish(recorded.Container, "unpause");
         health.Schedule();
     }

@@ -76,7 +76,7 @@ internal sealed class RecordedContainer
         changed.TrySetResult();
     }
 
-    /// <summary>Wakes the watchers of the container's health, because the container has started, ended or lost a process.</summary>
+    /// <summary>Wakes the watchers of the container's health, because the container has started, ended, paused or lost a process.</summary>
     internal void WakeHealthWatchers()
     {
         var changed = healthChanged;
