@@ -29,6 +29,7 @@ internal sealed class SplitVolumePlan(ClusterState before, ClusterState after, C
         { HasOneVolume: true } => FindStay(use),
         _ when IsAutoscaledWriter(use.Service, use.Mount) && !IsAutoscaledWriter(use.Old, use.Former) => RefuseAutoscaling(use),
         { MustNotSplit: true } when hasData && command is not (RemoveService or RemoveStack) => RefuseSplit(use),
+        { BeginsToSplit: true } when command is not (RemoveService or RemoveStack) => RefuseSplit(use),
         { IsSplit: true } when hasData || !use.Mount.ReadOnly => WarnOfSplit(use),
         { Former: null, Mount.ReadOnly: false, Follows: true } when hasData && !IsWarnedByResolution(use) => WarnOfSplit(use),
         _ => null,
@@ -59,9 +60,11 @@ internal sealed class SplitVolumePlan(ClusterState before, ClusterState after, C
 
     private MountFinding RefuseSplit(ReplicaMount use)
     {
-        var local = IsFolder(use) ? "" : " If each node may have its own, give it \"data: local\".";
-        var node = VolumeReasons.Hostname(before, use.Record!.Primary);
-        return MountFinding.Refusal($"after this change {use.Effect}, and only node {node} has the data. "
+        var local = IsFolder(use) ? "" : " If each node may have its own, give it \"x-orch: {data: local}\".";
+        var holder = use.Record is { IsUnwritten: false } record
+            ? $", and only node {VolumeReasons.Hostname(before, record.Primary)} has the data"
+            : "";
+        return MountFinding.Refusal($"after this change {use.Effect}{holder}. "
             + $"To run the replicas on several nodes, {ReplicaSharing.Advice}.{local} {AdviseToStay(use)}");
     }
 

@@ -38,10 +38,24 @@ internal sealed class ReplicaMount(ClusterState before, ClusterState after, Serv
     internal bool IsSplit => HadOneVolume && !HasOneVolume;
 
     /// <summary>
-    /// The split is refused if the volume has data. It is only a warning for readers, for a service that has had its spread setting from
-    /// the start, and for one that has it already and gets no further replica.
+    /// The split is refused if the volume has data. It is only a warning for readers, and for a service that is spread already and gets no
+    /// further replica.
     /// </summary>
-    internal bool MustNotSplit => IsSplit && (WasSharedFolder || (HaveSharedWrites && !IsSpreadAlready));
+    internal bool MustNotSplit => IsSplit && (WasSharedFolder || (!mount.ReadOnly && !IsSpreadAlready));
+
+    /// <summary>
+    /// The replicas would begin to write a volume each, although the file names one. A global service and the members of a set are meant
+    /// to.
+    /// </summary>
+    internal bool BeginsToSplit
+    {
+        get
+        {
+            var isMeant = service.Spec.Mode.IsGlobal || MemberSets.AreNamedBySlot(service.Spec) || !Follows;
+            var isNew = Former is null or { ReadOnly: true } || MustNotSplit;
+            return !mount.ReadOnly && !isMeant && isNew && !HasOneVolume && ReplicaSharing.FindSpreadSetting(service.Spec) is not null;
+        }
+    }
 
     internal bool Follows => FollowsIn(after, mount);
 
@@ -63,8 +77,6 @@ internal sealed class ReplicaMount(ClusterState before, ClusterState after, Serv
     /// <summary>Replicas that got a spread setting before the volume had data, or from an earlier release, stay where they are.</summary>
     private bool WasOnOneNode => Former is { } former
         && (IsOnOneNode(before, Old!, former) || (Old!.SharesVolumes && !former.ReadOnly && FollowsIn(before, former)));
-
-    private bool HaveSharedWrites => !mount.ReadOnly && (Old!.SharesVolumes || !IsSingle(Old));
 
     private bool IsSpreadAlready => !IsOnOneNode(before, Old!, Former!) && CountSlots(service) <= CountSlots(Old!);
 

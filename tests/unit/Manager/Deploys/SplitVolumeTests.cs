@@ -53,10 +53,16 @@ public sealed class SplitVolumeTests
     }
 
     [Fact]
-    public async Task A_service_that_began_with_the_setting_is_scaled_up_with_a_warning()
+    public async Task A_service_that_began_with_the_setting_is_not_scaled_up()
     {
         Run(Spec(1, Preference));
-        AssertAccepted("WARNING: each node that runs web gets its own volume.*data: shared", await UpdateAsync(Spec(3, Preference)));
+        AssertRefused("its own volume uploads", await UpdateAsync(Spec(3, Preference)));
+    }
+
+    [Fact]
+    public async Task A_service_that_is_spread_already_is_scaled_up()
+    {
+        Run(Spec(3, Preference));
         AssertAccepted("^$", await UpdateAsync(Spec(6, Preference)));
         Assert.Equal(3, Serving.DistinctBy(task => task.NodeId).Count());
     }
@@ -104,7 +110,9 @@ public sealed class SplitVolumeTests
         Run(Spec(3));
         var volume = scene.Scene.State.Volumes["uploads"];
         scene.Scene.Report(volume, volume.Status with { IsWritten = false });
-        var plan = Plan(Spec(3, Preference));
+        var template = Spec(3).TaskTemplate;
+        var members = template with { ContainerSpec = template.ContainerSpec! with { Hostname = "web-{{.Task.Slot}}" } };
+        var plan = Plan(Spec(3) with { TaskTemplate = members });
         Assert.Equal("uploads", Assert.Single(plan.BuildQuery()!.Volumes).Name);
 
         PathReport report = new() { NodeId = volume.Primary.Value, Volumes = [new("uploads") { UnwrittenParts = isWritten ? [] : [""] }] };
