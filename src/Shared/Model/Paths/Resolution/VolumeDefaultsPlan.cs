@@ -2,9 +2,11 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Paths.Resolution;
 
-/// <summary>Gives the stack's settings to each of its volumes that has none, and names the data that they cannot cover.</summary>
+/// <summary>Gives the stack's settings to each of its volumes that has none, and refuses a backup that would leave data out.</summary>
 internal static class VolumeDefaultsPlan
 {
+    private const string LocalAdvice = "If it needs no backup, give it \"x-orch: {data: local}\"";
+
     internal static List<ServiceSpec> Plan(List<ServiceSpec> services, MountContext context)
     {
         var defaults = context.Paths.VolumeDefaults;
@@ -16,23 +18,39 @@ internal static class VolumeDefaultsPlan
         var own = services.SelectMany(MountContext.MountsOf).Where(HasOwnSettings).Select(mount => mount.Source).ToHashSet();
         var unset = services.SelectMany(MountContext.MountsOf).InContainer().Where(mount => !own.Contains(mount.Source)).ToHashSet();
         var gaps = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var unsaved = new HashSet<string>(StringComparer.Ordinal);
         var planned = services.ConvertAll(service => MountContext.WithMounts(service, MountContext.MountsOf(service).Select(mount =>
             unset.Contains(mount) ? Apply(service, mount) : mount)));
-        if (VolumeLabels.Parse(defaults) is { Copies: > 0 } or { Backup: not null })
-            context.Warnings.AddRange(gaps.Select(gap => $"x-orch.volumes does not cover {gap.Key}: {gap.Value}"));
+        var policy = VolumeLabels.Parse(defaults);
+        foreach (var (subject, reason) in policy is { Copies: > 0 } or { Backup: not null } ? gaps : [])
+        {
+            if (policy.Backup is not null && unsaved.Contains(subject))
+                context.Problems.Add($"the backup of x-orch.volumes would leave out {subject}: {reason}. {LocalAdvice}");
+            else
+                context.Warnings.Add($"x-orch.volumes does not cover {subject}: {reason}");
+        }
+
         return planned;
+
+        void LeaveOut(string subject, string reason)
+        {
+            gaps[subject] = reason;
+            unsaved.Add(subject);
+        }
 
         Mount Apply(ServiceSpec service, Mount mount)
         {
+            if (context.FindPath(service, mount).IsLocal || NodePaths.ListLocal(service.Labels).Contains(mount.Source))
+                return mount;
             if (NodePaths.WritesData(mount))
-                gaps[$"the path {mount.Source}"] = "it belongs to a node; \"x-orch: {data: follow}\" on its mount makes it a volume";
-            if (mount.Type != "volume" || context.FindPath(service, mount).IsLocal)
+                LeaveOut($"the path {mount.Source}", "it belongs to a node; \"x-orch: {data: follow}\" on its mount makes it a volume");
+            if (mount.Type != "volume")
                 return mount;
             var subject = mount.Source is null ? $"the anonymous volume at {mount.Target} of {service.Name}" : $"volume {mount.Source}";
             if (FindBlocker(service, mount, context) is { } blocker)
             {
                 if (!mount.ReadOnly)
-                    gaps[subject] = blocker;
+                    LeaveOut(subject, blocker);
                 return mount;
             }
 
