@@ -20,7 +20,8 @@ internal sealed class EndedServicePlan(ClusterState before, ClusterState after, 
     internal List<string> StartedAgain => field ??=
     [
         .. from service in services
-           where new EndedTasks(after, service).ListStartedAgain(ApplyRules.InForce(before)).Count > 0
+           let isHeldAndDue = service.Spec.Orch is { RunsAtEveryDeploy: true } && CompletedVersions.IsHeld(after, service)
+           where isHeldAndDue || new EndedTasks(after, service).ListStartedAgain(ApplyRules.InForce(before)).Count > 0
            select service.Spec.Name,
     ];
 

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
@@ -25,9 +26,12 @@ internal static class StackNotices
     /// <summary>A migration whose tasks stay the same would write the same files.</summary>
     private static IEnumerable<string> ListSkippedMigrations(ClusterState before, ClusterState after, Command command) => (
         from change in !MigrationSteps.IsRollback(command) ? [] : after.Services.ChangesSince(before.Services)
-        where change.After is { PendingDelete: false, IsPruned: false } && Migrations.Includes(after, change.After)
+        where change.After is { PendingDelete: false, IsPruned: false } && IsSkipped(after, change.After)
         where change.Before is null || !SpecEquivalence.HasSameTasks(change.Before.Spec, change.After!.Spec)
         select SkippedMigration.Describe(change.After!.Spec)).OfType<string>().Order(StringComparer.Ordinal);
+
+    private static bool IsSkipped(ClusterState after, Service service) =>
+        Migrations.Includes(after, service) || CompletedVersions.IsHeld(after, service);
 
     private static IEnumerable<string> ListSharedNetworks(ClusterState after, string stack) =>
         from network in after.Networks.Values

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -39,6 +40,8 @@ internal static class MigrationSteps
             if (!Migrations.Includes(draft.State, service))
             {
                 next = next with { Migration = null };
+                if (draft.Has(ClusterCapabilities.HeldRollbacks) && old is not null && StaysCompleted(old, service, hasOtherTasks))
+                    next = Hold(next, MigrationHold.Completed);
             }
             else if (isRollback || RenewsSecretsByHand(old, service))
             {
@@ -63,6 +66,10 @@ internal static class MigrationSteps
             if (isOwnRequest && needsRun)
                 MigrationRunSteps.Begin(draft, before, next);
         }
+
+        bool StaysCompleted(Service old, Service service, bool hasOtherTasks) => hasOtherTasks
+            ? IsRollback(command) && CompletedVersions.Include(before, old, service.Spec)
+            : CompletedVersions.IsHeld(before, old);
 
         bool RenewsSecretsByHand(Service? old, Service service) => !runsWithFile && HasOnlyOtherSecrets(draft, before, old, service);
     }

@@ -1,8 +1,10 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Replay;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -18,6 +20,8 @@ internal static class RetrySteps
         {
             if (service.Migration?.Hold == MigrationHold.Failed)
                 MigrationRunSteps.Begin(draft, before, service);
+            else if (IsHeldAndDue(draft, service))
+                draft.Put(StoredKinds.Services, service with { Migration = null });
             else if (service is { UpdateStatus.State: UpdateState.Paused, UpdatesPaused: false })
                 ServiceSteps.Replace(draft, service, service.Spec, status: null); // as "service update" resumes it
             else if (deploy.Changed.Any(member => member.Id == service.Id) && ListGivenUp(draft, service) is [_, ..] ended)
@@ -48,6 +52,10 @@ internal static class RetrySteps
                 StartAgain(draft, service, ended);
         }
     }
+
+    /// <summary>A rollback has held the service. Its tasks have another version, so the update runs it.</summary>
+    private static bool IsHeldAndDue(Draft draft, Service service) => draft.Has(ClusterCapabilities.HeldRollbacks)
+        && service.Spec.Orch is { RunsAtEveryDeploy: true } && CompletedVersions.IsHeld(draft.State, service);
 
     /// <summary>A job begins a new run. The slots of a service get new tasks when these are gone, whose logs the nodes keep.</summary>
     internal static void StartAgain(Draft draft, Service service, IReadOnlyList<ServiceTask> ended)

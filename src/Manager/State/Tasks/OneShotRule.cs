@@ -30,13 +30,11 @@ internal static class OneShotRule
             return false;
         if (!state.Deploys.TryGetValue(StackNames.FromLabels(service.Spec.Labels) ?? "", out var deploy))
             return false;
-        // Servers often crash until their peers are up. A deploy that judges the service reports the failures that last.
-        var isJudged = deploy.Changed.Any(member => member.Id == service.Id);
         var isOfDeploy = slot.Any(t => ReferenceEquals(t.Spec, task.Spec) && !(t.CreatedAt > deploy.Status.EndedAt + CreationLag));
         var hasFullHistory = (task.EarlierFailures?.Count ?? 0) < slot.Count;
         var hadItsPeers = ServiceDependencies.List(state, service)
             .All(peer => ServiceDependencies.FindReadyTime(state, peer) <= (task.RunningSince ?? task.UpdatedAt));
-        return !isJudged && isOfDeploy && hasFullHistory && hadItsPeers && ArePortsObserved(task);
+        return isOfDeploy && hasFullHistory && hadItsPeers && ArePortsObserved(task);
     }
 
     /// <summary>Reads the decision of <see cref="GivesUp"/> from the slot, so that later changes of the peers do not alter it.</summary>

@@ -136,7 +136,7 @@ public sealed class RollbackDataTests
         }
 
         Assert.Equal(
-            "WARNING: a rollback runs no migration, so the files that app_migrate has written stay in volume app_static. "
+            "WARNING: a rollback does not run app_migrate, so the files that it has written stay in volume app_static. "
             + $"To run it with this version: orch service {verb} app_migrate",
             Assert.Single(PlanRollback().Notices));
     }
