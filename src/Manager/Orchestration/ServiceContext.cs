@@ -63,10 +63,12 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     internal bool IsRollingBack => service.UpdateStatus?.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused;
 
-    internal Rollout Rollout => field ??= Rollout.From(
-        IsRollingBack ? service.Spec.RollbackConfig : service.Spec.UpdateConfig) switch
+    private UpdateConfig? Config => IsRollingBack ? service.Spec.RollbackConfig : service.Spec.UpdateConfig;
+
+    internal Rollout Rollout => field ??= Rollout.From(Config) switch
     {
         { StartFirst: true } stated when HasExclusiveVolume(service.Spec.TaskTemplate) => stated with { StartFirst = false },
+        var stated when SafeUpdateRules.StartsFirst(state, service, Config) => stated with { StartFirst = true },
         var stated => stated,
     };
 

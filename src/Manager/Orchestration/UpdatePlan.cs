@@ -117,7 +117,9 @@ internal static class UpdatePlan
         var service = context.Service;
         if (FindFailure(context, progress) is not { } reason)
             return null;
-        if (context.Rollout.OnFailure != FailureAction.RollBack || service.PreviousSpec is not { } previous || context.IsRollingBack)
+        if (service.PreviousSpec is not { } previous || context.IsRollingBack)
+            return Fail(context, reason);
+        if (context.Rollout.OnFailure != FailureAction.RollBack && !SafeUpdateRules.RollsBack(context))
             return Fail(context, reason);
         if (context.FindRemoved(previous.TaskTemplate) is { } removed)
             return Fail(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}");

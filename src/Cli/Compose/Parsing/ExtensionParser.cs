@@ -34,7 +34,7 @@ internal static class ExtensionParser
         foreach (var setting in volumes.Where(pair => VolumeLabels.NamesCommand(pair.Key)).Select(pair => pair.Value))
             map.Problems.Add(setting.At, $"{setting.Subject} applies to a single volume: set it in that volume's {ComposeNames.Extension}");
         map.Close();
-        return new(action == "rollback" ? DeployFailureAction.Rollback : null, isProtected, volumes)
+        return new(action switch { null => null, "pause" => DeployFailureAction.Pause, _ => DeployFailureAction.Rollback }, isProtected, volumes)
         {
             Dialect = dialect, PinsImages = pinsImages,
         };

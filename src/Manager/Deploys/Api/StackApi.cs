@@ -58,7 +58,7 @@ internal sealed class StackApi(ClusterAccess access)
     {
         var spec = new StackSpec
         {
-            OnFailure = state.Deploys.GetValueOrDefault(name)?.OnFailure is DeployFailureAction.Rollback and var action ? action : null,
+            OnFailure = state.Deploys.GetValueOrDefault(name)?.StatedAction,
             IsProtected = state.Deploys.GetValueOrDefault(name)?.IsProtected,
             Services = [.. ServicesOf(state, name).Select(s => s.Spec)],
             Secrets = [.. PayloadsOf(state.Secrets.Values, name).Select(s => PayloadApi.Masked(s).Spec)],

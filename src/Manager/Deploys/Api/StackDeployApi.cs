@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 
@@ -128,7 +129,8 @@ internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, P
         if (last?.IsProtected != deploy.Spec.IsProtected || planned.Plan.Changes.Any(change => change.StartsAgain))
             return null;
         var hasSameAction = last is null ? deploy.Spec.OnFailure is null : DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
-        if (!hasSameAction || last is { Unawaited.Count: > 0 })
+        var recordsPause = deploy.HoldsDependents && ApplyRules.IsInForce(after, ClusterCapabilities.Questions);
+        if (!hasSameAction || last is { Unawaited.Count: > 0 } || (recordsPause && last?.StatedAction != deploy.Spec.OnFailure))
             return null;
         return last switch
         {

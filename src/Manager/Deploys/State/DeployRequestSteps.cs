@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -28,6 +29,7 @@ internal static class DeployRequestSteps
         var deploy = Create(draft, last, command, [.. steps, new(DeployState.Updating, [])]) with
         {
             OnFailure = OnFailure(last, command), Monitor = command.Monitor, IsProtected = command.Spec.IsProtected,
+            StatesPause = draft.Has(ClusterCapabilities.Questions) && command.Spec.OnFailure == DeployFailureAction.Pause ? true : null,
             Pending = command with { Verdict = null, RequestId = null, Effects = null },
         };
         var history = StackHistorySteps.Judge(draft, before, command.Name);
@@ -57,7 +59,7 @@ internal static class DeployRequestSteps
         var deploy = Create(draft, last, command, [step]);
         DeploySteps.Put(draft, deploy with
         {
-            OnFailure = last?.OnFailure ?? default, IsProtected = last?.IsProtected,
+            OnFailure = last?.OnFailure ?? default, StatesPause = last?.StatesPause, IsProtected = last?.IsProtected,
             Status = deploy.Status with { State = DeployState.RollingBack, IsRollback = true },
         });
         return reply with { DeployId = deploy.Status.Id };

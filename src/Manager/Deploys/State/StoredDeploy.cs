@@ -17,6 +17,12 @@ internal sealed record StoredDeploy(string Name, DeployStatus Status)
 
     public DeployFailureAction OnFailure { get; init; }
 
+    /// <summary>True: the file has <c>on_failure: pause</c>, so no service goes back unless it says so itself.</summary>
+    public bool? StatesPause { get; init; }
+
+    /// <summary>The file's <c>on_failure</c>.</summary>
+    internal DeployFailureAction? StatedAction => OnFailure == DeployFailureAction.Rollback || StatesPause == true ? OnFailure : null;
+
     /// <summary>Replaces the monitor period of every service.</summary>
     public TimeSpan? Monitor { get; init; }
 

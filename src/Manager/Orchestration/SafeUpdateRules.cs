@@ -1,0 +1,74 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Scheduling;
+
+namespace Orchestrator.Manager.Orchestration;
+
+/// <summary>
+/// The defaults by which a broken release does not take a site down. They hold for the services of <c>orch stack deploy</c> whose file says
+/// nothing else. Neither holds for a service with data: a second program may corrupt it, and an earlier one may not read it.
+/// </summary>
+internal static class SafeUpdateRules
+{
+    /// <summary>Only a route says that the program serves requests, so that two of it may run. A worker may not bear that.</summary>
+    /// <param name="config">That of the update or of the rollback.</param>
+    internal static bool StartsFirst(ClusterState state, Service service, UpdateConfig? config)
+    {
+        var isStated = config?.Order is { Length: > 0 } || service.Spec.UpdateConfig?.Order == "stop-first";
+        if (isStated || !state.RouteIndex.Forwards(service.Id) || !IsOfStackFile(service))
+            return false;
+        return !ListTemplates(service).Any(template => HasData(state, template) || HoldsHost(template)) && !IsSingular(state, service);
+    }
+
+    /// <summary>For an update that has failed: nothing serves any more, and the previous version did until the update stopped it.</summary>
+    internal static bool RollsBack(ServiceContext context)
+    {
+        var (state, service) = (context.State, context.Service);
+        var stack = state.Deploys.GetValueOrDefault(StackNames.FromLabels(service.Spec.Labels) ?? "");
+        var isStated = service.Spec.UpdateConfig?.FailureAction is { Length: > 0 } || stack?.StatedAction is not null;
+        if (isStated || !IsOfStackFile(service) || service.Migration is not null)
+            return false;
+        if (ListTemplates(service).Any(template => HasData(state, template)))
+            return false;
+        var tasks = state.Tasks.OfService(service.Id).ToList();
+        return tasks.Exists(WasStopped) && !tasks.Exists(IsProven);
+
+        bool WasStopped(ServiceTask task) => task is { RunningSince: not null, Status.State: TaskState.Shutdown }
+            && ReferenceEquals(task.Spec, service.PreviousSpec?.TaskTemplate);
+
+        // A new task that is still monitored may be about to fail like its sibling.
+        bool IsProven(ServiceTask task) =>
+            task.IsServing && (!context.HasNewestVersion(task) || task.RunningSince + context.Rollout.Monitor <= context.Now);
+    }
+
+    private static bool IsOfStackFile(Service service) => service.Spec.Labels.ContainsKey(Dialect.Label);
+
+    private static IEnumerable<TaskSpec> ListTemplates(Service service) =>
+        service.PreviousSpec is { } previous ? [service.Spec.TaskTemplate, previous.TaskTemplate] : [service.Spec.TaskTemplate];
+
+    /// <summary>A volume that no task has written is no data.</summary>
+    private static bool HasData(ClusterState state, TaskSpec template) => (template.ContainerSpec?.Mounts ?? []).Any(mount =>
+        mount.Type == "bind"
+            ? NodePaths.WritesData(mount)
+            : DataServices.IsWritable(mount) && state.Volumes.GetValueOrDefault(mount.Source!) is not { IsUnwritten: true });
+
+    /// <summary>The program takes a port or a device that its successor on the same host would need.</summary>
+    private static bool HoldsHost(TaskSpec template) => template.ContainerSpec?.Orch is { NetworkOf: not null } or { Devices.Count: > 0 }
+        || template.Networks.Any(network => PredefinedNetworks.Find(network.Target) is not null);
+
+    /// <summary>Others know the task by its address, its name or its namespace, which two tasks cannot share.</summary>
+    private static bool IsSingular(ClusterState state, Service service)
+    {
+        var spec = service.Spec;
+        var isJoined = state.ServiceIndex.DependentsOf(spec.Name)
+            .Any(other => other.Spec.TaskTemplate.ContainerSpec?.Orch?.NetworkOf == spec.Name);
+        return isJoined || KeptAddresses.AreUsedBy(spec) || MemberSets.AreNamedBySlot(spec) || TaskSteps.HostPorts(spec).Count > 0;
+    }
+}
