@@ -23,8 +23,7 @@ internal sealed class MountExpansion(MappingNode services, ProblemList problems,
         Entries = [.. services.Entries.Select(entry => IsService(entry) ? entry with { Value = Expand(entry) } : entry)],
     };
 
-    internal static bool IsService(MappingEntry entry) =>
-        entry.Value is MappingNode && !entry.Key.StartsWith("x-", StringComparison.Ordinal);
+    internal static bool IsService(MappingEntry entry) => entry is { Value: MappingNode, Key: not ComposeNames.Extension };
 
     private MappingNode Expand(MappingEntry service)
     {

@@ -72,7 +72,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     {
         if (context.Inputs.Deployed is not { } stack)
             return null;
-        var enabled = section.WithoutExtensions().Where(entry => entry.Value is MappingNode)
+        var enabled = section.ListNamed().Where(entry => entry.Value is MappingNode)
             .Select(entry => (entry.Key, Body: section.Nested((MappingNode)entry.Value, entry.Key)))
             .Where(service => profiles.IsEnabled(service.Body));
         return DialectRule.Choose(stated, stack, [.. enabled], version) with { HasVersion = version is not null };
@@ -87,7 +87,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var deploying = dialect is null
             ? null
             : new ComposeKeyParser(parser, context.Inputs.Deployed!, dialect, names) { OnFailure = onFailure };
-        foreach (var entry in section.WithoutExtensions())
+        foreach (var entry in section.ListNamed())
         {
             if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
@@ -115,7 +115,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     private List<ComposeNetwork> ReadNetworks(MapReader section)
     {
         var networks = new List<ComposeNetwork>();
-        foreach (var entry in section.WithoutExtensions())
+        foreach (var entry in section.ListNamed())
         {
             if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
@@ -139,7 +139,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     private List<ComposeVolume> ReadVolumes(MapReader section)
     {
         var volumes = new List<ComposeVolume>();
-        foreach (var entry in section.WithoutExtensions())
+        foreach (var entry in section.ListNamed())
         {
             if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
@@ -202,9 +202,5 @@ internal sealed class ComposeFileParser(ParserContext context)
         string[] ignored = [.. IgnoredKeys.Unsupported.Where(used.Contains).Union(problems.Ignored).Order(StringComparer.Ordinal)];
         if (ignored.Length > 0)
             problems.Warn($"Ignoring unsupported options: {string.Join(", ", ignored)}");
-        string[] deprecated = [.. IgnoredKeys.Deprecated.Where(d => used.Contains(d.Key)).Select(d => $"{d.Key}: {d.Value}")
-            .Order(StringComparer.Ordinal)];
-        if (deprecated.Length > 0)
-            problems.Warn($"Ignoring deprecated options:\n\n{string.Join("\n\n", deprecated)}\n");
     }
 }

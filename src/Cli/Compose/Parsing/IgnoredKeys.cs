@@ -17,11 +17,6 @@ internal static class IgnoredKeys
     /// </summary>
     internal static readonly string[] AttachmentKeys = ["gw_priority", "link_local_ips", "priority"];
 
-    internal static readonly KeyValuePair<string, string>[] Deprecated =
-    [
-        new("expose", "Exposing ports is unnecessary - services on the same network can access each other's containers on any port."),
-    ];
-
     /// <summary>
     /// Keys that orch does not support and that would change what runs, each with the reason or with what to write instead.
     /// </summary>

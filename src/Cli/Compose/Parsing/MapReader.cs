@@ -252,8 +252,16 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         }
     }
 
+    /// <summary>The entries of a section such as <c>services</c>. The user chooses their keys, so one may begin with <c>x-</c>.</summary>
+    internal List<MappingEntry> ListNamed()
+    {
+        if (map.Find(ComposeNames.Extension) is { } misplaced)
+            problems.Warn($"{misplaced.At}: '{PathOf(misplaced.Key)}' is ignored: indent it under one of the {subject}");
+        return [.. map.Entries.Where(entry => entry.Key != ComposeNames.Extension)];
+    }
+
     /// <summary>The entries whose keys do not begin with <c>x-</c>. It warns of the others if they were probably meant for orch.</summary>
-    internal List<MappingEntry> WithoutExtensions()
+    private List<MappingEntry> WithoutExtensions()
     {
         var byKind = map.Entries.ToLookup(entry => entry.Key.StartsWith("x-", StringComparison.Ordinal));
         foreach (var entry in byKind[true].Where(entry => !known.Contains(entry.Key)))

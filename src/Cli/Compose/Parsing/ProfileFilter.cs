@@ -22,7 +22,7 @@ internal sealed class ProfileFilter(ParserContext context)
         if (top.Map("services") is not { } services)
             return [];
         var uses = (
-            from entry in services.WithoutExtensions()
+            from entry in services.ListNamed()
             where entry.Value is MappingNode
             let isEnabled = IsEnabled(services.Nested((MappingNode)entry.Value, entry.Key))
             from key in ListSources(entry.Value, section).Concat(ListSources(Find(entry.Value, "build"), section))

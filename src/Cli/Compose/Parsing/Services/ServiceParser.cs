@@ -20,8 +20,7 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
         context.Budget.At = entry.At;
         foreach (var key in IgnoredKeys.Unsupported.Concat(ContainerNameParser.Keys))
             body.Take(key);
-        foreach (var (key, _) in IgnoredKeys.Deprecated)
-            body.Take(key);
+        body.Take("expose"); // the services of a network reach all ports of each other
         foreach (var (key, sentence) in IgnoredKeys.Refused)
         {
             if (!IgnoredKeys.IsDefault(key, body.Take(key)))

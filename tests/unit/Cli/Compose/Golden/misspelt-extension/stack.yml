@@ -11,6 +11,6 @@ networks:
   back: {x-orchh: {}}
 volumes:
   data: {x-ocrh: {copies: 1}}
-  x-oc: {copies: 1}
+  x-oc: {}
 secrets:
   key: {external: true, x-rch: {}, x-owner: ann}
