@@ -17,7 +17,7 @@ internal static class WatchProblems
             : new(ProblemSubject.Cluster, "", watch.Name);
         var command = ("command", (object?)(watch.Deploys ? "stack" : "build"));
         if (watch.Problem.Length > 0)
-            yield return ProblemTypes.WatchCannotRead.On(subject, ("part", watch.Name), command) with { Since = watch.At };
+            yield return ProblemTypes.WatchCannotRead.On(subject, ("part", watch.Name), command, ("since", watch.At)) with { Since = watch.At };
         else if (watch.HasFailed)
             yield return ProblemTypes.WatchFailed.On(subject, ("part", watch.Name), command, ("state", watch.State)) with { Since = watch.At };
     }

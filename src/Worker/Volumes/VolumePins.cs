@@ -17,7 +17,9 @@ internal sealed class VolumePins(string root)
         using var data = FileOps.OpenDirectory(directory);
         using var found = FileOps.FindInRoot(data, subpath, FinalSymlink.Followed)
             ?? throw new VolumeException(
-                VolumeFault.Failed, $"the volume {name} has no \"{subpath}\": a subpath must exist before a container can use it");
+                VolumeFault.Failed,
+                $"the volume {name} has no \"{subpath}\": a subpath must exist before a container can use it. To create it, copy a folder "
+                    + $"there: orch volume cp FOLDER {name}:/{subpath}");
         var pin = Path.Combine(root, Prefix + owner);
         Unpin(pin);
         VolumeException.Guard($"mount {subpath} of volume {name}", () =>

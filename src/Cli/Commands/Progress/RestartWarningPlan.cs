@@ -9,6 +9,8 @@ namespace Orchestrator.Cli.Commands.Progress;
 /// <summary>Names the restarts that a successful change has tolerated by Compose's rules.</summary>
 internal static class RestartWarningPlan
 {
+    private const int KilledCode = 137;
+
     /// <param name="tasks">Without those that had ended before the change.</param>
     internal static IEnumerable<string> List(IEnumerable<Service> services, IEnumerable<ServiceTask> tasks)
     {
@@ -19,8 +21,13 @@ internal static class RestartWarningPlan
             var (name, logs) = (service.Spec.Name, $"See: orch service logs {ShellQuoting.Quote(service.Spec.Name)}");
             if (tasksOf[service.Id].Any(task => Completion.IsLoopRun(service, task)))
                 yield return $"WARNING: {name} exits with code 0, and its restart policy restarts it each time. {logs}";
-            else if (tasksOf[service.Id].Any(task => task.Status.State == TaskState.Failed))
+            else if (tasksOf[service.Id].Any(task => task.Status.State == TaskState.Failed && !HasLostOwner(task)))
                 yield return $"WARNING: {name} failed at first, and worked after a restart. {logs}";
         }
     }
+
+    /// <summary>A node kills a task when the container ends whose namespace it has joined.</summary>
+    private static bool HasLostOwner(ServiceTask task) =>
+        task.Spec.ContainerSpec?.Orch is { NetworkOf: not null } or { PidOf: not null } or { IpcOf: not null }
+        && task.Status is { OomKills: 0, ContainerStatus.ExitCode: KilledCode };
 }

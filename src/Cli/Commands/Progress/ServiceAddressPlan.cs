@@ -20,6 +20,13 @@ internal static class ServiceAddressPlan
     internal static IEnumerable<string> Describe(Service service, IReadOnlyList<ServiceTask> running, IReadOnlyList<Node> nodes)
     {
         var name = service.Spec.Name;
+        if (service.Endpoint.Ports.Count > 0 && IsInternal(service, running))
+        {
+            yield return $"{name} has only internal networks, so its published ports are closed to other machines. "
+                + "To open them, give it a network without \"internal\"";
+            yield break;
+        }
+
         var ready = nodes.Where(n => n.Status.State == NodeState.Ready).ToList();
         var open = MeshPorts(service).Where(p => running.Any(t => IsOpen(t, p))).ToList();
         var mesh = open.FindAll(p => !IsOnLoopback(p));
@@ -67,6 +74,14 @@ internal static class ServiceAddressPlan
             .Select(p => FormattableString.Invariant($"{p.PublishedPort}:{name}:{p.TargetPort}")).ToList();
         return $"{name} answers at {List(ports.Select(p => Address(null, p)).Distinct())} only on {where}"
             + (targets.Count == 0 ? "" : $". From another machine: orch forward {string.Join(' ', targets)}");
+    }
+
+    /// <summary>The tasks also have the ingress network, which the spec does not name.</summary>
+    private static bool IsInternal(Service service, IReadOnlyList<ServiceTask> running)
+    {
+        var closed = running.SelectMany(task => task.NetworksAttachments).Where(attachment => attachment.Network?.Spec?.Internal == true)
+            .Select(attachment => attachment.NetworkId.Value).ToHashSet(StringComparer.Ordinal);
+        return service.Spec.TaskTemplate.Networks is [_, ..] networks && networks.All(network => closed.Contains(network.Target));
     }
 
     private static bool IsOnLoopback(PortConfig port) => IPAddress.TryParse(port.HostIp, out var address) && IPAddress.IsLoopback(address);

@@ -254,7 +254,10 @@ internal static class ServiceSteps
         if (service.Spec.Name != spec.Name)
             draft.Refuse(RefusalKind.Invalid, $"renaming services is not supported: {service.Spec.Name} can't become {spec.Name}", where);
         if (service.Spec.Mode.IsGlobal != spec.Mode.IsGlobal || service.Spec.Mode.IsJob != spec.Mode.IsJob)
-            draft.Refuse(RefusalKind.Invalid, "service mode change is not allowed", where, "Mode");
+        {
+            var advice = $"remove the service first with \"orch service rm {service.Spec.Name}\"; its volumes stay";
+            draft.Refuse(RefusalKind.Invalid, $"service mode change is not allowed: {advice}", where, "Mode");
+        }
     }
 
     /// <summary>A port of the routing mesh belongs to one service on every node, so it also conflicts with host-mode ports.</summary>

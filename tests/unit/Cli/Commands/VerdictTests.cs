@@ -56,6 +56,20 @@ public sealed class VerdictTests
             ServiceAddressPlan.Describe(Web(own), [Running(2, new() { PortStatus = new() { Ports = [own] } })], [Free]));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_port_of_a_service_with_only_internal_networks_gets_no_address(bool isInternal)
+    {
+        var service = Web(Http);
+        service = service with { Spec = service.Spec with { TaskTemplate = new() { Networks = [new() { Target = "back" }] } } };
+        var network = new TaskNetwork { Id = new("back"), Name = "back", Spec = new() { Internal = isInternal } };
+        var task = Running(1) with { NetworksAttachments = [new() { NetworkId = network.Id, Network = network }] };
+
+        var line = Assert.Single(ServiceAddressPlan.Describe(service, [task], [Free]));
+        Assert.Equal(!isInternal, line.Contains("10.0.0.2:8090", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_extent_of_an_outage_counts_slots_whose_task_answers()
     {

@@ -126,7 +126,9 @@ public sealed class JobTests
     public void A_service_does_not_become_a_job()
     {
         var id = scene.Create(Scene.Spec("web"));
-        Assert.Equal("service mode change is not allowed", scene.Update(id, s => s with { Mode = Job(1, 1).Mode }).Refusal!.Message);
+        Assert.StartsWith(
+            "service mode change is not allowed", scene.Update(id, s => s with { Mode = Job(1, 1).Mode }).Refusal!.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]

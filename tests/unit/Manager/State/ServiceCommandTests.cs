@@ -228,8 +228,9 @@ public sealed class ServiceCommandTests
     public void Mode_and_name_cannot_change()
     {
         var id = scene.Create(Scene.Spec("web"));
-        Assert.Equal(
-            "service mode change is not allowed", scene.Update(id, s => s with { Mode = new() { Global = new() } }).Refusal!.Message);
+        Assert.StartsWith(
+            "service mode change is not allowed", scene.Update(id, s => s with { Mode = new() { Global = new() } }).Refusal!.Message,
+            StringComparison.Ordinal);
         Assert.Contains("renaming services is not supported", scene.Update(id, s => s with { Name = "other" }).Refusal!.Message);
     }
 
