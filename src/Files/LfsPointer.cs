@@ -14,8 +14,10 @@ public static class LfsPointer
     public static bool Matches(Stream content)
     {
         Span<byte> text = stackalloc byte[MaxBytes + 1];
-        text = text[..content.ReadAtLeast(text, text.Length, throwOnEndOfStream: false)];
-        return HasSize(text.Length) && text.StartsWith("version https://git-lfs.github.com/spec/v1"u8)
-            && text.IndexOf("\noid sha256:"u8) > 0 && text.IndexOf("\nsize "u8) > 0;
+        return Matches(text[..content.ReadAtLeast(text, text.Length, throwOnEndOfStream: false)]);
     }
+
+    public static bool Matches(ReadOnlySpan<byte> text) =>
+        HasSize(text.Length) && text.StartsWith("version https://git-lfs.github.com/spec/v1"u8)
+        && text.IndexOf("\noid sha256:"u8) > 0 && text.IndexOf("\nsize "u8) > 0;
 }

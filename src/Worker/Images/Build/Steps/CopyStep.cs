@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Files;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Dockerfile;
@@ -52,7 +54,13 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
             var umask = mode is [>= '0' and <= '7', ..] || !request.Sources.Any(s => ReferenceEquals(s.From, from.View))
                 ? SourceDigest.UsualUmask
                 : SourceDigest.UmaskOf(from.View, session.Request.DockerfilePath);
-            CopySummary Compute() => new(SourceDigest.Compute(items.Value, umask, stop), count, hasArchive);
+            CopySummary Compute()
+            {
+                if (step.Flag("from") is null)
+                    RefusePointers(step, items.Value);
+                return new(SourceDigest.Compute(items.Value, umask, stop), count, hasArchive);
+            }
+
             return (memory?.Find(FormattableString.Invariant($"{key} {umask}"), Compute) ?? Compute()).Hash;
         }, stop);
         return new(
@@ -67,6 +75,20 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
                     ? null
                     : await session.LayerAsync(to => CopyLayer.Write(items.Value, to, stop, session.Dated), stop), stop),
         };
+    }
+
+    /// <summary>A deploy would serve the pointer's text in place of the file.</summary>
+    private static void RefusePointers(Instruction step, ImmutableArray<CopyItem> items)
+    {
+        foreach (var (entry, host, _) in items.Where(item => item.HostPath.Length > 0 && LfsPointer.HasSize(item.Entry.Size)))
+        {
+            using var content = FileOps.OpenForReading(host);
+            if (LfsPointer.Matches(content))
+            {
+                throw ImageException.Invalid($"{step.Keyword} would write a Git LFS pointer to /{entry.Name}, in place of its file. "
+                    + "Fetch it with \"git lfs install && git lfs pull\", or leave it out in .dockerignore");
+            }
+        }
     }
 
     /// <summary>Differs wherever other files would be written, or others of their attributes, if the sources are the same.</summary>
