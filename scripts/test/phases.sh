@@ -41,17 +41,25 @@ finish_solution() {
 
 # The suites that need no release binary.
 test_sources() {
-    local job='' classes
+    begin_sources
+    finish_simulation
+}
+
+finish_simulation() { [ -z "$simulator" ] || wait "$simulator"; }
+
+# As test_sources, but leaves the simulation running.
+begin_sources() {
+    local classes
+    simulator=''
     if wants simulation; then
         # The simulation runs in virtual time, so it can take whatever CPU time the other tests leave.
         niceness=19 in_background run_suite simulation
-        job=$!
+        simulator=$!
     fi
     # The integration tests often wait, so they come first, while the native compiler can use that time.
     mapfile -t classes < <(release_classes)
     ! wants integration || run_suite integration "${classes[@]/#/-class-=}" "${omitted_classes[@]/#/-class-=}"
     ! wants unit || run_suite unit
-    [ -z "$job" ] || wait $job
 }
 
 # The native compiler uses one core for most of its time, so it runs beside the phases that need no release binary.
