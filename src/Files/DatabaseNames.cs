@@ -15,5 +15,5 @@ public static class DatabaseNames
     public static bool MarksDirectory(string name) => Markers.Contains(name, StringComparer.Ordinal);
 
     public static bool Matches(string name) =>
-        MarksDirectory(name) || Array.Exists(Endings, ending => name.EndsWith(ending, StringComparison.Ordinal));
+        MarksDirectory(name) || (name != "Thumbs.db" && Array.Exists(Endings, ending => name.EndsWith(ending, StringComparison.Ordinal)));
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Compose.Parsing;
+using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -38,6 +39,14 @@ internal sealed record ComposeFile
 
     /// <summary>Null unless the cluster records them.</summary>
     public StackInputs? Inputs { get; init; }
+
+    internal InputUsage Usage { get; init; } = new();
+
+    /// <summary>Those that the files raise by themselves, before any other stage of the deploy.</summary>
+    public IReadOnlyList<Question> Questions { get; init; } = [];
+
+    /// <summary>The services that an earlier deploy of these files has created, and that they no longer have.</summary>
+    public IReadOnlyList<string> LostServices { get; init; } = [];
     public IReadOnlyList<ComposeService> Services { get; init; } = [];
 
     /// <summary>The keys of the services whose profiles are not enabled.</summary>

@@ -89,6 +89,6 @@ internal sealed record ComposeText(string Name, ReadOnlyMemory<byte> Bytes, stri
 /// <summary>The stack that was read, or every problem in its files. Both come with warnings.</summary>
 internal sealed record ComposeResult(ComposeFile? File, IReadOnlyList<Problem> Problems, IReadOnlyList<string> Warnings)
 {
-    /// <inheritdoc cref="ProblemList.Unset"/>
+    /// <inheritdoc cref="InputUsage.Unset"/>
     public IReadOnlyCollection<string> Unset { get; init; } = [];
 }

@@ -107,9 +107,11 @@ internal static class ComposeReader
             SpecChecks.Check(read, problems);
             if (preview is not null)
                 PreviewChecks.Check(stated, read, inputs.Deployed!.Name, problems);
-            return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)) };
+            return problems.Any
+                ? null
+                : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)), Usage = problems.Usage };
         });
-        return new(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings) { Unset = problems.Unset };
+        return new(file, problems.InOrder([.. inputs.Files.Select(f => f.Name)]), problems.Warnings) { Unset = problems.Usage.Unset };
     }
 
     /// <summary>Merges the files and interprets the document. Returns null if the files give no result or exceed a limit.</summary>
@@ -160,7 +162,12 @@ internal static class ComposeReader
             var value = OfShellOrCluster(name);
             if (value is null && written is not null && !isInNamedFile)
                 inputs.UsedFromDotEnv(name);
-            return value ?? written;
+            value ??= written;
+            if (value is null)
+                problems.Usage.Lacking.Add(name);
+            else
+                problems.Usage.Values[name] = value;
+            return value;
         }
 
         // A value that the file builds from its own default must get the stored variable that replaces that default.
@@ -171,7 +178,7 @@ internal static class ComposeReader
         string? OfShellOrCluster(string name)
         {
             var (own, stored) = (OfShell(name), inputs.Stored(name));
-            if (own is not null && stored is not null && own != stored)
+            if (own is not null && stored is not null && own != stored && problems.Usage.Overridden.Add(name))
                 problems.Warn($"The shell's value of {name} overrides the stack's stored value.");
             return own ?? stored;
         }

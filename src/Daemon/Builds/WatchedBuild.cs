@@ -2,6 +2,7 @@ using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
@@ -95,7 +96,8 @@ internal sealed class WatchedBuild(SwarmParts parts)
     {
         environment[ProjectPath.ConfineVariable] = root;
         var files = FileArguments(watch, name => File.Exists(Path.Combine(folder, name)));
-        return await OrchAsync(folder, stop, ["stack", "deploy", .. files, "--", watch.Name]) ? "deployed" : $"{BuildWatch.FailedTo}deploy";
+        string[] arguments = ["stack", "deploy", .. files, "--accept", QuestionCodes.ServiceRemoved, "--", watch.Name];
+        return await OrchAsync(folder, stop, arguments) ? "deployed" : $"{BuildWatch.FailedTo}deploy";
     }
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)

@@ -26,10 +26,14 @@ public sealed record StackSpec
     public IReadOnlyList<ServiceSpec> Services { get; init => field = value ?? []; } = [];
     /// <summary>Removes services, secrets and configs of the stack that the file no longer has.</summary>
     public bool Prune { get; init; }
+    /// <summary>Without <see cref="Prune"/>: the services that have left the file, and are to be removed.</summary>
+    public IReadOnlyList<string>? Removed { get; init; }
+
     /// <summary>Recorded in the versions that the deploy makes. It changes no spec, so it makes no version by itself.</summary>
     public GitCommit? Commit { get; init; }
     /// <summary>
-    /// Null means <see cref="DeployFailureAction.Pause"/>, except that a request without the flag <c>steps</c> keeps the stack's setting.
+    /// Null is <see cref="DeployFailureAction.Pause"/>, except that a service without data goes back if none of its replicas serves. A
+    /// request without the flag <c>steps</c> keeps the stack's setting.
     /// </summary>
     public DeployFailureAction? OnFailure { get; init; }
 
@@ -90,6 +94,9 @@ public sealed record StackPreview
     public StackSpec? After { get; init; }
 
     public ChangePlan? Plan { get; init; }
+
+    /// <summary>Only for a browser: the questions that the deploy's files raise, besides the plan's losses.</summary>
+    public IReadOnlyList<Question>? Questions { get; init; }
 }
 
 /// <summary>The action taken or planned for one object of a stack, as an entry of a stack's response or preview.</summary>

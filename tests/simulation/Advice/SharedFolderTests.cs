@@ -112,7 +112,8 @@ public sealed class SharedFolderTests : IAsyncLifetime
 
         async Task<string> DeployAsync(string stack, string settings)
         {
-            var text = $"services: {{{Web}}}\nvolumes: {{data: {{name: {Volume}, x-orch: {{{settings}}}}}}}";
+            var external = stack == "app" ? "" : "external: true, ";
+            var text = $"services: {{{Web}}}\nvolumes: {{data: {{name: {Volume}, {external}x-orch: {{{settings}}}}}}}";
             var file = await lab.WriteAsync($"{stack}/compose.yml", text);
             var result = (await lab.TryAsync(["stack", "deploy", "--detach", "--resolve-image", "never", "-c", file, stack])).Succeeded();
             await lab.PassAsync(60);

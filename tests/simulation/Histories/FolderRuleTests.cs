@@ -39,6 +39,8 @@ public sealed class FolderRuleTests : IAsyncLifetime
     {
         project = project with { HasGit = true };
         await DeployAsync("first", Index, "src/vendor/library");
+        await stack.WriteAsync("web", "src/upload", "data");
+        await stack.PauseAsync();
         project = project.WithFiles("second", "src/vendor/library");
         Assert.Contains("vendor", (await stack.DeployAsync(project, "")).Error, StringComparison.Ordinal);
         (await stack.DeployAsync(project with { Entrance = Entrance.Pasted, Release = 1 }, "")).Succeeded();

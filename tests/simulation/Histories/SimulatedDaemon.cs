@@ -62,14 +62,17 @@ internal sealed class SimulatedDaemon : IHttpApplication<HttpContext>, IAsyncDis
     internal Task StartAsync() => server.StartAsync(this, CancellationToken.None);
 
     /// <param name="commit">The folder into which a watch has fetched a commit; null for a user's command.</param>
-    internal async Task<ShellResult> RunAsync(string[] words, string? commit = null)
+    internal Task<ShellResult> RunAsync(string[] words, string? commit = null)
+    {
+        var confined = new Dictionary<string, string>(Variables) { [ProjectPath.ConfineVariable] = "1" };
+        return RunAsync(words, shell => commit is null ? shell : shell with { Folder = commit, Environment = confined });
+    }
+
+    internal async Task<ShellResult> RunAsync(string[] words, Func<Cli.Commands.Shell, Cli.Commands.Shell> adjust)
     {
         await using StringWriter output = new(), error = new();
         using var raw = new MemoryStream();
-        var shell = CreateShell(output, error, raw);
-        var confined = new Dictionary<string, string>(Variables) { [ProjectPath.ConfineVariable] = "1" };
-        if (commit is not null)
-            shell = shell with { Folder = commit, Environment = confined };
+        var shell = adjust(CreateShell(output, error, raw));
         var code = await CommandLine.RunAsync(["-H", $"unix://{socket}", .. words], shell, CancellationToken.None);
         if (code == 130)
             throw new OperationCanceledException("the command line has caught a signal that was meant for the test");

@@ -19,6 +19,9 @@ internal sealed record StepResult(int Number, Step Step, IReadOnlyCollection<Obs
 /// <remarks>An operation that has no subject does nothing, so that every part of a history is a history too.</remarks>
 internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
 {
+    /// <summary>A history's first deploy may bring its data from the laptop.</summary>
+    private const string Migration = "--accept DatabaseUploaded";
+
     private readonly StackModel model = new();
     private readonly InputModel inputs = new();
     private readonly HashSet<SourceKind> deployedKinds = [];
@@ -55,7 +58,7 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
         deployedKinds.UnionWith(sent.Mounts.Values.Select(mount => mount.Kind));
         await SwitchRegistryAsync(model.IsRegistryAway);
         var earlier = await stack.ReadNumberAsync();
-        var result = await stack.DeployAsync(sent, (only is null ? "" : $"--only {only}") + (pulls ? "--pull" : ""));
+        var result = await stack.DeployAsync(sent, $"{Migration} {(only is null ? "" : $"--only {only}")} {(pulls ? "--pull" : "")}");
         await RecordMigrationAsync(sent, result);
         var keepsRelease = model.MayRun(sent.Release, only);
         if (keepsRelease && result.ExitCode == 0 && earlier is { } former && await stack.ReadNumberAsync() is { } made && made != former)
@@ -89,7 +92,8 @@ internal sealed class HistoryRun(IStackDriver stack, SiteModel site)
         return DeployThroughAsync(Entrance.Pasted);
     }
 
-    internal async Task DryRunAsync() => violation = InputModel.JudgeOutput(await stack.DeployAsync(project, "--dry-run"));
+    internal async Task DryRunAsync() =>
+        violation = InputModel.JudgeOutput(await stack.DeployAsync(project, $"{Migration} --dry-run"));
 
     /// <summary>Any other stack goes on with a warning.</summary>
     internal async Task DeployWithoutSettingsAsync()

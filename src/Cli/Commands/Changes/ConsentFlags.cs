@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Cli.Commands.Changes;
 
@@ -7,20 +7,20 @@ namespace Orchestrator.Cli.Commands.Changes;
 internal sealed class ConsentFlags
 {
     internal Option<string[]> Accept { get; } =
-        Flags.List("--accept", "Accept the destructive changes with this code, such as BackupsEnded", "code");
+        Flags.List("--accept", "Answer yes to the questions with this code, such as BackupsEnded", "code");
 
     internal Option<bool> Force { get; } =
         Flags.Switch("--force", "Do not ask for confirmation of destructive changes, even in a protected stack");
 
-    /// <exception cref="CommandException">A code is not that of a loss.</exception>
-    internal LossPrompt Read(Invocation call) => Read(call, call.Get(Force));
+    /// <exception cref="CommandException">A code is not that of a question.</exception>
+    internal QuestionPrompt Read(Invocation call) => Read(call, call.Get(Force));
 
     /// <inheritdoc cref="Read(Invocation)"/>
-    internal LossPrompt Read(Invocation call, bool isForced)
+    internal QuestionPrompt Read(Invocation call, bool isForced)
     {
         if (call.Get(Accept) is not [_, ..] codes)
             return new(call, isForced);
-        var known = ProblemTypes.All.Where(type => type.IsLoss).Select(type => type.Code).Order(StringComparer.Ordinal).ToList();
+        var known = QuestionCodes.ListAll();
         return codes.Except(known, StringComparer.Ordinal).ToList() is [_, ..] wrong
             ? throw new CommandException($"invalid value '{string.Join("', '", wrong)}' for --accept: use one of {string.Join(", ", known)}")
             : new(call, isForced) { Accepted = codes };

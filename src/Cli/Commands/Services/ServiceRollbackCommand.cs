@@ -31,7 +31,7 @@ internal static class ServiceRollbackCommand
                 consent.Read(call), stop));
     }
 
-    internal static async Task<int> RunAsync(Invocation call, RollbackOptions options, LossPrompt prompt, CancellationToken stop)
+    internal static async Task<int> RunAsync(Invocation call, RollbackOptions options, QuestionPrompt prompt, CancellationToken stop)
     {
         var wait = new ServiceWaiter(call) { Quiet = options.Quiet, IsRollback = true };
         var service = await call.ServiceAsync(options.Name, stop);

@@ -71,7 +71,8 @@ internal static class ServiceUpdateCommand
 
     /// <summary>Replaces the service's spec. The daemon rejects the change if the service has been changed since it was read.</summary>
     internal static async Task SendAsync(
-        Invocation call, Service service, ServiceSpec spec, CancellationToken stop, RegistryHeader? asked = null, LossPrompt? prompt = null)
+        Invocation call, Service service, ServiceSpec spec, CancellationToken stop, RegistryHeader? asked = null,
+        QuestionPrompt? prompt = null)
     {
         // An empty address removes the old one. Without an address, the port would keep it.
         if (spec.EndpointSpec is { Ports.Count: > 0 } endpoint)

@@ -1,8 +1,11 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -49,6 +52,8 @@ internal interface IDeployFrontEnd<TResult>
     /// <summary>Receives the progress of builds.</summary>
     TerminalWriter Progress { get; }
 
+    IQuestioner User { get; }
+
     Task ShowAsync(DeployNotices notices);
 
     /// <summary>Gets the user's consent where the manager asks for it.</summary>
@@ -59,32 +64,110 @@ internal interface IDeployFrontEnd<TResult>
 internal static class DeployPipeline
 {
     /// <exception cref="CommandException">A stage has refused the deploy. No service has changed.</exception>
-    internal static async Task<TResult> RunAsync<TResult>(
+    internal static Task<TResult> RunAsync<TResult>(
         Invocation call, Project project, DeployOptions options, IDeployFrontEnd<TResult> front, CancellationToken stop)
     {
+        var questions = new DeployQuestions(front.User, project.File.Inputs?.Answers ?? new Dictionary<string, bool>(), CollectAsync)
+        {
+            IsCollecting = options.IsDryRun && front.User.Asks,
+        };
+        return RunStagesAsync(call, project, options, questions, front, stop);
+
+        async Task CollectAsync(DeployQuestions asked)
+        {
+            try
+            {
+                await RunStagesAsync(call, project, options with { IsDryRun = true }, asked, new LossCollector(front.User, asked), stop);
+            }
+            catch (Exception refusal) when (refusal is CommandException or EngineException)
+            {
+                // The open questions may be its cause. If they are not, the deploy meets it again after their answers.
+            }
+        }
+    }
+
+    private static async Task<TResult> RunStagesAsync<TResult>(
+        Invocation call, Project project, DeployOptions options, DeployQuestions questions, IDeployFrontEnd<TResult> front,
+        CancellationToken stop)
+    {
+        // Ask what the files alone raise.
+        foreach (var question in project.File.Questions)
+            await questions.AnswerAsync(question, stop);
+        var removed = options is { Prune: false, Only.Count: 0 } ? await ChooseRemovedAsync(project, questions, stop) : null;
+
         // Select the services.
         var selection = ServiceSelection.Choose(project.File, project.Stack, options.Only);
         await front.ShowAsync(new() { Warnings = [.. selection.ListWarnings()] });
 
         // Build their images, and pin all images to digests.
-        var images = new ImageStages(call, project, selection, options);
+        var images = new ImageStages(call, project, selection, options, questions);
         var builds = await images.BuildAsync(front.Progress, stop);
         var pinned = await images.PinAsync(builds, stop);
         await front.ShowAsync(DialectLine.Describe(project));
 
         // Describe their mounts, and upload the project's files.
-        var mounts = new MountStages(call, project, options);
+        var mounts = new MountStages(call, project, options, questions);
         var described = await mounts.DescribeAsync(pinned, selection, stop);
         await front.ShowAsync(described.Notices);
         var uploaded = await mounts.UploadAsync(described, stop);
         await front.ShowAsync(uploaded.Notices);
 
         // Submit the whole stack in one request.
-        var request = new DeployRequest(call, project, uploaded.Spec, options.SendsCredentials)
+        var spec = WithAnswers(uploaded.Spec with { Removed = removed }, options, questions);
+        var request = new DeployRequest(call, project, spec, options.SendsCredentials)
         {
-            Query = [.. pinned.Unresolved.Select(name => ("unresolved", (string?)name)), .. selection.ListQuery()],
+            Questions = questions.Open,
+            Query =
+            [
+                .. pinned.Unresolved.Select(name => ("unresolved", (string?)name)), .. selection.ListQuery(),
+                .. questions.Accepted.Select(key => ("accept", (string?)key)),
+            ],
             Builds = [.. selection.Chosen.Where(service => service.Build is not null).Select(service => service.Name)],
         };
         return await request.WithLocationsAsync(front.SubmitAsync(request, stop));
+    }
+
+    /// <summary>A script keeps such a service, as Compose does.</summary>
+    private static async Task<List<string>?> ChooseRemovedAsync(Project project, DeployQuestions questions, CancellationToken stop)
+    {
+        var removed = new List<string>();
+        foreach (var name in project.File.LostServices)
+        {
+            var question = Question.About(QuestionCodes.ServiceRemoved, name, $"service {name} has left the file, and still exists") with
+            {
+                Choice = $"Remove {name}? Its volumes stay.", ScriptAnswer = false, IsRecorded = true,
+            };
+            if (await questions.AnswerAsync(question, stop))
+                removed.Add(name);
+        }
+
+        return removed.Count == 0 ? null : removed;
+    }
+
+    /// <summary>A deploy of some services, or of a pasted text, has not raised all questions of the project's files.</summary>
+    private static StackSpec WithAnswers(StackSpec spec, DeployOptions options, DeployQuestions questions)
+    {
+        if (spec.Inputs is not { HasAnswers: true } inputs)
+            return spec;
+        var isPartial = options.Only.Count > 0 || inputs.Files.Count == 0;
+        var answers = questions.Recorded.UnionBy(inputs.Answers?.Where(_ => isPartial) ?? [], answer => answer.Key);
+        return spec with { Inputs = inputs with { Answers = answers.ToDictionary(StringComparer.Ordinal) } };
+    }
+
+    /// <summary>The front end of the dry run that collects questions. It shows nothing, and adds the manager's losses to them.</summary>
+    private sealed class LossCollector(IQuestioner user, DeployQuestions questions) : IDeployFrontEnd<bool>
+    {
+        public TerminalWriter Progress => TerminalWriter.Discard;
+
+        public IQuestioner User => user;
+
+        public Task ShowAsync(DeployNotices notices) => Task.CompletedTask;
+
+        public async Task<bool> SubmitAsync(DeployRequest request, CancellationToken stop)
+        {
+            foreach (var loss in (await request.PreviewAsync([("ask", "1")], stop)).Plan?.Losses ?? [])
+                await questions.AnswerAsync(Question.For(loss), stop);
+            return true;
+        }
     }
 }

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -18,6 +19,9 @@ internal sealed class DeployRequest(Invocation call, Project project, StackSpec 
     internal StackSpec Spec => spec;
 
     internal required IReadOnlyList<(string Name, string? Value)> Query { get; init; }
+
+    /// <summary>For a dry run: the questions that the deploy would ask, besides the manager's losses.</summary>
+    internal required IReadOnlyList<Question> Questions { get; init; }
 
     /// <summary>The keys of the chosen services with <c>build</c>.</summary>
     internal required IReadOnlyList<string> Builds { get; init; }
@@ -61,7 +65,10 @@ internal sealed class DeployRequest(Invocation call, Project project, StackSpec 
             var locations = new SpecLocator(project.File, project.Stack);
             var isPortTaken = refused.Status == 409 && refused.Problems.Any(problem => problem.Member == "EndpointSpec.Ports");
             Problem[] advice = isPortTaken ? [new("", PortAdvice)] : [];
-            throw new EngineException(refused.Status, refused.Message, [.. refused.Problems.Select(locations.Locate), .. advice]);
+
+            // The services lack a network that was refused, which is no problem of theirs.
+            var causes = refused.Problems.Where(problem => !refused.Problems.Any(cause => cause.Where == $"networks.{problem.Item}"));
+            throw new EngineException(refused.Status, refused.Message, [.. causes.Select(locations.Locate), .. advice]);
         }
     }
 

@@ -33,13 +33,15 @@ internal sealed record PinnedStack(
     StackSpec Spec, IReadOnlyDictionary<string, IReadOnlyList<string>> Volumes, IReadOnlyList<string> Unresolved);
 
 /// <summary>The stages of a deploy that build its images, and pin them to digests.</summary>
-internal sealed class ImageStages(Invocation call, Project project, ServiceSelection selection, DeployOptions options)
+internal sealed class ImageStages(
+    Invocation call, Project project, ServiceSelection selection, DeployOptions options, DeployQuestions questions)
 {
     internal async Task<BuildResults> BuildAsync(TerminalWriter progress, CancellationToken stop)
     {
         if (options.IsDryRun)
             return await AssumeBuildsAsync(stop);
-        return new(await new StackBuilds(call, project.File, project.Stack, progress, CreateTags()).RunAsync(selection.Chosen, stop));
+        var builds = new StackBuilds(call, project.File, project.Stack, progress, new(CreateTags(), questions));
+        return new(await builds.RunAsync(selection.Chosen, stop));
     }
 
     internal async Task<PinnedStack> PinAsync(BuildResults builds, CancellationToken stop)
@@ -54,7 +56,8 @@ internal sealed class ImageStages(Invocation call, Project project, ServiceSelec
         var services = new List<ServiceSpec>();
         foreach (var service in spec.Services)
             services.Add(kept.TryGetValue(service.Name, out var image) ? service.WithImage(image) : await PinServiceAsync(service));
-        var unresolved = project.File.Services.Where(service => service.Pull == PullPolicy.Never || IsUnbuilt(service));
+        var unresolved = project.File.Services
+            .Where(service => !options.Tags.AsksRegistries || service.Pull == PullPolicy.Never || IsUnbuilt(service));
         return new(spec with { Services = services }, tags.Volumes, [.. unresolved.Select(project.NameOf)]);
 
         bool IsUnbuilt(ComposeService service) => service.Build is not null && builds.Unbuilt.Contains(project.ImageOf(service));
@@ -81,19 +84,21 @@ internal sealed class ImageStages(Invocation call, Project project, ServiceSelec
         return service with { Labels = labels };
     }
 
-    private StackTags CreateTags() => new(call, project.File, project.Stack, options.Tags);
+    private StackTags CreateTags() => new(call, project.File, project.Stack, options.Tags, questions);
 
     /// <summary>The last build of each image that every deploy builds stands for the next one.</summary>
     private async Task<BuildResults> AssumeBuildsAsync(CancellationToken stop)
     {
-        var (tags, withBuild) = (CreateTags(), selection.Chosen.Where(service => service.Build is not null).ToList());
+        var choice = new BuildChoice(CreateTags(), questions);
+        var withBuild = selection.Chosen.Where(service => service.Build is not null).ToList();
         var (built, unbuilt) = (new Dictionary<string, BuiltImage?>(StringComparer.Ordinal), new List<string>());
         foreach (var service in withBuild)
         {
-            var (image, isAlwaysBuilt) = (project.ImageOf(service), StackBuilds.IsAlwaysBuilt(service));
-            if (await call.FindLocalAsync(image, stop) is null)
-                unbuilt.AddRange(isAlwaysBuilt || !await tags.IsInRegistryAsync(service, stop) ? [image] : []);
-            else if (isAlwaysBuilt)
+            var (image, here) = (project.ImageOf(service), await call.FindLocalAsync(project.ImageOf(service), stop));
+            var isBuilt = StackBuilds.IsAlwaysBuilt(service) || await choice.IsBuiltAsync(service, here, stop);
+            if (isBuilt && here is null)
+                unbuilt.Add(image);
+            else if (isBuilt)
                 built[image] = null;
         }
 

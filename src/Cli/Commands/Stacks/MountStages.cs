@@ -13,7 +13,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal sealed record MountedStack(StackSpec Spec, StackMounts Deployed, DeployNotices Notices);
 
 /// <summary>The stages of a deploy that describe its mounts, and upload the files that they need.</summary>
-internal sealed class MountStages(Invocation call, Project project, DeployOptions options)
+internal sealed class MountStages(Invocation call, Project project, DeployOptions options, DeployQuestions questions)
 {
     private readonly ComposeFile file = project.File;
     private readonly string stack = project.Stack;
@@ -80,6 +80,9 @@ internal sealed class MountStages(Invocation call, Project project, DeployOption
         var sender = new FolderSender(cluster, project.Folder, file, stack, new([.. spec.Services, .. spec.Paths!.Skipped], file.Paths));
         var (prepared, found) = await sender.PrepareAsync(preview.Folders, spec.DataFrom, stop);
         new DeployNotices { Problems = preview.Problems }.Add(found).RequireNoProblems();
+        sender.OfClones.ForEach(question => questions.Recall(question));
+        foreach (var question in sender.Questions)
+            await questions.AnswerAsync(question, stop);
         var (held, ofHeld) = ReportHeld(prepared, deployed);
         var sent = new List<SentFolder>();
         foreach (var one in prepared)

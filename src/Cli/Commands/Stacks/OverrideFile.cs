@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Compose;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -15,6 +16,17 @@ internal static class OverrideFile
     internal static DeployedStack Record(DeployedStack stack, ComposeInputs inputs) => Find(inputs) is { } name
         ? stack with { ReadsOverride = inputs.Files.Any(file => file.Path == Path.GetFullPath(name, inputs.Folder)) }
         : stack;
+
+    /// <summary>The stack's record of its files is the answer. A stack without that record has its answer in its labels.</summary>
+    /// <param name="named">The inputs without the override file.</param>
+    internal static IEnumerable<Question> Ask(ComposeInputs named, string name, DeployedStack stack, StackInputs? recorded)
+    {
+        var isAnswered = stack.Services.Count > 0 && (recorded is not { Files: [_, ..] files } || files.Contains(name));
+        var without = $"orch stack deploy -c {named.Files[0].Name}";
+        var text = $"this deploy would read {name}, which often has settings for development.\n"
+            + $"  To leave it out: {without} {stack.Name}\n  To read it from now on: {without} -c {name} {stack.Name}";
+        return isAnswered ? [] : [Question.About(QuestionCodes.OverrideRead, name, text)];
+    }
 
     internal static string DescribeUnread(ComposeInputs inputs, string name, string stack) =>
         $"WARNING: {name} is not read, because stack {stack} was deployed without it. "

@@ -13,7 +13,7 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// Builds the images of services with <c>build</c>, once for all services with the same settings. Uses an existing image instead if the
 /// file names it and it does not come from a build on this host.
 /// </summary>
-internal sealed class StackBuilds(Invocation call, ComposeFile file, string stack, TerminalWriter output, StackTags registry)
+internal sealed class StackBuilds(Invocation call, ComposeFile file, string stack, TerminalWriter output, BuildChoice choice)
 {
     /// <summary>A build's output ends up in the logs of CI, and in the record of a watched branch.</summary>
     private ValueMask Mask => field ??=
@@ -72,15 +72,6 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
 
     internal static bool IsAlwaysBuilt(ComposeService service) => service.Image is null || service.Pull == PullPolicy.Build;
 
-    /// <summary>
-    /// Whether a deploy builds an image that this host has: one that was built here, and whose Dockerfile is here. An image from a
-    /// registry or an archive is used as it is. The build cache makes the build of an unchanged image short, and the result is the same
-    /// image.
-    /// </summary>
-    private static bool IsBuiltAgain(ComposeService service, ComposeBuild build, ImageInspect here) =>
-        service.Pull == PullPolicy.Unspecified && here.Metadata.LastTagTime > default(DateTimeOffset) && here.Metadata.NotBuiltHere != true
-        && (build.DockerfileText is not null || File.Exists(Path.Combine(build.Context, build.Dockerfile ?? "Dockerfile")));
-
     private string ImageOf(ComposeService service) => StackConversion.ImageOf(service, stack);
 
     private List<string> ListFlags(List<ComposeService> services)
@@ -96,9 +87,7 @@ internal sealed class StackBuilds(Invocation call, ComposeFile file, string stac
         ComposeService service, ImageInspect? here, IReadOnlyList<BuildBlocker> blockers, CancellationToken stop)
     {
         var image = ImageOf(service);
-        var exists = here is null
-            ? await registry.IsInRegistryAsync(service, stop)
-            : blockers.Count > 0 || !IsBuiltAgain(service, service.Build!, here);
+        var exists = blockers.Count > 0 ? await choice.ExistsAsync(service, here, stop) : !await choice.IsBuiltAsync(service, here, stop);
         if (exists)
         {
             await output.WriteLineAsync(

@@ -36,10 +36,7 @@ internal static class StackDeploy
             var (began, prompt) = (shell.Time.GetTimestamp(), consent.Read(call));
             if (call.Has(only) && call.Get(prune))
                 throw new CommandException("conflicting options: --only cannot be used with --prune");
-            var tags = new TagOptions(FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always")
-            {
-                Pulls = call.Get(pull), Asks = !call.Get(dryRun) && prompt.Asks,
-            };
+            var tags = new TagOptions(FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always") { Pulls = call.Get(pull) };
             if (tags is { Pulls: true, AsksRegistries: false })
                 throw new CommandException("conflicting options: --pull cannot be used with --resolve-image never");
             var project = await ReadAsync(call, files, call.Get(name), PreviewDeploy.ReadLifetime(call, expire, call.Get(name)), stop);

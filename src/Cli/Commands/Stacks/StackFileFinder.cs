@@ -4,6 +4,7 @@ using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -17,6 +18,9 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
     internal IReadOnlyList<string> EnvFiles { get; init; } = [];
 
     internal IReadOnlyList<string> Profiles { get; init; } = [];
+
+    /// <summary>The override file that was added although nobody named it. Null for a watch, which has only committed files.</summary>
+    internal string? FoundOverride { get; private set; }
 
     private string? DefaultFile => StackFileNames.Defaults.FirstOrDefault(Exists);
 
@@ -99,7 +103,11 @@ internal sealed class StackFileFinder(Shell shell, string[] given)
         if (OverrideFile.Find(inputs) is not { } found)
             return inputs;
         if (deployed is not { ReadsOverride: false })
+        {
+            FoundOverride = shell.Environment.ContainsKey(ProjectPath.ConfineVariable) ? null : found;
             return inputs with { Files = [.. inputs.Files, Text(found)] };
+        }
+
         await shell.Error.WriteLineAsync($"{OverrideFile.DescribeUnread(inputs, found, deployed.Name)}");
         return inputs;
     }

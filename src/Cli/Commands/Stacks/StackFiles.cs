@@ -57,7 +57,9 @@ internal static class StackFiles
             ]);
         }
 
-        return (variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final }, inputs.Folder);
+        file = variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final };
+        var ofOverride = files.FoundOverride is { } found ? OverrideFile.Ask(named, found, deployed!, variables.Stored.Inputs) : [];
+        return (file with { Questions = [.. ofOverride, .. file.Questions] }, inputs.Folder);
     }
 
     /// <summary>Reads the files for <c>stack config</c>. It needs no cluster, but takes the stored variables if one responds.</summary>

@@ -42,7 +42,7 @@ internal static class StackRemoveCommand
     private static string PathOf(string name) => $"/orch/stacks/{EngineClient.Name(name)}";
 
     private static async Task<IReadOnlyList<StackChange>> RemoveAsync(
-        Invocation call, string name, string path, LossPrompt prompt, CancellationToken stop)
+        Invocation call, string name, string path, QuestionPrompt prompt, CancellationToken stop)
     {
         try
         {
@@ -67,7 +67,7 @@ internal static class StackRemoveCommand
     }
 
     /// <summary>The data outlasts its stack, so the command also works after a plain removal, and after its own failure.</summary>
-    private static async Task RemoveWithDataAsync(Invocation call, string name, LossPrompt prompt, CancellationToken stop)
+    private static async Task RemoveWithDataAsync(Invocation call, string name, QuestionPrompt prompt, CancellationToken stop)
     {
         // A pattern gives no ordinary stack, so a name without a preview has nothing else that its user could remove.
         if (await FindPreviewAsync(call, name, stop) is not null || await PreviewDeploy.FindPatternUserAsync(call, name, stop) is not null)
@@ -97,7 +97,7 @@ internal static class StackRemoveCommand
     }
 
     /// <summary>The leader deletes the data, as it does at the expiry, so the removal does not depend on this command's wait.</summary>
-    private static async Task RemovePreviewAsync(Invocation call, string name, LossPrompt prompt, CancellationToken stop)
+    private static async Task RemovePreviewAsync(Invocation call, string name, QuestionPrompt prompt, CancellationToken stop)
     {
         var question =
             $"WARNING! This removes preview {ControlCharacters.Escape(name)}, and permanently deletes its volumes and variables.";

@@ -1,11 +1,11 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
-using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -17,14 +17,11 @@ internal sealed record TagOptions(string Resolve)
     /// <summary>Every tag moves to its present image.</summary>
     internal bool Pulls { get; init; }
 
-    /// <summary>A person decides about a moved tag of a service with data.</summary>
-    internal bool Asks { get; init; }
-
     internal bool AsksRegistries => Resolve != "never";
 }
 
 /// <summary>Chooses the images of the services that a deploy does not build. It reads the deployed services at most once.</summary>
-internal sealed class StackTags(Invocation call, ComposeFile file, string stack, TagOptions options)
+internal sealed class StackTags(Invocation call, ComposeFile file, string stack, TagOptions options, DeployQuestions questions)
 {
     private readonly ImageChooser chooser = new(call, stack);
     private readonly Dictionary<string, ServiceImage> images = new(StringComparer.Ordinal);
@@ -164,15 +161,17 @@ internal sealed class StackTags(Invocation call, ComposeFile file, string stack,
     {
         const string advice = "With \"x-orch: {images: pinned}\" or \"pull_policy: missing\", only --pull updates the image";
         var services = string.Join(", ", tag.WithData);
-        var moved = $"WARNING: the tag {tag.Image} now points to a different image, which may convert the data of {services}";
-        var mayMove = options.Asks
-            ? await Confirmation.AskAsync(call, $"{moved}.\n{advice}.\nDeploy the new image?", stop)
-            : StackTagPlan.IsOfApplication(tag);
+        var moved = $"the tag {tag.Image} now points to a different image, which may convert the data of {services}";
+        var question = Question.About(QuestionCodes.TagMoved, tag.Image, $"{moved}. {advice}") with
+        {
+            Choice = $"Deploy the new image of {tag.Image}?", ScriptAnswer = StackTagPlan.IsOfApplication(tag),
+        };
+        var mayMove = await questions.AnswerAsync(question, stop);
         var users = string.Join(", ", tag.Users.Select(user => user.Service));
         var outcome = mayMove ? advice : $"Keeping the image of {users}. To update it, deploy with --pull";
-        if (!options.Asks)
-            await call.WarnAsync([$"{moved}. {outcome}"]);
-        else if (!mayMove)
+        if (questions is { HasPerson: false, IsCollecting: false })
+            await call.WarnAsync([$"WARNING: {moved}. {outcome}"]);
+        else if (!mayMove && !questions.IsCollecting)
             await call.WarnAsync([outcome]);
         return mayMove;
     }

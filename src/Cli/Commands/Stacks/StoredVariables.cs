@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compose;
@@ -62,8 +63,8 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     internal List<string> ListPending() => [.. (Stored.Inputs?.Pending ?? [.. Values.Keys]).Where(name => !asked.Contains(name))];
 
     /// <summary>
-    /// Adds the inputs that the cluster records, and what the variables of other deployers affect, which the manager checks with their
-    /// rights.
+    /// Adds the inputs that the cluster records with their questions, and what the variables of other deployers affect, which the manager
+    /// checks with their rights.
     /// </summary>
     /// <param name="inputs">Those from which the file was read, after <see cref="AddTo"/>.</param>
     /// <param name="files">See <see cref="StackInputs.Files"/>.</param>
@@ -71,7 +72,7 @@ internal sealed class StoredVariables(EngineClient client, string stack, Cancell
     {
         var used = Values.Where(pair => asked.Contains(pair.Key)).ToDictionary(StringComparer.Ordinal);
         file = file with { Inputs = new() { Files = files, Fields = VariableFieldFinder.Find(file, inputs, stack, used) } };
-        file = file with { StoredValues = used };
+        file = FileQuestionPlan.AddTo(file with { StoredValues = used }, inputs, Stored);
         var uses = usedOfOthers.ToList().ConvertAll(name => FindUse(name, file, inputs)).FindAll(use => use.Objects.Count > 0);
         return uses.Count == 0 ? file : file with { VariableUses = uses };
     }

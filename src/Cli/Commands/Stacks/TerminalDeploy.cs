@@ -13,7 +13,7 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    public LossPrompt Prompt { get; init; } = new(call, isForced: false);
+    public QuestionPrompt Prompt { get; init; } = new(call, isForced: false);
 
     /// <summary>Prints no progress.</summary>
     public bool Quiet { get; init; }
@@ -25,6 +25,8 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
     public long Began { get; init; } = call.Shell.Time.GetTimestamp();
 
     public TerminalWriter Progress => Quiet && !options.IsDryRun ? TerminalWriter.Discard : call.Shell.Out;
+
+    public IQuestioner User => Prompt;
 
     public async Task ShowAsync(DeployNotices notices)
     {
@@ -39,7 +41,7 @@ internal sealed class TerminalDeploy(Invocation call, DeployOptions options) : I
     private async Task<int> PreviewAsync(DeployRequest request, CancellationToken stop)
     {
         var preview = await request.PreviewAsync(Prompt.Query, stop);
-        await call.WarnAsync(preview.Warnings);
+        await call.WarnAsync([.. request.Questions.Select(question => $"The deploy will ask: {question.Text}"), .. preview.Warnings]);
         if (request.Builds.Count > 0)
             await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", request.Builds)}"]);
         await ShowAsync(new() { Lines = [.. PlanText.Describe(preview.Changes, preview.Plan, PlanText.PreviewHeading)] });

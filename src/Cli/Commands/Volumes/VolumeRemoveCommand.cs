@@ -32,7 +32,7 @@ internal sealed class VolumeRemoveCommand(Invocation call, bool isForced)
     /// <summary>The names may be the output of <c>volume ls</c>, so only a person can say that a stopped service's data is meant.</summary>
     private async Task RemoveOrAskAsync(string name, CancellationToken stop)
     {
-        var asks = new LossPrompt(call, isForced).Asks;
+        var asks = new QuestionPrompt(call, isForced).Asks;
         try
         {
             await RemoveAsync("", name, stop);

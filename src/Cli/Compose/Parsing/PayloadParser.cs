@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Files;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -15,7 +16,7 @@ internal sealed class PayloadParser(ParserContext context)
         if (top.Map(section) is not { } map)
             return [];
         var found = new List<ComposePayload>();
-        foreach (var entry in map.WithoutExtensions())
+        foreach (var entry in map.ListNamed())
         {
             var noun = section[..^1];
             context.Budget.At = entry.At;
@@ -94,6 +95,8 @@ internal sealed class PayloadParser(ParserContext context)
             problems.Add(entry.At, $"{body.Subject} takes its data from {string.Join(" and ", given)}: keep only one of them");
         else
             payload = payload with { Data = Data(body, file, variable, content) };
+        if (noun == "secret" && variable is not null)
+            problems.Usage.OfSecrets.Add(variable);
         return file is null || payload.Data is null
             ? payload
             : payload with { SourceMode = context.Inputs.FindMode(context.Absolute(file)) };
@@ -107,7 +110,7 @@ internal sealed class PayloadParser(ParserContext context)
         {
             if (context.Variable(variable) is { } value)
                 return Encoding.UTF8.GetBytes(value);
-            problems.Unset.Add(variable);
+            problems.Usage.Unset.Add(variable);
             problems.Add(body.Take("environment")!.At, $"{body.Subject}.environment: the variable {variable} is not set");
             return null;
         }
@@ -118,6 +121,9 @@ internal sealed class PayloadParser(ParserContext context)
         else if (bytes.Length > FileText.MaxBytes)
             problems.Add(body.Take("file")!.At,
                 $"{body.Subject}.file: {context.Absolute(file)} is larger than {FileText.MaxBytes / 1024 / 1024} MiB");
+        else if (LfsPointer.Matches(bytes))
+            problems.Add(body.Take("file")!.At,
+                $"{body.Subject}.file: {file} is only a Git LFS pointer. To fetch its file, run: git lfs install && git lfs pull");
         else
             return bytes;
         return null;

@@ -95,7 +95,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
         // The warning does not quote the name, which is often a part of a password.
         if (filled.HasKeptName)
             problems.Warn($"{at}: a $NAME that is not set stays as it is written; write ${{NAME}} for a variable, or $$ for a dollar sign");
-        problems.Unset.UnionWith(filled.Unset);
+        problems.Usage.Unset.UnionWith(filled.Unset);
         foreach (var name in filled.Unset)
             problems.Warn($"The \"{name}\" variable is not set. Defaulting to a blank string.");
         return filled.Text.ToString();
@@ -200,7 +200,7 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
 
     private void ReportMissing(string name, string reason, SourceLocation at)
     {
-        problems.Unset.Add(name);
+        problems.Usage.Unset.Add(name);
         problems.AddWithoutValue(at, $"{Missing} {name} is missing a value{(reason.Length > 0 && !IsEnvFile ? ": " + reason : "")}");
     }
 

@@ -91,8 +91,7 @@ internal sealed class ProblemList
 
     internal SortedSet<string> Ignored { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The variables that the files need, and that have neither a value nor a default.</summary>
-    internal SortedSet<string> Unset { get; } = new(StringComparer.Ordinal);
+    internal InputUsage Usage { get; } = new();
 
     internal IReadOnlyList<string> Warnings => warnings;
 

@@ -1,4 +1,5 @@
 // Differences between two versions.
+import { questionsOf } from '../lib/consent.js';
 import { maskVariable } from '../lib/masking.js';
 import { describeSetting } from '../lib/versions.js';
 import { h } from '../lib/view.js';
@@ -47,4 +48,4 @@ export const changeList = changes =>
         settingList(change.Action === 'updated' ? (change.Settings ?? []).map(describeSetting) : []),
         change.ReplacesTasks && h('p.note', change.StartsAgain ? 'It has exited and will run again.' : 'Its tasks will be replaced.'))));
 
-export const lossList = plan => (plan?.Losses ?? []).map(loss => h('p.away', `After this change ${loss.Message}.`));
+export const lossList = plan => questionsOf(plan).map(question => h('p.away', question.text));

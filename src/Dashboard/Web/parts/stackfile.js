@@ -1,6 +1,6 @@
 // The file of a stack: its editor, the preview of its changes, and its deploy.
 import { get, open as send } from '../lib/api.js';
-import { consenting } from '../lib/consent.js';
+import { consenting, questionsOf } from '../lib/consent.js';
 import { maskStackFile } from '../lib/masking.js';
 import { go } from '../lib/navigation.js';
 import { envPath, stackPath } from '../lib/paths.js';
@@ -199,8 +199,10 @@ const commandOf = ({ name, prune, auth }) =>
 /** The warnings must be in sight with the button that deploys. The element gets its position after this call. */
 const reveal = element => void queueMicrotask(() => element.scrollIntoView({ block: 'nearest' }));
 
+const planOf = preview => ({ ...preview.Plan, Questions: preview.Questions });
+
 function previewOf(file) {
-    const { Plan: plan } = file.preview;
+    const plan = planOf(file.preview);
     const all = changesOf(file.preview);
     return h('section.preview', { key: 'preview', 'aria-live': 'polite', met: reveal },
         h('h2', all.length === 0 ? 'No changes' : count(all.length, 'change')),
@@ -216,7 +218,7 @@ function previewOf(file) {
 function deploy(file) {
     const removed = changesOf(file.preview).filter(change => change.Action === 'removed');
     const [same, message] = [commandOf(file), `${file.name} is being deployed`];
-    const [plan, consent, shown] = [file.preview.Plan, consenting(file.preview.Plan), warningsOf(file.preview)];
+    const [plan, consent, shown] = [planOf(file.preview), consenting(planOf(file.preview)), warningsOf(file.preview)];
     const fields = () => lossList(plan);
     const run = async () => {
         const further = warningsOf(await consent(given => request(file, 'PUT', '', given))).filter(text => !shown.includes(text));
@@ -225,7 +227,7 @@ function deploy(file) {
         Object.assign(file, { preview: null, loaded: file.text, specs: null });
         go(stackPath(file.name));
     };
-    if (removed.length === 0 && plan?.Losses?.length > 0)
+    if (removed.length === 0 && questionsOf(plan).length > 0)
         return ask({ title: `Deploy ${file.name}?`, action: 'Deploy', name: file.name, fields, same, run, done: message });
     if (removed.length === 0)
         return work(file, () => run().then(() => done(message, same)));

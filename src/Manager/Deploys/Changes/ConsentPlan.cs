@@ -22,8 +22,6 @@ internal sealed record Consent(bool IsForced, bool Asks, IReadOnlyList<string> A
 /// <summary>Decides whether a change may take something away, and what the cluster records of it.</summary>
 internal sealed class ConsentPlan(ClusterState state, Command command, ChangePlan plan, Consent consent)
 {
-    /// <summary>The argument of a loss that needs consent also from a script. It says how to avoid the loss.</summary>
-    internal const string Alternative = "alternative";
 
     /// <summary>The limits for the keys in the audit trail, whose records are all kept in memory.</summary>
     private const int MaxAuditedKeys = 8, MaxAuditedKeyLength = 60, MaxAuditedServices = 20;
@@ -39,31 +37,25 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         [
             .. from loss in plan.Losses
                where LossPlan.IsProtected(state, loss.Stack) && !IsRepair(loss) && loss.Argument(RouteLossPlan.Renamed) is null
-               select new Problem("", $"stack {loss.Stack} is protected, and {Describe(loss)}"),
+               select new Problem("", $"stack {loss.Stack} is protected, and {Question.For(loss).Text}"),
             .. from spec in removed
                let stack = StackNames.FromLabels(spec.Labels)
                where LossPlan.IsProtected(state, stack)
                select new Problem("", $"stack {stack} is protected, and this change removes service {spec.Name}"),
         ];
-        var unasked = plan.Losses.Where(loss => NeedsConsent(loss) && !consent.Asks && !consent.Covers(loss))
-            .Where(loss => !LossPlan.IsProtected(state, loss.Stack)).ToList();
+        var unasked = plan.Losses.Where(loss => !consent.Asks && !consent.Covers(loss) && !LossPlan.IsProtected(state, loss.Stack))
+            .Select(Question.For).Where(question => question.ScriptAnswer is null).ToList();
         if (ofProtection.Count + unasked.Count == 0)
             return [];
-        var flags = ofProtection.Count > 0 ? ["--force"] : unasked.Select(loss => $"--accept {loss.Code}").Distinct(StringComparer.Ordinal);
-        return
-        [
-            .. ofProtection, .. unasked.Select(loss => new Problem("", Describe(loss))),
-            new("", $"nothing was changed. To make this change anyway, run orch with {string.Join(' ', flags)}"),
-        ];
+        var flags = ofProtection.Count > 0
+            ? "nothing was changed. To make this change anyway, run orch with --force"
+            : Question.DescribeFlags(unasked);
+        return [.. ofProtection, .. unasked.Select(question => new Problem("", question.Text)), new("", flags)];
     }
 
     /// <summary>The losses about which the person has to be asked.</summary>
     internal List<Problem> ListQuestions() =>
-    [
-        .. from loss in plan.Losses
-           where consent.Asks && !consent.Covers(loss)
-           select new Problem("", Describe(loss)) { Member = ChangePlan.LossMember, Item = loss.Key },
-    ];
+        [.. plan.Losses.Where(loss => consent.Asks && !consent.Covers(loss)).Select(loss => Question.For(loss).ToProblem())];
 
     /// <summary>Every client prints warnings, so the plan's losses, orphans and notices are among them.</summary>
     internal IEnumerable<string> ListWarnings() =>
@@ -90,22 +82,12 @@ internal sealed class ConsentPlan(ClusterState state, Command command, ChangePla
         };
     }
 
-    private static bool NeedsConsent(ClusterProblem loss) => ProblemTypes.NeedsConsent(loss.Type) || loss.Argument(Alternative) is not null;
-
     /// <summary>A service that was scaled to zero has nothing that its start could take away.</summary>
     private static bool IsRepair(ClusterProblem loss) => loss.Type == ProblemTypes.ReplicasReset && loss.Argument("former") == "0";
 
     private string DescribeOrphan(string name) => command is DeployStack deploy && deploy.Disabled.Contains(name)
         ? $"service {name} has no enabled profile, and stays as it is: deploy with its --profile to update it, or with --prune to remove it"
         : $"service {name} is no longer in the file, and stays: deploy with --prune to remove it";
-
-    private static string Describe(ClusterProblem loss)
-    {
-        var advice = loss.Type == ProblemTypes.FileDropped
-            ? "to keep them, name that file and the others with -c"
-            : loss.Argument(Alternative);
-        return $"after this change {loss.Message}{(advice is null ? "" : $"; {advice}")}";
-    }
 
     /// <summary>Each occurrence has a key of its own.</summary>
     private ClusterProblem ToEvent(ClusterProblem loss)

@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Problems;
 namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>
-/// Takes the values of stored variables, present and former, out of the settings of one service in a plan or a history. A CI system masks
+/// Takes the values of variables, present and former, out of the settings of one service in a plan or a history. A CI system masks
 /// only the values that it knows.
 /// </summary>
 internal static class HiddenValuePlan
@@ -22,7 +22,8 @@ internal static class HiddenValuePlan
         Func<ServiceSpec, ServiceSpec, IReadOnlyList<ChangedSetting>> compare)
     {
         var stack = StackNames.FromLabels(specs[^1].Labels) ?? "";
-        var index = new FieldIndex([.. stated?.Fields ?? [], .. state.StackHistories.GetValueOrDefault(stack)?.Inputs?.Fields ?? []]);
+        StackInputs[] inputs = [stated ?? new(), state.StackHistories.GetValueOrDefault(stack)?.Inputs ?? new()];
+        var index = new FieldIndex(inputs.SelectMany(one => one.Fields.Concat(one.LocalFields ?? [])));
         var filled = specs.SelectMany(index.Find).ToList();
         List<KeyValuePair<string, string>> values =
             [.. EnvironmentList.ByName(state.StackEnvs.GetValueOrDefault(stack)?.Env ?? []), .. ListValues(filled)];

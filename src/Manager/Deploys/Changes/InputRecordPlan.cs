@@ -1,9 +1,11 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
@@ -14,7 +16,7 @@ namespace Orchestrator.Manager.Deploys.Changes;
 internal static partial class InputRecordPlan
 {
     /// <summary>The record keeps no further and no longer names.</summary>
-    private const int MaxFiles = 100, MaxNameLength = 255;
+    private const int MaxFiles = 100, MaxNames = 2000, MaxNameLength = 255;
 
     /// <summary>The inputs of the present version, for a client.</summary>
     internal static StackInputs ReadPresent(ClusterState state, string stack)
@@ -23,7 +25,8 @@ internal static partial class InputRecordPlan
         var items = record.Fields.Count > 0 ? StackHistory.ReadItems(state, stack) : [];
         return new()
         {
-            Files = ListFiles(state, stack),
+            Files = ListFiles(state, stack), Supplied = record.Supplied, Services = record.Services,
+            Answers = record.Answers, HasAnswers = KeepsAnswers(state) ? true : null,
 
             // No response has a hash of a secret's data.
             Fields = [.. Find(state, new(record.Fields), items)
@@ -51,15 +54,22 @@ internal static partial class InputRecordPlan
         var outdated = Find(new(record.Fields), spec).Select(text => text.Field)
             .Where(field => field.Key != VariableField.EnvFileKey || stated is { Files.Count: > 0 });
         var index = new FieldIndex(added.Concat(record.Fields.Except(outdated)));
-        var fields = new[] { before, after }.SelectMany(state => Find(state, index, StackHistory.ListKept(state, stack))).Distinct();
-        var next = record with
+        var next = record with { Files = files, FormerFiles = files, Fields = ListKept(index) };
+        if (KeepsAnswers(before))
         {
-            Files = files, FormerFiles = files,
-            Fields = [.. fields.OrderBy(field => $"{field.Owner} {field.Key} {field.Digest}", StringComparer.Ordinal)],
-        };
+            var local = (stated?.LocalFields ?? []).Concat(record.LocalFields ?? []).ToList();
+            next = WithAnswers(next, stated) with { LocalFields = local.Count == 0 ? null : NullIfEmpty(ListKept(new(local))) };
+        }
+
         if (stated is { Files.Count: > 0 })
             next = next with { Files = [.. stated.Files.Where(name => name.Length <= MaxNameLength).Take(MaxFiles)], Digests = stored };
         return ModelJson.Digest(next) == ModelJson.Digest(record) ? null : next;
+
+        List<VariableField> ListKept(FieldIndex known) =>
+        [
+            .. new[] { before, after }.SelectMany(state => Find(state, known, StackHistory.ListKept(state, stack))).Distinct()
+                .OrderBy(field => $"{field.Owner} {field.Key} {field.Digest}", StringComparer.Ordinal),
+        ];
     }
 
     /// <summary>
@@ -76,6 +86,22 @@ internal static partial class InputRecordPlan
             .Where(file => !added.Contains(WithoutVersion(file)))
             .Select(file => ProblemTypes.FileDropped.On(new(ProblemSubject.StackKind, stack, stack, stack), ("part", file)));
     }
+
+    private static bool KeepsAnswers(ClusterState state) => ApplyRules.IsInForce(state, ClusterCapabilities.Questions);
+
+    /// <summary>A pasted text says nothing about the variables and services of the project's files.</summary>
+    private static StackInputs WithAnswers(StackInputs record, StackInputs? stated)
+    {
+        if (stated is not { HasAnswers: true, Answers: var answers })
+            return record;
+        record = record with { Answers = Limit(answers?.Keys)?.ToDictionary(key => key, key => answers![key], StringComparer.Ordinal) };
+        return stated.Files.Count == 0 ? record : record with { Supplied = Limit(stated.Supplied), Services = Limit(stated.Services) };
+
+        static List<string>? Limit(IEnumerable<string>? names) =>
+            NullIfEmpty((names ?? []).Where(name => name?.Length <= MaxNameLength).Order(StringComparer.Ordinal).Take(MaxNames).ToList());
+    }
+
+    private static List<T>? NullIfEmpty<T>(List<T> items) => items.Count == 0 ? null : items;
 
     private static string WithoutVersion(string file) => VersionOrCommit().Replace(file, "0");
 

@@ -145,7 +145,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
                 ("part", change.Target), ("source", change.Record.Kind == MountKind.NodePath
                     ? change.Record.NodePath
                     : $"volume {StoredMounts.VolumesOf(before, change.Record).FirstOrDefault()?.Name ?? change.Record.Volume}"),
-                (ConsentPlan.Alternative, isCertain ? Advise(change, stated, move) : null));
+                (Question.Alternative, isCertain ? Advise(change, stated, move) : null));
         }
 
         foreach (var volume in Used)
@@ -154,7 +154,7 @@ internal sealed class MountChangePlan(ClusterState before, ClusterState after, C
                 continue;
             yield return ProblemTypes.FilesNotRolledBack.On(
                 VolumeReasons.Subject(volume), ("files", string.Join(", ", names)),
-                (ConsentPlan.Alternative,
+                (Question.Alternative,
                     "to roll them back too, delete them in the volume first, or copy the earlier ones there with \"orch volume cp\""));
         }
     }

@@ -22,7 +22,7 @@ internal static class EarlyDeploySteps
             Spec = request.Spec with
             {
                 Services = chosen.ConvertAll(i => WithVersions(request.Spec.Services[i], secrets, configs)),
-                Secrets = [], Configs = [], Prune = false,
+                Secrets = [], Configs = [], Prune = false, Removed = null,
             },
             ServiceIds = chosen.ConvertAll(i => request.ServiceIds[i]), SecretIds = [], ConfigIds = [],
         });

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Deploys.State;
 
@@ -33,6 +34,8 @@ internal static class StackSteps
             changes.Add(ClusterVolumeSteps.Deploy(draft, command.Name, id, volume));
         if (spec.Prune)
             changes.AddRange(Prune(draft, command.Name, spec.Services.Select(s => s.Name)));
+        else if (spec.Removed is { } removed && draft.Has(ClusterCapabilities.Questions))
+            changes.AddRange(Prune(draft, command.Name, ListStaying(draft, command, removed)));
 
         var services = new DeployedServices();
         var successors = RetiredPayloadSteps.Successors(draft, changes);
@@ -93,6 +96,10 @@ internal static class StackSteps
             yield return new("service", service.Spec.Name, service.Id.Value, StackAction.Removed);
         }
     }
+
+    private static IEnumerable<string> ListStaying(Draft draft, DeployStack command, IReadOnlyList<string> removed) =>
+        draft.ServiceIndex.InStack(command.Name).Select(service => service.Spec.Name).Except(removed, StringComparer.Ordinal)
+            .Concat(command.Spec.Services.Select(service => service.Name));
 
     private static StackChange Service(Draft draft, DeployStack command, ServiceSpec wanted, ServiceId id, DeployedServices services)
     {

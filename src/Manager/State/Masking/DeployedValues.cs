@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model.Formats;
 namespace Orchestrator.Manager.State.Masking;
 
 /// <summary>
-/// Reads the values of stored variables out of a stack's kept versions. Tasks and their logs have them after the variable has changed, and
+/// Reads the values of variables out of a stack's kept versions. Tasks and their logs have them after the variable has changed, and
 /// the cluster needs no list of former values.
 /// </summary>
 internal static class DeployedValues
@@ -17,10 +17,11 @@ internal static class DeployedValues
 
     internal static List<KeyValuePair<string, string>> List(ClusterState state, string stack) =>
         state.StackHistories.GetValueOrDefault(stack) is { Inputs: { } inputs } history && HasValues(inputs)
-            ? Known.GetValue(history, _ => Read(state, stack, new(inputs.Fields)))
+            ? Known.GetValue(history, _ => Read(state, stack, new([.. inputs.Fields, .. inputs.LocalFields ?? []])))
             : [];
 
-    private static bool HasValues(StackInputs inputs) => inputs.Digests?.Count > 0 || inputs.Fields.Any(field => field.Spans.Count > 0);
+    private static bool HasValues(StackInputs inputs) =>
+        inputs is { Digests.Count: > 0 } or { LocalFields: not null } || inputs.Fields.Any(field => field.Spans.Count > 0);
 
     private static List<KeyValuePair<string, string>> Read(ClusterState state, string stack, FieldIndex index) =>
     [

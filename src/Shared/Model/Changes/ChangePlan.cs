@@ -7,7 +7,7 @@ namespace Orchestrator.Shared.Model.Changes;
 public sealed record ChangePlan
 {
     /// <summary>
-    /// The <see cref="Problem.Member"/> of a refusal that asks for consent to a loss. Its <see cref="Problem.Item"/> is the loss's key.
+    /// The <see cref="Problem.Member"/> of a refusal that asks a <see cref="Question"/>. Its <see cref="Problem.Item"/> is the key.
     /// </summary>
     public const string LossMember = "Loss";
 

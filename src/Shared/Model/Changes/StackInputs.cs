@@ -21,6 +21,21 @@ public sealed record StackInputs
     /// <summary>The record has those of all versions that the histories keep.</summary>
     public IReadOnlyList<VariableField> Fields { get; init => field = value ?? []; } = [];
 
+    /// <summary>Never in a response: as <see cref="Fields"/>, for the variables of a shell or an env file. They are only hidden.</summary>
+    public IReadOnlyList<VariableField>? LocalFields { get; init; }
+
+    /// <summary>The variables with a value, and the optional env files that existed, at the last deploy of the project's files.</summary>
+    public IReadOnlyList<string>? Supplied { get; init; }
+
+    /// <summary>The services that deploys of <see cref="Files"/> have created.</summary>
+    public IReadOnlyList<string>? Services { get; init; }
+
+    /// <summary>By <see cref="Question.Key"/>.</summary>
+    public IReadOnlyDictionary<string, bool>? Answers { get; init; }
+
+    /// <summary>Never in the record. In a response: every manager keeps the four members above. In a request: it states them.</summary>
+    public bool? HasAnswers { get; init; }
+
     /// <summary>Only in the record: the digests of the stored values at the last deploy of the project's files, by name.</summary>
     public IReadOnlyDictionary<string, string>? Digests { get; init; }
 

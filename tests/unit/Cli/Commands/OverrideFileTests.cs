@@ -15,9 +15,9 @@ public sealed class OverrideFileTests : IDisposable
     [Theory]
     [InlineData(null)]
     [InlineData("""{"Services":[{"Name":"app_web","Labels":{"orch.compose":"override"}}]}""")]
-    public async Task A_stack_that_is_new_or_has_read_it_before_reads_it_and_says_so(string? deployed)
+    public async Task A_stack_that_has_read_it_before_or_accepts_it_reads_it_and_says_so(string? deployed)
     {
-        var (error, sent) = await DeployAsync(deployed);
+        var (error, sent) = await DeployAsync(deployed, deployed is null ? ["--accept", "OverrideRead"] : []);
         Assert.Equal("Reading compose.yml and docker-compose.override.yml\n", error);
         Assert.Contains("PASSWORD=private", sent, StringComparison.Ordinal);
         Assert.Contains("override", sent, StringComparison.Ordinal);
@@ -78,7 +78,7 @@ public sealed class OverrideFileTests : IDisposable
     public async Task It_may_have_only_comments()
     {
         Write("docker-compose.override.yml", "# services:\n");
-        Assert.Contains("PASSWORD=admin", (await DeployAsync(null)).Sent, StringComparison.Ordinal);
+        Assert.Contains("PASSWORD=admin", (await DeployAsync(null, "--accept", "OverrideRead")).Sent, StringComparison.Ordinal);
     }
 
     [Fact]

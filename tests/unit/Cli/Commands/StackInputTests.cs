@@ -21,7 +21,7 @@ public sealed class StackInputTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "compose.yml compose.override.yml compose.orch.yml")]
+    [InlineData("--accept OverrideRead", "compose.yml compose.override.yml compose.orch.yml")]
     [InlineData("-c compose.yml", "compose.yml compose.orch.yml")]
     [InlineData("-c ./compose.yml -c more.yml", "compose.yml compose.orch.yml more.yml")]
     [InlineData("-c compose.yml -c compose.override.yml -c more.yml", "compose.yml compose.override.yml compose.orch.yml more.yml")]
@@ -50,7 +50,7 @@ public sealed class StackInputTests : IDisposable
         Write("compose.yml", "services: {web: {image: x, env_file: ./.env}}");
         if (text is not null)
             Write(".env", text);
-        var spec = await DeployAsync(Stored);
+        var spec = await DeployAsync(Stored, "-c compose.yml");
         Assert.Equal(expected.Split(' '), spec.Services[0].TaskTemplate.ContainerSpec!.Env);
         Assert.Equal(expected.Split(' ').Length, spec.Inputs!.Fields.Count(field => field.Spans.Count > 0));
         Assert.Single(spec.Inputs.Fields, field => field.Key == "EnvFile");

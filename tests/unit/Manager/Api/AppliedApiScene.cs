@@ -65,10 +65,10 @@ public abstract class AppliedApiScene
     private protected Task<ApiCall> CreateAsync(ServiceSpec spec) => SucceedAsync("POST", "/services/create", Json(spec));
 
     /// <summary>Reads the service, changes its spec and sends it back, as clients do.</summary>
-    private protected async Task<ApiCall> UpdateAsync(string name, Func<ServiceSpec, ServiceSpec> change)
+    private protected async Task<ApiCall> UpdateAsync(string name, Func<ServiceSpec, ServiceSpec> change, string query = "")
     {
         var service = await GetAsync<Service>($"/services/{name}");
-        return await SucceedAsync("POST", $"/services/{name}/update?version={service.Version.Index}", Json(change(service.Spec)));
+        return await SucceedAsync("POST", $"/services/{name}/update?version={service.Version.Index}{query}", Json(change(service.Spec)));
     }
 
     private protected async Task<string[]> DeployAsync(StackSpec stack) =>

@@ -20,18 +20,15 @@ public sealed class DroppedInputTests
     [InlineData("compose.yml part-1.yml part-2.yml", "compose.yml part-2.yml", "part-1.yml")]
     [InlineData("compose.yml -", "compose.yml", null)]
     [InlineData("compose.yml production.yml", "", null)]
-    public async Task A_script_that_drops_a_file_goes_on_with_a_warning_and_an_event(string before, string after, string? dropped)
+    public async Task A_script_that_drops_a_file_is_refused(string before, string after, string? dropped)
     {
         await scene.DeployAsync(First, before.Split(' '));
 
-        var reply = await scene.DeployAsync(Second, after.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        var call = await scene.Files.DeployAsync(null, scene.Read(Second, after.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
 
-        Assert.Equal(dropped is null ? [] : ["FileDropped"], scene.Files.Events);
-        Assert.Equal(
-            dropped is null
-                ? []
-                : [$"WARNING: after this change stack shop no longer has the settings of {dropped}, with which it was deployed"],
-            reply.Warnings);
+        Assert.Equal(dropped is null ? 200 : 409, call.Status);
+        if (dropped is not null)
+            Assert.Matches($@"settings of {dropped},[\s\S]*--accept FileDropped", FileScene.MessageOf(call));
     }
 
     [Fact]

@@ -23,12 +23,12 @@ public sealed class OwnershipTests
         var scene = await CreateAsync("volume:hr_data");
         await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Mount("hr_data", "hr")));
         await scene.RefusedAsync("PUT", "/orch/stacks/shop", In("shop", Mount("hr_data", "shop", ",'orch.copies':'1'")), "not setting");
-        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Mount("hr_data", "shop")));
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", External("hr_data")));
         await scene.AdminAsync("DELETE", "/orch/stacks/hr");
         scene.Run();
 
         Revoke(scene);
-        await scene.RefusedAsync("PUT", "/orch/stacks/shop", In("shop", Mount("hr_data", "shop") + ",'Env':['A=1']"), "volume:hr_data");
+        await scene.RefusedAsync("PUT", "/orch/stacks/shop", In("shop", External("hr_data") + ",'Env':['A=1']"), "volume:hr_data");
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class OwnershipTests
     {
         var scene = await CreateAsync("volume:hr_data");
         await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Mount("hr_data", "hr")));
-        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Mount("hr_data", "shop")));
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", External("hr_data")));
         var volume = Record(
             "hr_data", "hr") with { Policy = new() { Copies = 1 }, Users = [new(scene.State.ServiceIndex.Named("shop_web")!.Id, 1)] };
         Assert.Same(volume, VolumeRecordPlan.WithSettings(scene.State, volume));
@@ -188,7 +188,7 @@ public sealed class OwnershipTests
         var scene = await WithTraefikAsync("volume:hr_data");
         await scene.AdminAsync("PUT", "/orch/stacks/hr", In("hr", Mount("hr_data", "hr"), labels: Auth));
         await scene.AdminAsync("PUT", "/orch/stacks/wiki", In("wiki", Mount("pages", "wiki")));
-        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", Mount("hr_data", "shop")));
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", In("shop", External("hr_data")));
         var old = Apply(scene.State, 8) with { Owners = ClusterState.Empty.Owners };
         Assert.DoesNotContain(
             "Owner", string.Concat(StateSnapshot.Lines(old).Select(System.Text.Encoding.UTF8.GetString)), StringComparison.Ordinal);
@@ -234,6 +234,8 @@ public sealed class OwnershipTests
     private static string Mount(string name, string stack, string labels = "") =>
         $"'Mounts':[{{'Type':'volume','Source':'{name}','Target':'/v',"
         + $"'VolumeOptions':{{'Labels':{{'{StackSpec.NamespaceLabel}':'{stack}'{labels}}}}}}}]";
+
+    private static string External(string name) => $"'Mounts':[{{'Type':'volume','Source':'{name}','Target':'/v'}}]";
 
     /// <summary>A stack with the service <c>STACK_web</c>.</summary>
     private static string In(string stack, string container = "", string image = "web:1", string labels = "") =>

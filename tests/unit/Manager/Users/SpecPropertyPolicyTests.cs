@@ -14,7 +14,7 @@ public sealed class SpecPropertyPolicyTests
     /// <summary>A new member of these needs a rule in <see cref="UserPolicy"/>, or in the daemon's guard of execs.</summary>
     [Theory]
     [InlineData(typeof(StackSpec),
-        "Networks Secrets Configs ClusterVolumes Services Prune OnFailure Commit IsProtected VariableUses Paths Inputs "
+        "Networks Secrets Configs ClusterVolumes Services Prune Removed OnFailure Commit IsProtected VariableUses Paths Inputs "
         + "ExpireAfter DataFrom")]
     [InlineData(typeof(SecretSpec), "Driver Name Labels Data Templating")]
     [InlineData(typeof(ConfigSpec), "Name Labels Data Templating")]

@@ -125,7 +125,7 @@ public sealed class VolumeSettingTests : AppliedApiScene
         await DeployAsync(Shop("password"));
         await CreateAsync(Db(Backup + ",orch.copies=1,orch.every=5s"));
         HostHeader = client;
-        var reply = await UpdateAsync("db", _ => Db(sent));
+        var reply = await UpdateAsync("db", _ => Db(sent), "&accept=BackupsEnded&accept=StandbysRemoved");
 
         var settings = VolumeMounts.All(Stored("db").Spec.TaskTemplate).SelectMany(VolumeMounts.Settings);
         Assert.Equal(expected.Split(',').Order(StringComparer.Ordinal), settings.Select(label => $"{label.Key}={label.Value}"));
@@ -133,13 +133,12 @@ public sealed class VolumeSettingTests : AppliedApiScene
     }
 
     [Fact]
-    public async Task A_new_service_without_the_settings_of_its_volume_gets_a_warning()
+    public async Task A_new_service_without_the_settings_of_its_volume_is_refused()
     {
         await CreateAsync(Db("orch.copies=1"));
         Converge();
         await SucceedAsync("DELETE", "/services/db");
-        var reply = await CreateAsync(Db("team=shop", "renamed"));
-        Assert.Contains("has 0 standby copies instead of 1", reply.Text, StringComparison.Ordinal);
+        Assert.Contains("--accept StandbysRemoved", await RefusedAsync(Db("team=shop", "renamed")), StringComparison.Ordinal);
     }
 
     private Task<string> RefusedAsync(ServiceSpec spec) => RefusalAsync("POST", "/services/create", Json(spec));

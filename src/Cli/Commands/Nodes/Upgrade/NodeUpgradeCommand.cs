@@ -66,6 +66,13 @@ internal sealed class NodeUpgradeCommand
         await call.Shell.Out.WriteAsync("\n" + UpgradePlanText.Render(plan, state, release.Version, call.Shell.Screen));
         foreach (var package in packages)
             await PrintAsync(call, $"\nInstall {package.Name} on those of these nodes that lack it.");
+        if (state.Nodes.Any(node => !ClusterCapabilities.Questions.IsSupportedBy(node)))
+        {
+            var services = await cluster.GetAsync<IReadOnlyList<Service>>("/services", stop);
+            foreach (var line in ChangedDefaultsPlan.List(services.Select(service => service.Spec)))
+                await PrintAsync(call, line);
+        }
+
         var hasWork = plan.Steps.Count > 0 || chosen.Exists(target => target.IsLocked);
         if (call.Get(dryRun))
             return 0;

@@ -24,6 +24,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
     private readonly string top = project.Locate(folder.Place);
     private GitIndex index = GitIndex.Empty;
     private long bytes;
+    private bool? hasDatabase;
 
     /// <summary>The directories that no container sees. See <see cref="HiddenPaths"/>.</summary>
     internal IReadOnlyList<string> Hidden { get; init; } = [];
@@ -56,6 +57,9 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
 
     /// <summary>There is no data to protect, so the files become exactly those of the checkout.</summary>
     internal bool IsMirrored => folder.Record.Volume is null || folder.IsNew;
+
+    /// <summary>The files of a database fit only each other, also those that are text.</summary>
+    private bool HasDatabase => hasDatabase ??= before.Keys.Any(name => DatabaseNames.Matches(Path.GetFileName(name)));
 
     /// <summary>A hidden directory stays a part of the path if the cluster has files of it, so a new mount deletes none.</summary>
     private HashSet<string> Unentered => field ??=
@@ -224,7 +228,7 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         var isIgnored = isInIgnored || IsIgnoredByGit(name);
         var tracking = FindTracking(name);
         var isSentOnce = isIgnored && tracking != FileTracking.Tracked;
-        if (isSentOnce && !IsMirrored)
+        if (isSentOnce && !IsMirrored && !FollowsCheckout(file, known))
         {
             Skip(file, stop);
             return;
@@ -236,6 +240,34 @@ internal sealed class FolderScanner(ProjectFolder project, PlannedFolder folder,
         DemandLimits(entry);
         foreach (var leaf in ListLeaves(file))
             Visit(Path.Combine(path, leaf), Join(name, leaf), isIgnored, stop);
+    }
+
+    /// <summary>
+    /// An ignored text file that a deploy has sent is a setting, such as a list of passwords, if it is mounted alone or no task has written
+    /// its folder. The node still keeps its copy if a task has changed it.
+    /// </summary>
+    private bool FollowsCheckout(ContextFile file, FileEntry? known)
+    {
+        var hasNoData = folder.Record is { FileName: not null } or { IsWritten: false };
+        if (!hasNoData || before.GetValueOrDefault(file.Name) is not { Origin: FileOrigin.Ignored } sent || HasDatabase)
+            return false;
+        if (file.Status.Kind != LocalFileKind.Regular)
+            return file.Status.Kind == LocalFileKind.Directory && sent.Kind == FileEntryKind.Directory;
+        return known?.IsSameAs(sent) == true || IsReadableText(file);
+    }
+
+    /// <summary>The files of a local run often cannot be read.</summary>
+    private bool IsReadableText(ContextFile file)
+    {
+        try
+        {
+            using var content = file.Open(project.Files, "").Content;
+            return content is not null && TextContent.IsText(content);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private void Skip(ContextFile file, CancellationToken stop)

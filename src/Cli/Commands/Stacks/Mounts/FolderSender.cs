@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Compose;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
@@ -28,6 +29,12 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     /// <summary>Each refuses the deploy.</summary>
     private List<string> Problems { get; } = [];
 
+    /// <summary>Those that have to be answered before anything is sent.</summary>
+    internal List<Question> Questions { get; } = [];
+
+    /// <summary>Those that another checkout would raise. The stack keeps their answers.</summary>
+    internal List<Question> OfClones { get; } = [];
+
     /// <param name="dataFrom">The stack whose backups fill the new volumes.</param>
     internal async Task<(List<PreparedFolder> Folders, DeployNotices Notices)> PrepareAsync(
         IReadOnlyList<PlannedFolder> planned, string? dataFrom, CancellationToken stop)
@@ -48,12 +55,20 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             }
         }
 
+        // Even the names and hashes of such files stay on this machine.
+        prepared.RemoveAll(RefuseOutside);
         var queries = prepared.Where(one => one is { Scan.IsMirrored: false, Changes.Count: > 0 })
             .Select(one => new VolumeQuery(one.Folder.Record.Volume!) { Changes = one.Changes, AsksForWrites = true });
         var writes = await AskAsync(queries, stop);
         prepared.ForEach(ReportUnfetched);
-        prepared.FindAll(one => one.Scan.IsMirrored).ForEach(ReportIgnoredDeletions);
+        foreach (var plan in prepared.Where(one => one.Scan.IsMirrored).Select(one => new UploadQuestionPlan(project, one)))
+        {
+            Questions.AddRange(plan.ListIgnoredDeletions());
+            OfClones.AddRange(plan.ListOfClone());
+        }
+
         var selected = prepared.ConvertAll(one => one.Scan.IsMirrored ? one : Select(one, [.. writes[one.Folder.Record.Volume]]));
+        selected.FindAll(one => ListSynced(one.Folder) is null).ForEach(ReportDatabases);
         if (dataFrom is not null)
             ReportUnusedFiles(selected, dataFrom);
         return (selected.ConvertAll(one => one with { IsSilenced = ListSynced(one.Folder) is [] }), DeployNotices.From(Warnings, Problems));
@@ -117,7 +132,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         await Task.WhenAll(manifest, hashes);
         var deployed = await manifest;
         var isHere = project.KindOf(folder.Place) is not null;
-        if (folder.Record is { Volume: null, Files: null } && !isHere)
+        var mayBeFile = folder.IsNew && Path.GetExtension(folder.Place.Split('/')[^1].TrimStart('.')) is not ("" or ".d");
+        if (folder.Record.Files is null && (folder.Record.Volume is null || mayBeFile) && !isHere)
             ReportMissing(folder);
         var mayHaveData = folder is { IsNew: false, Record.Volume: not null };
         var scan = new FolderScanner(project, folder, mayHaveData ? deployed ?? new() : deployed, ListSynced(folder))
@@ -143,8 +159,8 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             Problems.Add($"{at}: {(same.Key ? text.DeletionConflict([.. same]) : DescribeConflict(folder, [.. same]))}");
 
         var deleted = actions[FileAction.Apply].Where(change => change.After is null).Select(change => change.Name);
-        if (deleted.Intersect(ListSynced(folder) ?? []).ToList() is [_, ..] lacking)
-            Warnings.Add(text.Dropped(lacking));
+        var lacking = actions[FileAction.Apply].Where(change => change.After is null && ListSynced(folder)?.Contains(change.Name) == true);
+        Questions.AddRange(new UploadQuestionPlan(project, prepared).ListMissing(lacking));
         var occupied = scan.Before.Keys.Except(deleted).SelectMany(FileManifest.Ancestors).ToHashSet(StringComparer.Ordinal);
         var applied = actions[FileAction.Apply]
             .Where(change => change.After?.Kind == FileEntryKind.Directory || !occupied.Contains(change.Name))
@@ -178,22 +194,38 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
         foreach (var same in scan.Unfetched.GroupBy(path => (path.Kind, path.Repository, IsDeployed: deployed.Contains(path.Name))))
         {
             var text = new FolderText(folder).Unfetched([.. same], same.Key.IsDeployed);
+            var subject = $"{folder.Place}/{same.First().Name}";
             var isMounted = same.Any(path => folder.Record.Users.Any(user => user.Subpath == path.Name));
             if (isMounted && same.Key is { Kind: UnfetchedKind.LfsPointer, IsDeployed: false })
                 Problems.Add($"{FindStated(folder)?.At}: {text}");
-            else
+            else if (same.Key.IsDeployed)
                 Warnings.Add(text);
+            else
+                Questions.Add(Question.About(QuestionCodes.FileMissing, subject, text) with { IsRecorded = true });
         }
     }
 
-    /// <summary>A clean clone lacks what Git ignores, so its user may not expect this.</summary>
-    private void ReportIgnoredDeletions(PreparedFolder prepared)
+    /// <summary>The author of <c>~/.ssh</c> has meant the server's home. Returns true if the path must not be sent.</summary>
+    private bool RefuseOutside(PreparedFolder prepared)
     {
-        var deleted = prepared.Changes
-            .FindAll(change => change is { Before.Origin: FileOrigin.Ignored, After: null, IsOfDirectory: false });
-        var hasIgnoredFiles = prepared.Scan.Found.Values.Any(found => found.Entry is { Origin: FileOrigin.Ignored, Name.Length: > 0 });
-        if (deleted.Count > 0 && !hasIgnoredFiles)
-            Warnings.Add(new FolderText(prepared.Folder).Dropped(deleted.Select(change => change.Name)));
+        var (folder, stated) = (prepared.Folder, FindStated(prepared.Folder));
+        var hasFiles = prepared.Changes.Exists(change => change is { After: not null, IsOfDirectory: false });
+        if (!hasFiles || ListSynced(folder) is not null || project.Contains(folder.Place, stated?.At.File))
+            return false;
+        Problems.Add($"{stated?.At}: {new FolderText(folder).Outside(project.Locate(folder.Place))}");
+        return true;
+    }
+
+    private void ReportDatabases(PreparedFolder prepared)
+    {
+        try
+        {
+            Questions.AddRange(new UploadQuestionPlan(project, prepared).ListDatabases());
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            Problems.Add($"{FindStated(prepared.Folder)?.At}: {prepared.Folder.Place} cannot be uploaded: {unreadable.Message}");
+        }
     }
 
     /// <summary>A volume that gets another stack's backup takes only the tracked files of its first deploy.</summary>

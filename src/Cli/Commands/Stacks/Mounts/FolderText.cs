@@ -54,7 +54,16 @@ internal sealed class FolderText(PlannedFolder folder)
     }
 
     internal string Dropped(IEnumerable<string> names) =>
-        $"the services no longer get {List(names.Select(PlaceOf))}, which this checkout does not have";
+        $"the services would no longer get {List(names.Select(PlaceOf))}, which this checkout does not have";
+
+    /// <param name="path">The path on this machine.</param>
+    internal string Outside(string path) =>
+        $"{folder.Place} is outside the project, so this machine's {path} is not uploaded. If a path of the server is meant, write it as "
+        + "an absolute path. To upload it, give its mount \"x-orch: {sync: []}\"";
+
+    internal string Database(IEnumerable<string> names) =>
+        $"this machine's database in {folder.Place} would be uploaded ({List(names.Select(PlaceOf))}). To start without it, move it away "
+        + "or mount a named volume. If it is the stack's data, give the mount \"x-orch: {sync: []}\"";
 
     /// <param name="top">The path on this machine.</param>
     /// <param name="node">Null unless several nodes have the volume.</param>

@@ -36,6 +36,23 @@ internal sealed class ProjectFolder(Shell shell, string top)
             : path;
     }
 
+    /// <summary>Whether the place is in the project's repository, or without Git in the folder of one of its stack files.</summary>
+    /// <param name="file">The stack file that names it, as the user wrote it.</param>
+    internal bool Contains(string place, string? file)
+    {
+        if (IsConfined)
+            return true;
+        var (path, home) = (Locate(place), Resolve(shell.Home));
+        string?[] roots = [top, GitStatus.FindRepository(Resolve(top)), Path.GetDirectoryName(Path.Combine(shell.Folder, file ?? "."))];
+        return roots.OfType<string>().Select(root => Resolve(root)).Any(Has);
+
+        // A home folder may be a repository of settings, or have a stack file. Its hidden files are the user's all the same.
+        bool Has(string root) => ProjectPath.Below(Slashed(root), Slashed(path)) is { } inside
+            && (root != home || inside is not ("" or ['.', ..]));
+
+        static string Slashed(string text) => text.Replace('\\', '/');
+    }
+
     /// <summary>Null if nothing is there. An absolute place is a path of a node.</summary>
     internal LocalFileKind? KindOf(string place) => IsEmpty || place.StartsWith('/') ? null : Files.Find(Locate(place))?.Kind;
 

@@ -21,6 +21,9 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
             var text = context.ReadText(path);
             var takesStored = IsProjectFile(path) && (context.Inputs.PassesStored || (text is null && required));
             var stored = takesStored ? ListStored() : [];
+            var withheld = context.Problems.Usage.OfSecrets.Where(stored.ContainsKey).ToHashSet(StringComparer.Ordinal);
+            if (!required && stored.Count == 0)
+                context.Problems.Usage.OptionalFiles[ProjectRelative(path)] = text is not null;
             if (text is not null)
             {
                 var pairs = isRaw
@@ -33,9 +36,10 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                         Set(name, known);
                     if (value is not null && IsProjectFile(path) && !stored.ContainsKey(name))
                         local.Add(name);
+                    withheld.Remove(name);
                 }
 
-                WarnOfStored(at, [.. stored.Keys.Where(name => environment.GetValueOrDefault(name) != stored[name])]);
+                WarnOfStored(at, [.. stored.Keys.Except(withheld).Where(name => environment.GetValueOrDefault(name) != stored[name])]);
             }
             else if (required && stored.Count == 0)
             {
@@ -43,10 +47,11 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
                 context.Problems.Add(at, $"{body.Subject}.env_file: there is no file {path}{advice}");
             }
 
-            foreach (var (name, value) in stored)
+            // A secret's value is for the services that mount the secret, unless the file has a line for it.
+            foreach (var (name, value) in stored.Where(pair => !withheld.Contains(pair.Key)))
                 environment[name] = value;
             if (takesStored)
-                own = [];
+                own = [.. withheld.Order(StringComparer.Ordinal)];
         }
         foreach (var pair in body.Pairs("environment"))
         {
@@ -93,6 +98,9 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
     /// <summary>The folder of a staging stack lies inside the project, and includes the project's Compose file.</summary>
     private bool IsProjectFile(string path) => context.Absolute(path) is var full && Path.GetFileName(full) == ".env"
         && context.Absolute(".env").StartsWith(full[..^".env".Length], StringComparison.Ordinal);
+
+    private string ProjectRelative(string path) =>
+        $"./{Path.GetRelativePath(context.Inputs.Folder, context.Absolute(path)).Replace('\\', '/')}";
 
     /// <summary>A stored password of another service reaches this one too, which a new stack's owner may not expect.</summary>
     private void WarnOfStored(SourceLocation at, List<string> names)

@@ -99,7 +99,7 @@ public sealed class StackTagTests : IAsyncLifetime
     {
         var ran = await Run.WithPersonAsync(typed, Deploy());
         Assert.Equal((0, expected), (ran.Code, Sent()));
-        Assert.Contains("Deploy the new image? [y/N]", ran.Out, StringComparison.Ordinal);
+        Assert.Contains("Deploy the new image of db:1? [y/N]", ran.Out, StringComparison.Ordinal);
     }
 
     [Fact]

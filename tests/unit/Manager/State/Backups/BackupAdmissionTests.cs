@@ -1,7 +1,9 @@
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Security;
 using Orchestrator.Tests.Unit.Manager.Users;
 using Orchestrator.Tests.Unit.Manager.Volumes;
 using static Orchestrator.Tests.Unit.Manager.Volumes.VolumeBackupScene;
@@ -88,13 +90,14 @@ public sealed class BackupAdmissionTests
     public async Task A_removed_user_outdates_the_swarms_snapshot_at_once_and_a_users_call_does_not()
     {
         var scene = await WithSwarmBackupsAsync();
-        var before = SwarmBackupPlan.KeyDigest(scene.State);
+        var keys = ClusterSecurity.Begin(CertificateAuthority.Create(DateTimeOffset.UnixEpoch), new byte[64]);
+        var before = SwarmBackupPlan.KeyDigest(scene.State with { Security = keys });
         await scene.SucceedAsync("eve", "GET", "/services");
-        Assert.Equal(before, SwarmBackupPlan.KeyDigest(scene.State));
+        Assert.Equal(before, SwarmBackupPlan.KeyDigest(scene.State with { Security = keys }));
 
         await scene.AdminAsync("DELETE", "/orch/users/eve");
 
-        Assert.NotEqual(before, SwarmBackupPlan.KeyDigest(scene.State));
+        Assert.NotEqual(before, SwarmBackupPlan.KeyDigest(scene.State with { Security = keys }));
     }
 
     [Fact]

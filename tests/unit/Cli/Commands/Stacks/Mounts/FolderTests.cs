@@ -225,7 +225,7 @@ public sealed class FolderTests : MountScene
     [Theory]
     [InlineData("read_only: true")]
     [InlineData("x-orch: {sync: [.env]}")]
-    public async Task A_checkout_without_an_ignored_file_that_follows_it_is_warned(string keys)
+    public async Task A_checkout_without_an_ignored_file_that_follows_it_is_refused(string keys)
     {
         var compose = $"services: {{web: {{image: web, volumes: [{{type: bind, source: ./site, target: /site, {keys}}}]}}}}";
         Write(".gitignore", ".env");
@@ -234,7 +234,7 @@ public sealed class FolderTests : MountScene
         await CommitAsync();
         await DeployAsync(compose);
         File.Delete(At("site/.env"));
-        Assert.Contains("WARNING: the services no longer get ./site/.env", await DeployAsync(compose), StringComparison.Ordinal);
+        Assert.Matches(@"\./site/\.env.*\n.*--accept FileMissing", (await TryAsync(compose)).Error);
     }
 
     [Fact]
@@ -290,6 +290,7 @@ public sealed class FolderTests : MountScene
         Write("site/page", "1");
         Write("site/site.db", "rows");
         await CommitAsync();
+        Accepted = "DatabaseUploaded";
         await DeployAsync(Site);
         Write("site/page", "2");
         Write("site/site.db", "test data");

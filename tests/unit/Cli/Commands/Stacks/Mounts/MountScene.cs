@@ -26,6 +26,9 @@ public abstract class MountScene : IAsyncLifetime
     /// <summary>The daemon keeps the mounts' records. Otherwise it derives them from the specs, as for a stack of release 0.13.0.</summary>
     private protected bool KeepsRecords { get; set; }
 
+    /// <summary>The code of the questions that the deploys accept.</summary>
+    private protected string? Accepted { get; set; }
+
     private protected TimeProvider Time { get; set; } = TimeProvider.System;
 
     private protected int Uploads => engine.Calls.Count(call => call.Call == "POST /orch/stacks/app/files");
@@ -79,9 +82,10 @@ public abstract class MountScene : IAsyncLifetime
     private protected Task<CliResult> TryAsync(string compose, params (string Name, string Value)[] environment)
     {
         Write("compose.yml", compose);
+        string[] flags = Accepted is null ? [] : ["--accept", Accepted];
         return Run.OrchAsync(
             Time,
-            ["-H", $"unix://{engine.Socket}", "stack", "deploy", "--detach", "--resolve-image", "never", "-c", "compose.yml", "app"],
+            ["-H", $"unix://{engine.Socket}", "stack", "deploy", "--detach", "--resolve-image", "never", "-c", "compose.yml", .. flags, "app"],
             folder.Path, "", [("PATH", Environment.GetEnvironmentVariable("PATH")!), .. environment]);
     }
 

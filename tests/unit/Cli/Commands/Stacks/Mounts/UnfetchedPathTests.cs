@@ -77,9 +77,9 @@ public sealed class UnfetchedPathTests : MountScene
         Assert.Equal((1, 0), (refused.Code, Uploads));
         Assert.Contains(PullAdvice, refused.Error, StringComparison.Ordinal);
 
-        var output = await DeployAsync(Compose("site", mode));
-        Assert.Contains("pointers for ./site/img/logo.png, so the services do not get those files", output, StringComparison.Ordinal);
-        Assert.Contains("./site/theme is not checked out, so the services do not get those files", output, StringComparison.Ordinal);
+        Assert.Matches(@"\./site/img/logo\.png.*\n.*\./site/theme.*\n.*--accept FileMissing", (await TryAsync(Compose("site", mode))).Error);
+        Accepted = "FileMissing";
+        await DeployAsync(Compose("site", mode));
         Assert.Equal("page=page", await ListAsync());
     }
 

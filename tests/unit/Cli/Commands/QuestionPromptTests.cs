@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
-public sealed class LossPromptTests
+public sealed class QuestionPromptTests
 {
     private const string Question = """{"message":"x","Problems":[{"Where":"","Message":"no backups","Member":"Loss","Item":"key"}]}""";
     private const string Rollback = "POST /orch/stacks/shop/rollback";

@@ -1,0 +1,23 @@
+namespace Orchestrator.Cli.Compose.Syntax;
+
+/// <summary>What one reading of a stack's files has taken from this machine, and what it has looked for in vain.</summary>
+internal sealed class InputUsage
+{
+    /// <summary>The variables that the files have read, with their values from any source.</summary>
+    internal SortedDictionary<string, string> Values { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The variables that the files have asked for and that are not set, with or without a default.</summary>
+    internal SortedSet<string> Lacking { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The variables that the files need, and that have neither a value nor a default.</summary>
+    internal SortedSet<string> Unset { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The variables whose value in the shell differs from the stored one.</summary>
+    internal SortedSet<string> Overridden { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The env files with <c>required: false</c>, by their paths from the project's folder, and whether each exists.</summary>
+    internal SortedDictionary<string, bool> OptionalFiles { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The variables from which secrets take their data.</summary>
+    internal SortedSet<string> OfSecrets { get; } = new(StringComparer.Ordinal);
+}
