@@ -131,6 +131,23 @@ public sealed class StackFileTests : CheckoutScene
         Assert.Equal(code, (await TryAsync()).ExitCode);
     }
 
+    [Theory]
+    [InlineData("db", "", "", 1)]
+    [InlineData("db", ", x-orch: {shared: true}", "", 0)]
+    [InlineData("db", ", read_only: true", "", 0)]
+    [InlineData("db", "", ", deploy: {placement: {constraints: [node.hostname != host1]}}", 0)]
+    [InlineData("indexer", "", "", 0)]
+    public async Task A_second_copy_of_a_service_does_not_write_the_first_ones_path(string name, string keys, string more, int code)
+    {
+        const string Mount = "type: bind, source: /srv/db, target: /app/db, bind: {create_host_path: true}";
+        Write("compose.yml", $"services: {{db: {{{Idle}, volumes: [{{{Mount}}}]}}}}");
+        await DeployAsync();
+        Write("staging.yml", $"services: {{{name}: {{{Idle}, volumes: [{{{Mount}{keys}}}]{more}}}}}");
+
+        var result = await RunAsync("stack deploy --detach -c staging.yml staging");
+        Assert.True(result.ExitCode == code, result.Error);
+    }
+
     [Fact]
     public async Task Scaling_does_not_divide_a_volume_either()
     {

@@ -1,20 +1,23 @@
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Deploys.Changes;
 
 /// <summary>
-/// Refuses a change after which a stack writes another stack's volume as its own, as when a file with a fixed <c>name</c> is deployed
+/// Refuses a change after which a stack writes another stack's data as its own, as when a file with a fixed <c>name</c> is deployed
 /// again for staging. A mount that is <c>external</c> says that the volume is somebody else's.
 /// </summary>
 internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
 {
     /// <summary><c>--force</c> lifts none of these, because some pipelines always have that flag.</summary>
-    internal IEnumerable<Problem> Check() =>
-        from service in after.Services.ChangesSince(before.Services).Select(change => change.After).OfType<Service>()
-        where StackOf(service) is not null
+    internal IEnumerable<Problem> Check() => after.Services.ChangesSince(before.Services).Select(change => change.After).OfType<Service>()
+        .Where(service => StackOf(service) is not null).SelectMany(service => CheckVolumes(service).Concat(CheckPaths(service)));
+
+    private IEnumerable<Problem> CheckVolumes(Service service) =>
         from mount in ListWritten(service).Where(IsDeclared)
         let writer = FindForeignWriter(service, mount)
         where writer is not null
@@ -25,6 +28,36 @@ internal sealed class ForeignDataPlan(ClusterState before, ClusterState after)
         {
             Member = "TaskTemplate.ContainerSpec.Mounts",
         };
+
+    /// <summary>Different programs share a node's folder on purpose, as those for media do. Two copies of one service seldom do.</summary>
+    private IEnumerable<Problem> CheckPaths(Service service) =>
+        from path in ListOwnPaths(service).Except(ListOwnPaths(before.Services.GetValueOrDefault(service.Id)), StringComparer.Ordinal)
+        from twin in before.Services.Values
+        where StackOf(twin) != StackOf(service) && KeyOf(twin) == KeyOf(service) && ListOwnPaths(twin).Contains(path)
+        where MayShareNode(service, twin)
+        select new Problem(
+            $"services.{service.Spec.Name}",
+            $"the path {path} has the data of {twin.Spec.Name}, which is in another stack. Give this stack another path. If both may "
+                + "write it, give the mount \"x-orch: {shared: true}\"")
+        {
+            Member = "TaskTemplate.ContainerSpec.Mounts",
+        };
+
+    private static string KeyOf(Service service) => service.Spec.Name.Replace($"{StackOf(service)}_", "", StringComparison.Ordinal);
+
+    /// <summary>The paths of a node that the service writes, and that its file neither shares nor calls local.</summary>
+    private static IEnumerable<string> ListOwnPaths(Service? service) =>
+        service is { PendingDelete: false, Spec: var spec } && PlacementGroup.FindPinned(spec.TaskTemplate) is { HasSharedPaths: false }
+            ? NodePaths.Written(spec.TaskTemplate).Except(NodePaths.ListLocal(spec.Labels), StringComparer.Ordinal)
+            : [];
+
+    /// <summary>The same path on another node is other data.</summary>
+    private bool MayShareNode(Service service, Service twin)
+    {
+        var holder = before.Volumes.GetValueOrDefault(PlacementGroup.FindPinned(twin.Spec.TaskTemplate)!.Name)?.Primary;
+        return holder is not { } id || !before.Nodes.TryGetValue(id, out var node)
+            || PlacementConstraint.AllHold(service.Spec.TaskTemplate.Placement, node);
+    }
 
     private static string? StackOf(Service service) => StackNames.FromLabels(service.Spec.Labels);
 
