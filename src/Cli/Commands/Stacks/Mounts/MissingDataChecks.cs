@@ -59,7 +59,7 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
         }
     }
 
-    /// <summary>Only the word of all nodes refuses a deploy.</summary>
+    /// <summary>A node that does not respond may have the data, and the task would start without it on another.</summary>
     private async Task<DeployNotices> SearchNodesAsync(ComposeVolume volume, string name, CancellationToken stop)
     {
         var nodes = await NodeVolumeList.AskAsync(call.Client, name, stop);
@@ -70,13 +70,14 @@ internal sealed class MissingDataChecks(Invocation call, ComposeFile file, strin
         if (nodes.Count == 0)
             return Warn($"{subject} starts empty unless it exists on a node, which only an admin can check");
         if (nodes.FirstOrDefault(node => node.Usage is null) is { } silent)
-            return Warn($"{subject} was not found on any reachable node, and may start empty. Node {silent.Hostname}: {silent.Problem}");
+            return Refuse($"{subject} is on no node that responds, and would start empty. Node {silent.Hostname}: {silent.Problem}");
         if (hasBackup) // a restore needs the deployed settings
             return Warn($"{subject} was not found on any node, and is empty until \"orch volume restore\" fills it");
         if (nodes.Count > 1 && await HasVolumePluginAsync(stop))
             return Warn($"{subject} is not on any node's disk, and starts empty unless a volume plugin on its task's node has it");
-        var problem = $"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"";
-        return new() { Problems = [problem] };
+        return Refuse($"{subject} is not on any node: correct its name, or run \"orch volume create {ShellQuoting.Quote(name)}\"");
+
+        static DeployNotices Refuse(string problem) => new() { Problems = [problem] };
 
         static DeployNotices Warn(string finding) => DeployNotices.From([finding], []);
     }

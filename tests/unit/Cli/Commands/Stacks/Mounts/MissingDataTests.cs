@@ -8,10 +8,10 @@ public sealed class MissingDataTests
     [InlineData("/nodes", "[]", 1, "the external volume db is not on any node: correct its name")]
     [InlineData("/volumes/db", """{"Name":"db"}""", 0, "^$")]
     [InlineData("/orch/storage", """[{"NodeID":"b","Usage":{"Volumes":[{"Name":"db"}]}}]""", 0, "^$")]
-    [InlineData("/orch/storage", """[{"NodeID":"b","Problem":"it is down"}]""", 0, "may start empty.*it is down")]
+    [InlineData("/orch/storage", """[{"NodeID":"b","Problem":"it is down"}]""", 1, "would start empty.*it is down")]
     [InlineData("/orch/storage", "[]", 0, "only an admin can check")]
     [InlineData("/nodes", """[{"ID":"b","Spec":{},"Description":{"Engine":{"Plugins":[{"Type":"Volume","Name":"s"}]}}}]""", 0, "plugin on")]
-    public async Task An_external_volume_is_refused_only_if_no_node_can_have_it(string path, string response, int code, string error)
+    public async Task An_external_volume_that_no_node_reports_is_refused(string path, string response, int code, string error)
     {
         var ran = await DeployAsync(External, $"GET {path}", response);
         Assert.Matches(error, ran.Error);
