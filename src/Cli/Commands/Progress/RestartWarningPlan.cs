@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Commands.Progress;
 /// <summary>Names the restarts that a successful change has tolerated by Compose's rules.</summary>
 internal static class RestartWarningPlan
 {
-    private const int KilledCode = 137;
+    private const int KilledCode = 137, TerminatedCode = 143;
 
     /// <param name="tasks">Without those that had ended before the change.</param>
     internal static IEnumerable<string> List(IEnumerable<Service> services, IEnumerable<ServiceTask> tasks)
@@ -26,8 +26,8 @@ internal static class RestartWarningPlan
         }
     }
 
-    /// <summary>A node kills a task when the container ends whose namespace it has joined.</summary>
+    /// <summary>A node stops a task when the container ends whose namespace it has joined.</summary>
     private static bool HasLostOwner(ServiceTask task) =>
         task.Spec.ContainerSpec?.Orch is { NetworkOf: not null } or { PidOf: not null } or { IpcOf: not null }
-        && task.Status is { OomKills: 0, ContainerStatus.ExitCode: KilledCode };
+        && task.Status is { OomKills: 0, ContainerStatus.ExitCode: KilledCode or TerminatedCode };
 }

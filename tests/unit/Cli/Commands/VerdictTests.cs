@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
@@ -68,6 +69,25 @@ public sealed class VerdictTests
 
         var line = Assert.Single(ServiceAddressPlan.Describe(service, [task], [Free]));
         Assert.Equal(!isInternal, line.Contains("10.0.0.2:8090", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("owner", 143, false)]
+    [InlineData("owner", 137, false)]
+    [InlineData("owner", 1, true)]
+    [InlineData(null, 143, true)]
+    public void A_sidecar_that_has_ended_with_its_owner_has_not_failed(string? owner, int code, bool warns)
+    {
+        var labels = new Dictionary<string, string> { [Dialect.Label] = Dialect.Compose.Name };
+        var verdict = new ServiceVerdict(VerdictState.Running, new(1, 0, 1));
+        var service = Web() with { Spec = Web().Spec with { Labels = labels }, ServiceStatus = new() { Verdict = verdict } };
+        var task = Running(1) with
+        {
+            ServiceId = service.Id, Spec = new() { ContainerSpec = new() { Orch = new() { NetworkOf = owner } } },
+            Status = new() { State = TaskState.Failed, ContainerStatus = new() { ExitCode = code } },
+        };
+
+        Assert.Equal(warns, RestartWarningPlan.List([service], [task]).Any());
     }
 
     [Fact]
