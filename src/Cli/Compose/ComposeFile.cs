@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Compose.Parsing;
+using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
@@ -43,7 +44,10 @@ internal sealed record ComposeFile
     internal InputUsage Usage { get; init; } = new();
 
     /// <summary>Those that the files raise by themselves, before any other stage of the deploy.</summary>
-    public IReadOnlyList<Question> Questions { get; init; } = [];
+    public IReadOnlyList<FileQuestion> Questions { get; init; } = [];
+
+    /// <summary>The stack's record of <see cref="StackInputs.Supplied"/>.</summary>
+    public IReadOnlyList<string> FormerlySupplied { get; init; } = [];
 
     /// <summary>The services that an earlier deploy of these files has created, and that they no longer have.</summary>
     public IReadOnlyList<string> LostServices { get; init; } = [];

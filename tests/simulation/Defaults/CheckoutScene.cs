@@ -4,7 +4,6 @@ using Orchestrator.Cli.Local;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Simulation.Histories;
-using Orchestrator.Tests.Support;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Build;
 

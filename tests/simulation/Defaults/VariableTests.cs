@@ -55,6 +55,24 @@ public sealed class VariableTests : CheckoutScene
         await DeployAsync(typed: "");
     }
 
+    [Theory]
+    [InlineData("--only web")]
+    [InlineData("--only web --accept VariableUnset --accept FileMissing")]
+    public async Task A_deploy_of_one_service_neither_asks_nor_answers_for_another(string flags)
+    {
+        const string Database = $"{Idle}, environment: [P=$DB_PASSWORD], env_file: [{{path: db.env, required: false}}]";
+        Write("compose.yml", $"services: {{web: {{{Idle}}}, db: {{{Database}}}}}");
+        Write(".env", "DB_PASSWORD=correct-horse");
+        Write("db.env", "TUNE=1");
+        await DeployAsync();
+        Delete(".env");
+        Delete("db.env");
+
+        await DeployAsync(flags);
+        Assert.Equal("VariableUnset FileMissing", await ListCodesAsync("--only db"));
+        Assert.Equal("VariableUnset FileMissing", await ListCodesAsync());
+    }
+
     [Fact]
     public async Task A_variable_that_was_removed_from_the_cluster_is_not_lost()
     {

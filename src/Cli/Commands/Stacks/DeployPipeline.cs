@@ -90,14 +90,12 @@ internal static class DeployPipeline
         Invocation call, Project project, DeployOptions options, DeployQuestions questions, IDeployFrontEnd<TResult> front,
         CancellationToken stop)
     {
-        // Ask what the files alone raise.
-        foreach (var question in project.File.Questions)
-            await questions.AnswerAsync(question, stop);
-        var removed = options is { Prune: false, Only.Count: 0 } ? await ChooseRemovedAsync(project, questions, stop) : null;
-
-        // Select the services.
+        // Select the services, and ask what their files raise.
         var selection = ServiceSelection.Choose(project.File, project.Stack, options.Only);
         await front.ShowAsync(new() { Warnings = [.. selection.ListWarnings()] });
+        foreach (var raised in project.File.Questions.Where(raised => raised.Concerns(selection.Chosen)))
+            await questions.AnswerAsync(raised.Question, stop);
+        var removed = options is { Prune: false, Only.Count: 0 } ? await ChooseRemovedAsync(project, questions, stop) : null;
 
         // Build their images, and pin all images to digests.
         var images = new ImageStages(call, project, selection, options, questions);
@@ -113,7 +111,7 @@ internal static class DeployPipeline
         await front.ShowAsync(uploaded.Notices);
 
         // Submit the whole stack in one request.
-        var spec = WithAnswers(uploaded.Spec with { Removed = removed }, options, questions);
+        var spec = WithAnswers(uploaded.Spec with { Removed = removed }, project.File, options, questions);
         var request = new DeployRequest(call, project, spec, options.SendsCredentials)
         {
             Questions = questions.Open,
@@ -144,13 +142,17 @@ internal static class DeployPipeline
         return removed.Count == 0 ? null : removed;
     }
 
-    /// <summary>A deploy of some services, or of a pasted text, has not raised all questions of the project's files.</summary>
-    private static StackSpec WithAnswers(StackSpec spec, DeployOptions options, DeployQuestions questions)
+    /// <summary>
+    /// A pasted text has not raised the questions of the project's files. The answers of <c>--only</c> say nothing about the other
+    /// services, which still have their variables.
+    /// </summary>
+    private static StackSpec WithAnswers(StackSpec spec, ComposeFile file, DeployOptions options, DeployQuestions questions)
     {
         if (spec.Inputs is not { HasAnswers: true } inputs)
             return spec;
-        var isPartial = options.Only.Count > 0 || inputs.Files.Count == 0;
-        var answers = questions.Recorded.UnionBy(inputs.Answers?.Where(_ => isPartial) ?? [], answer => answer.Key);
+        if (options.Only.Count > 0)
+            return spec with { Inputs = inputs with { Supplied = [.. (inputs.Supplied ?? []).Union(file.FormerlySupplied)] } };
+        var answers = questions.Recorded.UnionBy(inputs.Answers?.Where(_ => inputs.Files.Count == 0) ?? [], answer => answer.Key);
         return spec with { Inputs = inputs with { Answers = answers.ToDictionary(StringComparer.Ordinal) } };
     }
 

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Questions;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Changes;
@@ -59,7 +60,7 @@ internal static class StackFiles
 
         file = variables.WithUses(file, inputs, ListNames(inputs)) with { Name = final };
         var ofOverride = files.FoundOverride is { } found ? OverrideFile.Ask(named, found, deployed!, variables.Stored.Inputs) : [];
-        return (file with { Questions = [.. ofOverride, .. file.Questions] }, inputs.Folder);
+        return (file with { Questions = [.. ofOverride.Select(one => new FileQuestion(one)), .. file.Questions] }, inputs.Folder);
     }
 
     /// <summary>Reads the files for <c>stack config</c>. It needs no cluster, but takes the stored variables if one responds.</summary>

@@ -13,7 +13,8 @@ internal static class FileQuestionPlan
     {
         var (stack, recorded) = (inputs.Deployed!, stored.Inputs ?? new());
         var (variables, spec) = (new VariableQuestionPlan(file, inputs, stored), StackConversion.Convert(file, stack.Name, prune: false));
-        file = file with { Questions = [.. variables.List(), .. SentinelQuestionPlan.List(spec.Services)] };
+        var ofSentinel = SentinelQuestionPlan.List(spec.Services).Select(question => new FileQuestion(question));
+        file = file with { Questions = [.. variables.List(), .. ofSentinel] };
         if (recorded.HasAnswers != true)
             return file;
         List<string> own = [.. spec.Services.Select(service => service.Name), .. file.Disabled.Select(key => $"{stack.Name}_{key}")];
@@ -21,7 +22,7 @@ internal static class FileQuestionPlan
         var local = file.Usage.Values.Where(pair => file.StoredValues.GetValueOrDefault(pair.Key) != pair.Value);
         return file with
         {
-            LostServices = lost,
+            LostServices = lost, FormerlySupplied = recorded.Supplied ?? [],
             Inputs = file.Inputs with
             {
                 HasAnswers = true, Answers = recorded.Answers,

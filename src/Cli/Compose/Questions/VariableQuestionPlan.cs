@@ -25,9 +25,9 @@ internal sealed class VariableQuestionPlan(ComposeFile file, ComposeInputs input
         .. file.Usage.OptionalFiles.Where(pair => pair.Value).Select(pair => pair.Key),
     ];
 
-    internal IEnumerable<Question> List() => [.. ListUnset(), .. ListMissingFiles(), .. ListWithheld(), .. ListOverridden()];
+    internal IEnumerable<FileQuestion> List() => [.. ListUnset(), .. ListMissingFiles(), .. ListWithheld(), .. ListOverridden()];
 
-    private IEnumerable<Question> ListUnset()
+    private IEnumerable<FileQuestion> ListUnset()
     {
         // The user has removed these from the cluster since the last deploy.
         var removed = recorded.Pending.Except(EnvironmentList.ByName(stored.Env).Keys, StringComparer.Ordinal);
@@ -39,51 +39,71 @@ internal sealed class VariableQuestionPlan(ComposeFile file, ComposeInputs input
                 : "is not set, so the stack would get an empty secret";
             var advice = $"Set it in .env, or store it: orch stack env set {stack.Name} {name}=VALUE. If it should be empty, write {name}=";
             var question = Question.About(QuestionCodes.VariableUnset, name, $"the variable {name} {finding}. {advice}");
-            if (recorded.Answers?.ContainsKey(question.Key) == true || HasEffect(name))
-                yield return question with { IsRecorded = true };
+            var isAnswered = recorded.Answers?.ContainsKey(question.Key) == true;
+            yield return new(question with { IsRecorded = true }, isAnswered ? null : ListAffected(name));
         }
     }
 
-    /// <summary>A variable has none if only an unused anchor or a service of another profile reads it.</summary>
-    private bool HasEffect(string name)
+    /// <summary>Null if it changes more than services. None if only an unused anchor or a service of another profile reads it.</summary>
+    private List<string>? ListAffected(string name)
     {
         var values = EnvironmentList.ByName(stored.Env);
         values[name] = TrialValue;
-        var trial = ComposeReader.Read(inputs with { Stored = values.GetValueOrDefault, UsedFromDotEnv = _ => { } }).File;
-        return trial is null || Digest(trial) != Digest(file) || !trial.Services.Zip(file.Services).All(HaveSameBuild);
+        if (ComposeReader.Read(inputs with { Stored = values.GetValueOrDefault, UsedFromDotEnv = _ => { } }).File is not { } trial)
+            return null;
+        var (spec, other) = (Convert(file), Convert(trial));
+        if (DigestOfRest(file, spec) != DigestOfRest(trial, other))
+            return null;
+        var affected = file.Services.Where(one => DigestOf(one, spec) != DigestOf(one, other) || HasOtherBuild(one)).ToList();
 
-        string Digest(ComposeFile read)
-        {
-            var settings = read.Paths.Values.SelectMany(path => path.Settings).Concat(read.VolumeDefaults).Select(one => one.Value.Text);
-            var spec = StackConversion.Convert(read with { Inputs = null }, stack.Name, prune: false);
-            return string.Join(' ', settings.Append(ModelJson.Digest(spec)));
-        }
+        // A secret that no service mounts is a backup's or a route's.
+        var isUnexplained = affected.Count == 0 && ModelJson.Digest(spec) != ModelJson.Digest(other);
+        return isUnexplained ? null : affected.ConvertAll(service => service.Name);
 
-        static bool HaveSameBuild((ComposeService First, ComposeService Second) pair) =>
-            pair.First.Build is not { } build || (pair.Second.Build is { } other && build.MakesSameImage(other));
+        StackSpec Convert(ComposeFile read) => StackConversion.Convert(read with { Inputs = null }, stack.Name, prune: false);
+
+        bool HasOtherBuild(ComposeService service) => service.Build is { } build
+            && !trial.Services.Any(one => one.Name == service.Name && one.Build is not null && build.MakesSameImage(one.Build));
     }
 
-    private IEnumerable<Question> ListMissingFiles() =>
+    private static string DigestOfRest(ComposeFile read, StackSpec spec) => string.Join(
+        ' ',
+        read.Paths.Values.SelectMany(path => path.Settings).Concat(read.VolumeDefaults).Select(one => one.Value.Text)
+            .Append(ModelJson.Digest(spec with { Services = [], Secrets = [], Configs = [] })));
+
+    /// <summary>The service with its secrets and configs.</summary>
+    private string DigestOf(ComposeService service, StackSpec spec)
+    {
+        var own = spec.Services.Where(one => one.Name == StackConversion.NameOf(service, stack.Name)).ToList();
+        var containers = own.ConvertAll(one => one.TaskTemplate.ContainerSpec!);
+        return ModelJson.Digest(new StackSpec
+        {
+            Services = own,
+            Secrets = [.. spec.Secrets.IntersectBy(containers.SelectMany(one => one.Secrets, (_, use) => use.SecretName), one => one.Name)],
+            Configs = [.. spec.Configs.IntersectBy(containers.SelectMany(one => one.Configs, (_, use) => use.ConfigName), one => one.Name)],
+        });
+    }
+
+    private IEnumerable<FileQuestion> ListMissingFiles() =>
         from path in file.Usage.OptionalFiles.Where(pair => !pair.Value).Select(pair => pair.Key).Intersect(recorded.Supplied ?? [])
-        select Question.About(
-            QuestionCodes.FileMissing, path,
-            $"the env file {path} existed at the last deploy, and is missing here, so services would lose its variables. "
-                + "Copy it here, or remove it from env_file");
+        let readers = file.Services.Select(service => service.Name).Where(key => file.Usage.OptionalReaders.Contains((path, $"services.{key}")))
+        let text = $"the env file {path} existed at the last deploy, and is missing here, so services would lose its variables. "
+            + "Copy it here, or remove it from env_file"
+        select new FileQuestion(Question.About(QuestionCodes.FileMissing, path, text), [.. readers]);
 
     /// <summary>A service that runs with a secret's variable from its <c>env_file</c> may need it.</summary>
-    private IEnumerable<Question> ListWithheld() =>
+    private IEnumerable<FileQuestion> ListWithheld() =>
         from service in file.Services
         let running = EnvironmentList.ByName(stack.Find(service.Name)?.TaskTemplate.ContainerSpec?.Env ?? [])
         from name in service.OwnVariables ?? []
         where running.ContainsKey(name) && !service.Environment.ContainsKey(name)
-        select Question.About(
-            QuestionCodes.VariableUnset, $"{service.Name}/{name}",
-            $"service {service.Name} would lose the variable {name}: env_file does not pass a stored value that a secret reads. "
-                + "If the service needs it, list it under 'environment'");
+        let text = $"service {service.Name} would lose the variable {name}: env_file does not pass a stored value that a secret reads. "
+            + "If the service needs it, list it under 'environment'"
+        select new FileQuestion(Question.About(QuestionCodes.VariableUnset, $"{service.Name}/{name}", text), [service.Name]);
 
     /// <summary>A script sets its variables on purpose. In a person's shell one may be left over from development.</summary>
-    private IEnumerable<Question> ListOverridden() =>
+    private IEnumerable<FileQuestion> ListOverridden() =>
         from name in file.Usage.Overridden
         let text = $"this shell's value of {name} would replace the stored one. To keep that, run: unset {name}"
-        select Question.About(QuestionCodes.VariableOverridden, name, text) with { ScriptAnswer = true };
+        select new FileQuestion(Question.About(QuestionCodes.VariableOverridden, name, text) with { ScriptAnswer = true });
 }

@@ -18,6 +18,9 @@ internal sealed class InputUsage
     /// <summary>The env files with <c>required: false</c>, by their paths from the project's folder, and whether each exists.</summary>
     internal SortedDictionary<string, bool> OptionalFiles { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Those paths, each with the subject of a service that names it, such as <c>services.web</c>.</summary>
+    internal HashSet<(string Path, string Subject)> OptionalReaders { get; } = [];
+
     /// <summary>The variables from which secrets take their data.</summary>
     internal SortedSet<string> OfSecrets { get; } = new(StringComparer.Ordinal);
 }

@@ -23,7 +23,11 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
             var stored = takesStored ? ListStored() : [];
             var withheld = context.Problems.Usage.OfSecrets.Where(stored.ContainsKey).ToHashSet(StringComparer.Ordinal);
             if (!required && stored.Count == 0)
+            {
                 context.Problems.Usage.OptionalFiles[ProjectRelative(path)] = text is not null;
+                context.Problems.Usage.OptionalReaders.Add((ProjectRelative(path), body.Subject));
+            }
+
             if (text is not null)
             {
                 var pairs = isRaw
