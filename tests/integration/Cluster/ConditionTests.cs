@@ -53,7 +53,8 @@ public sealed class ConditionTests
         var begun = (await first.OrchAsync("swarm", "init", "--advertise-addr", "2001:db8::1")).Succeeded();
         Assert.Contains(Warning, begun.Error, StringComparison.Ordinal);
         (await first.OrchAsync("swarm", "leave", "--force")).Succeeded();
-        Assert.Empty((await first.OrchAsync("swarm", "init", "--encrypt=false", "--advertise-addr", first.Address)).Succeeded().Error);
+        Assert.Empty((await first.OrchAsync("swarm", "init", "--advertise-addr", first.Address)).Succeeded().Error);
+        (await first.OrchAsync("swarm", "update", "--encrypt=false")).Succeeded(); // the second address is a public one
 
         await second.StopDaemonAsync();
         var settings = $"{second.Root}/daemon.json";

@@ -44,10 +44,10 @@ internal sealed class QuestionPrompt(Invocation call, bool isForced) : IQuestion
         if (!Asks)
             throw new CommandException(string.Join('\n', [.. open.Select(Describe), Question.DescribeFlags(open)]));
         foreach (var question in open)
-            await call.Shell.Out.WriteAsync($"WARNING: {Describe(question)}\n");
+            await call.Shell.Out.WriteAsync($"WARNING: {question.Text}\n");
         var answers = new Dictionary<string, bool>(StringComparer.Ordinal);
-        foreach (var question in open)
-            answers[question.Key] = question.Choice is not { } choice || await Confirmation.AskAsync(call, Escape(choice), stop);
+        foreach (var (key, choice) in open.Select(question => (question.Key, question.Choice)))
+            answers[key] = choice is null || await Confirmation.AskAsync(call, ControlCharacters.Escape(choice), stop);
         var needsConsent = open.Any(question => question.Choice is null);
         return !needsConsent || await Confirmation.AskAsync(call, "Are you sure you want to continue?", stop)
             ? answers
@@ -80,8 +80,5 @@ internal sealed class QuestionPrompt(Invocation call, bool isForced) : IQuestion
         query => call.Client.SendRawAsync(method, query, null, body => body.Length == 0 ? new() : ModelJson.Read<T>(body), stop),
         stop);
 
-    private static string Describe(Question question) => Escape(question.Text);
-
-    /// <summary>A question's own lines are indented, so a name with a line break cannot pass for another question.</summary>
-    private static string Escape(string text) => string.Join("\n  ", text.Split("\n  ").Select(line => ControlCharacters.Escape(line)));
+    private static string Describe(Question question) => ControlCharacters.Escape(question.Text);
 }

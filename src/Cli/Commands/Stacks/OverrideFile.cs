@@ -23,8 +23,8 @@ internal static class OverrideFile
     {
         var isAnswered = stack.Services.Count > 0 && (recorded is not { Files: [_, ..] files } || files.Contains(name));
         var without = $"orch stack deploy -c {named.Files[0].Name}";
-        var text = $"this deploy would read {name}, which often has settings for development.\n"
-            + $"  To leave it out: {without} {stack.Name}\n  To read it from now on: {without} -c {name} {stack.Name}";
+        var text = $"this deploy would read {name}, which often has settings for development. To leave it out, run "
+            + $"\"{without} {stack.Name}\". To read it from now on, run \"{without} -c {name} {stack.Name}\"";
         return isAnswered ? [] : [Question.About(QuestionCodes.OverrideRead, name, text)];
     }
 

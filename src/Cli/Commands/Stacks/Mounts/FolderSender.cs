@@ -61,7 +61,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
             .Select(one => new VolumeQuery(one.Folder.Record.Volume!) { Changes = one.Changes, AsksForWrites = true });
         var writes = await AskAsync(queries, stop);
         prepared.ForEach(ReportUnfetched);
-        foreach (var plan in prepared.Where(one => one.Scan.IsMirrored).Select(one => new UploadQuestionPlan(project, one)))
+        foreach (var plan in prepared.Where(one => one.Scan.IsMirrored).Select(one => new UploadQuestions(project, one)))
         {
             Questions.AddRange(plan.ListIgnoredDeletions());
             OfClones.AddRange(plan.ListOfClone());
@@ -160,7 +160,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
 
         var deleted = actions[FileAction.Apply].Where(change => change.After is null).Select(change => change.Name);
         var lacking = actions[FileAction.Apply].Where(change => change.After is null && ListSynced(folder)?.Contains(change.Name) == true);
-        Questions.AddRange(new UploadQuestionPlan(project, prepared).ListMissing(lacking));
+        Questions.AddRange(new UploadQuestions(project, prepared).ListMissing(lacking));
         var occupied = scan.Before.Keys.Except(deleted).SelectMany(FileManifest.Ancestors).ToHashSet(StringComparer.Ordinal);
         var applied = actions[FileAction.Apply]
             .Where(change => change.After?.Kind == FileEntryKind.Directory || !occupied.Contains(change.Name))
@@ -220,7 +220,7 @@ internal sealed class FolderSender(StackPathClient cluster, ProjectFolder projec
     {
         try
         {
-            Questions.AddRange(new UploadQuestionPlan(project, prepared).ListDatabases());
+            Questions.AddRange(new UploadQuestions(project, prepared).ListDatabases());
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

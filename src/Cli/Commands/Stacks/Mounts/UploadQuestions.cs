@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Paths;
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
 /// <summary>Keeps the untracked files that a checkout has or lacks in one path from changing production by accident.</summary>
-internal sealed class UploadQuestionPlan(ProjectFolder project, PreparedFolder prepared)
+internal sealed class UploadQuestions(ProjectFolder project, PreparedFolder prepared)
 {
     /// <summary>The size of each of SQLite's files is a multiple of its smallest page.</summary>
     private const int SqlitePage = 512;
