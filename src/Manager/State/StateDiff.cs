@@ -12,22 +12,22 @@ internal static class StateDiff
         now.Tasks.ChangesSince(earlier.Tasks).Select(change => (Before: (object?)change.Before, After: (object?)change.After))
             .Concat(StoredKinds.All.Where(kind => kind.IsWatched).SelectMany(kind => kind.Changes(earlier, now)))
             .Append((earlier.Swarm, now.Swarm))
-            .Where(((object? Before, object? After) pair) => Stamp(pair.Before) != Stamp(pair.After))
+            .Where(((object? Before, object? After) pair) => !Equals(Stamp(pair.Before), Stamp(pair.After)))
             .Select(pair => ObjectChange.Between(pair.Before, pair.After));
 
     /// <summary>
     /// Changes with every write. References do not suffice: a state from a snapshot shares no object with the one before.
+    /// A record without a version is its own stamp. If it holds a list, it can count as changed although it is equal.
     /// </summary>
-    private static (ObjectVersion?, DateTimeOffset?)? Stamp(object? stored) => stored switch
+    private static object? Stamp(object? stored) => stored switch
     {
-        null => null,
         ServiceTask task => (task.Version, task.UpdatedAt),
         Service service => (service.Version, service.UpdatedAt),
         Node node => (node.Version, node.UpdatedAt),
-        Network network => (network.Version, null),
+        Network network => network.Version,
         StoredClusterVolume volume => (volume.Version, volume.UpdatedAt),
         StoredPayload payload => (payload.Version, payload.UpdatedAt),
         Swarm swarm => (swarm.Version, swarm.UpdatedAt),
-        _ => throw new System.Diagnostics.UnreachableException($"no stamp for a {stored.GetType().Name}"),
+        _ => stored,
     };
 }

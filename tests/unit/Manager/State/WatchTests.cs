@@ -3,6 +3,8 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.State;
 
@@ -80,6 +82,17 @@ public sealed class WatchTests
         var failures = new TaskFailures();
         changes.ForEach(c => failures.Follow(new(restored, c.Kind, c.Before, c.After)));
         Assert.Equal(1, failures.CountFor(web));
+    }
+
+    [Fact]
+    public void A_watcher_that_has_lagged_learns_of_records_without_a_version()
+    {
+        var alert = new Alert { Key = "disk" };
+        var volume = new OwnedVolume { Name = "db", Id = "v", Epoch = 1, Primary = new("n"), Origin = new() { Kind = VolumeOriginKind.Existing } };
+        var before = ClusterState.Empty with { Alerts = ClusterState.Empty.Alerts.SetItem(alert.Key, alert) };
+        var after = before with { Alerts = before.Alerts.SetItem(alert.Key, alert with { }), Volumes = before.Volumes.SetItem("db", volume) };
+
+        Assert.Equal([new(ChangeKind.Created, null, volume)], StateDiff.Between(before, after));
     }
 
     [Fact]
