@@ -33,7 +33,7 @@ public sealed class IncidentTests
         await Version(3).WithVariable("MIGRATION", "sleep 1d").ExitsAsync(deploy, 1, "(?s)applying 3.*timeout of 8s");
         await orch.ShowsAsync("service run -e EXTRA={{x}} -u 7 app_migrate -- env", @"(?s)VERSION=3.*EXTRA=\{\{x\}\}");
         await WriteAsync("mailer.yml", """services: {mailer: {image: "busybox:latest", command: [sh, -c, "echo no SMTP_HOST; exit 1"], restart: "no"}}""");
-        await Version(4).ExitsAsync($"{deploy} -c {folder.At("mailer.yml")}", 1, @"(?s)\| no SMTP_HOST.*were rolled back");
+        await Version(4).ExitsAsync($"{deploy} -c {folder.At("mailer.yml")} --accept VariableUnset", 1, @"(?s)\| no SMTP_HOST.*were rolled back");
         await orch.ShowsAsync("service logs app_mailer", "no SMTP_HOST");
         await orch.ShowsAsync("stack logs app", "no SMTP_HOST");
         await orch.ShowsAsync("stack rollback app", "To go back further: orch stack rollback app --to 1");
