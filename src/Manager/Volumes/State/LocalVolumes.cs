@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
@@ -17,7 +18,7 @@ internal static class LocalVolumes
 
     /// <summary>Whether the task's node may depend on where its slot has left data: in a volume, or in a path of the node.</summary>
     internal static bool MayPin(TaskSpec spec) =>
-        spec.ContainerSpec?.Mounts is { Count: > 0 } mounts && mounts.Any(mount => IsLocal(mount) || NodePaths.WritesData(mount));
+        spec.ContainerSpec?.Mounts is { Count: > 0 } mounts && (mounts.Any(IsLocal) || AppliedPaths.ListWritten(spec).Any());
 
     /// <summary>The node on which the slot has last run with one of these paths writable, and that path.</summary>
     internal static (NodeId Node, string Path)? FindWrittenPath(IEnumerable<string> paths, IEnumerable<ServiceTask> tasks) => (

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Replay;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
@@ -15,7 +16,7 @@ internal static class WrittenData
 {
     internal static IEnumerable<string> For(ServiceId service, TaskSpec template) => DataVolumes.MountedBy(template)
         .Where(mount => mount.Source is { Length: > 0 } && new SlotVolume("", mount).NeedsOneWriter)
-        .Select(mount => VolumeMounts.Key(service.Value, mount)).Concat(NodePaths.Written(template));
+        .Select(mount => VolumeMounts.Key(service.Value, mount)).Concat(AppliedPaths.ListWritten(template));
 
     /// <summary>The data that the service's spec asks to write. A service that is removed or scaled to zero asks for none.</summary>
     internal static IEnumerable<string> BySpec(Service? service) =>

@@ -9,14 +9,15 @@ public static class NodePaths
     /// <summary>With everything below them.</summary>
     private static readonly string[] SystemTrees =
     [
-        "/dev", "/proc", "/sys", "/boot", "/lib/modules", "/usr/src", "/var/lib/docker", "/run/dbus", "/var/run/dbus", "/run/udev",
+        "/dev", "/proc", "/sys", "/boot", "/lib/modules", "/var/lib/docker/containers", "/run/dbus", "/var/run/dbus", "/run/udev",
         "/run/systemd", "/tmp/.X11-unix", "/etc/ssl/certs", "/usr/share/zoneinfo",
     ];
 
     private static readonly string[] SystemPaths =
     [
         "", "/bin", "/etc", "/lib", "/lib64", "/run", "/tmp", "/usr", "/var", "/var/log", "/var/run", "/etc/group", "/etc/hostname",
-        "/etc/hosts", "/etc/localtime", "/etc/machine-id", "/etc/passwd", "/etc/resolv.conf", "/etc/timezone",
+        "/etc/hosts", "/etc/localtime", "/etc/machine-id", "/etc/passwd", "/etc/resolv.conf", "/etc/timezone", "/usr/src",
+        "/var/lib/docker", "/var/lib/docker/volumes",
     ];
 
     public static bool IsEngineSocket(string? source) => source is "/var/run/docker.sock" or "/run/docker.sock";
