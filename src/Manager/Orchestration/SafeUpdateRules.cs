@@ -8,6 +8,7 @@ using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -35,7 +36,7 @@ internal static class SafeUpdateRules
         var isStated = service.Spec.UpdateConfig?.FailureAction is { Length: > 0 } || stack?.StatedAction is not null;
         if (isStated || !IsOfStackFile(service) || service.Migration is not null)
             return false;
-        if (ListTemplates(service).Any(template => HasData(state, template)))
+        if (ListTemplates(service).Any(template => HasData(state, template)) || SharesChangedFiles(state, service))
             return false;
         var tasks = state.Tasks.OfService(service.Id).ToList();
         return tasks.Exists(WasStopped) && !tasks.Exists(IsProven);
@@ -52,6 +53,17 @@ internal static class SafeUpdateRules
 
     private static IEnumerable<TaskSpec> ListTemplates(Service service) =>
         service.PreviousSpec is { } previous ? [service.Spec.TaskTemplate, previous.TaskTemplate] : [service.Spec.TaskTemplate];
+
+    /// <summary>Its rollback would put the former files into a folder from which another service runs the new release.</summary>
+    private static bool SharesChangedFiles(ClusterState state, Service service)
+    {
+        var present = VolumeMounts.All(service.Spec.TaskTemplate).Select(mount => (mount.Source, Files: PathMounts.ImageOf(mount)));
+        var changed = VolumeMounts.All(service.PreviousSpec?.TaskTemplate ?? new())
+            .Select(mount => (mount.Source, Files: PathMounts.ImageOf(mount))).Except(present)
+            .Where(folder => folder.Files is not null).Select(folder => folder.Source).ToHashSet(StringComparer.Ordinal);
+        return changed.Count > 0 && state.ServiceIndex.InStack(StackNames.FromLabels(service.Spec.Labels) ?? "")
+            .Any(other => other.Id != service.Id && VolumeMounts.All(other.Spec.TaskTemplate).Any(mount => changed.Contains(mount.Source)));
+    }
 
     /// <summary>A volume that no task has written is no data.</summary>
     private static bool HasData(ClusterState state, TaskSpec template) => (template.ContainerSpec?.Mounts ?? []).Any(mount =>
