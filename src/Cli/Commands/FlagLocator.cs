@@ -101,7 +101,11 @@ internal static class FlagLocator
             .SelectMany(name => typed.CommandResult.Command.Options.Where(option => option.Name == name || option.Aliases.Contains(name)))
             .Distinct().ToList();
         var given = flags.FindAll(flag => typed.GetResult(flag) is { Implicit: false });
-        return given.Count > 0 ? string.Join(" or ", given.Select(flag => flag.Name)) : flags.Find(flag => !flag.Hidden)?.Name;
+        if (given.Count > 0)
+            return string.Join(" or ", given.Select(flag => flag.Name));
+
+        // An update sends the stored settings too, and a flag that the user has not typed is no cause of their problems.
+        return typed.CommandResult.Command.Name == "update" ? null : flags.Find(flag => !flag.Hidden)?.Name;
     }
 
     private static string Hyphenate(string field)

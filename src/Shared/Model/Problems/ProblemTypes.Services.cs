@@ -306,7 +306,8 @@ public static partial class ProblemTypes
         string advice, string remedies, string command = Ps, int delay = 0, [CallerMemberName] string code = "") => Add(
         new(
             Warning,
-            "[job?job {name} fails][down?service {name} is down][closed?service {name} does not respond]"
+            "[job?job {name} fails][queued?some tasks of job {name} wait for room]"
+            + "[down?service {name} is down][closed?service {name} does not respond]"
             + "[running?service {name} runs {running} of {desired} tasks][restarting?service {name} keeps failing]"
             + "[idle?service {name} failed before it was scaled to zero]",
             "{error}")

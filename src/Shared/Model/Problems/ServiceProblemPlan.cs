@@ -24,7 +24,8 @@ public static class ServiceProblemPlan
         var (counts, update) = (service.ServiceStatus ?? new(), service.UpdateStatus);
         var isClosed = (ulong)slots.Count(slot => slot.Newest.Status is { State: TaskState.Running, PortMismatch.IsTotal: true })
             >= Math.Min(counts.RunningTasks, MaxSlots);
-        var effect = service.Spec.Mode.IsJob ? "job"
+        var isQueued = counts.RunningTasks > 0 && slots.All(slot => slot is { Newest.Status.State: TaskState.Pending, Failures.Count: 0 });
+        var effect = service.Spec.Mode.IsJob ? (isQueued ? "queued" : "job")
             : counts.RunningTasks == 0 ? "down"
             : isClosed ? "closed"
             : counts.RunningTasks < counts.DesiredTasks ? "running"
