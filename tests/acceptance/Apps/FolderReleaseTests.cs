@@ -151,7 +151,7 @@ public sealed class FolderReleaseTests
             app.Write("compose.yml", Compose($"{{{mount}, x-orch: {{moved_from: {former}}}}}"));
             await app.DeployAsync();
             app.Write("compose.yml", Compose($"{{{mount}}}"));
-            await app.DeployAsync("Unchanged service app_db");
+            await app.DeployAsync("Unchanged: .*1 service");
             Assert.Equal("production", await app.ExecAsync("db", "cat /data/rows"));
         }
 

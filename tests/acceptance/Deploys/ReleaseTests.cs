@@ -14,7 +14,7 @@ public sealed class ReleaseTests
         await DeployAsync(
             2, "echo no such table; exit 1", "sleep 1d", 1, @"(?s)\| no such table.*No service was changed: version 1 is still running");
         await orch.ShowsAsync("stack ps app", "has failed while migrating");
-        await orch.ShowsAsync("stack rollback app", "Unchanged service app_web");
+        await orch.ShowsAsync("stack rollback app", @"(?s)\A(?!.*Updating service app_web).*Unchanged: ");
         await DeployAsync(3, "true", "exit 3", 1, @"(?s)app_worker: task: non-zero exit \(3\).*all services were rolled back to version 1");
         await orch.ShowsAsync("exec app_web.1 env", "VERSION=1");
         await orch.ExitsAsync("problems", 1, "the deploy of stack app has failed");

@@ -102,7 +102,7 @@ public sealed class SameHostsTests(ITestOutputHelper output)
     {
         var tasks = await orch.LinesAsync($"stack ps --quiet {stack}");
         var report = await orch.RunAsync($"stack deploy -c {stack}.yml {stack}");
-        Assert.Contains("Unchanged ", report);
+        Assert.Contains("Unchanged: ", report);
         Assert.DoesNotMatch("(?m)^(Creating|Updating|Removing) ", report);
         Assert.Equal(tasks.Order(), (await orch.LinesAsync($"stack ps --quiet {stack}")).Order());
     }

@@ -71,8 +71,8 @@ public sealed partial class ExampleTests : IAsyncLifetime
         var before = await host.TaskPidsAsync("s_web");
         var again = (await host.OrchAsync("stack", "deploy", "-c", one, "-c", two, "s")).Succeeded();
         Assert.Contains("expose: Exposing ports is unnecessary", again.Error, StringComparison.Ordinal);
-        Assert.Contains("Unchanged service s_extra", again.Output, StringComparison.Ordinal);
-        Assert.Contains("s_web    2/2 running\n", again.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("s_extra", again.Output, StringComparison.Ordinal);
+        Assert.Contains("s_web  2/2 running\n", again.Output, StringComparison.Ordinal);
         var after = await host.TaskPidsAsync("s_web");
         Assert.Empty(before.Keys.Intersect(after.Keys));
         Assert.Equal("[V=2]\n",

@@ -72,7 +72,7 @@ public sealed class ServiceTests : IAsyncLifetime
         var file = await CliHost.WriteAsync(host, "s.yml",
             $"services:\n  a:\n    image: {Box}\n    command: sleep 1000\n  own:\n    image: busybox\n    command: sleep 1000\n");
         (await RunAsync("orch", null, "stack", "deploy", "-q", "--with-registry-auth", "-c", file, "s")).Succeeded();
-        Assert.Contains("Unchanged service s_a",
+        Assert.Contains("2 services",
             (await RunAsync("orch", null, "stack", "deploy", "--resolve-image", "changed", "-c", file, "s")).Succeeded().Output,
             StringComparison.Ordinal);
         Assert.StartsWith("busybox:latest@sha256:", (await host.GetAsync("/services/s_own")).GetProperty("Spec").GetProperty("TaskTemplate")

@@ -20,7 +20,7 @@ public sealed class BuiltImageTests : IAsyncLifetime
         (await DeployAsync("orch", file)).Succeeded();
         Assert.Equal("one", await PageAsync());
         var first = await host.TaskPidsAsync("s_web");
-        Assert.Contains("Unchanged service s_web", (await DeployAsync("orch", file)).Succeeded().Output, StringComparison.Ordinal);
+        Assert.Matches(@"(?s)\A(?!.*Updating service).*Unchanged: ", (await DeployAsync("orch", file)).Succeeded().Output);
         Assert.Equal(first, await host.TaskPidsAsync("s_web"));
 
         await CliHost.WriteAsync(host, "web/page", "two");
@@ -67,7 +67,7 @@ public sealed class BuiltImageTests : IAsyncLifetime
             """);
         (await DeployAsync("orch", file)).Succeeded();
         Assert.Equal("shared\nhush\n0\n777\n10.0.0.2\tdb\nsize=3072k", await PageAsync());
-        Assert.Contains("Unchanged service s_web", (await DeployAsync("orch", file)).Succeeded().Output, StringComparison.Ordinal);
+        Assert.Matches(@"(?s)\A(?!.*Updating service).*Unchanged: ", (await DeployAsync("orch", file)).Succeeded().Output);
     }
 
     [Fact]

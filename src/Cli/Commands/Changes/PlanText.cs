@@ -48,7 +48,7 @@ internal static partial class PlanText
     internal static async Task WriteAsync(Invocation call, StackReply reply, TerminalWriter output, CancellationToken stop)
     {
         await WarnAsync(call, reply.Warnings);
-        foreach (var line in call.Shell.IsTerminal ? Summarize(reply) : Describe(reply.Changes, reply.Plan, Heading))
+        foreach (var line in Summarize(reply, joinsEdits: call.Shell.IsTerminal))
             await output.WriteLineAsync($"{line}");
         await output.FlushAsync(stop);
     }
@@ -59,11 +59,12 @@ internal static partial class PlanText
             await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
     }
 
-    /// <summary>For a terminal: one line for each edit, and one for all unchanged objects. A dry run has every key.</summary>
-    private static IEnumerable<string> Summarize(StackReply reply)
+    /// <summary>One line stands for all unchanged objects. A dry run names each.</summary>
+    /// <param name="joinsEdits">One line for each edit, however many keys it changes.</param>
+    private static IEnumerable<string> Summarize(StackReply reply, bool joinsEdits)
     {
         var joined = reply.Plan?.Changes.Select(change => change with { Settings = [.. EditSummary.Join(change.Settings)] });
-        var plan = reply.Plan is { } sent ? sent with { Changes = [.. joined!] } : null;
+        var plan = joinsEdits && reply.Plan is { } sent ? sent with { Changes = [.. joined!] } : reply.Plan;
         var withDetails = (plan?.Changes ?? []).Select(change => $"{change.Kind} {change.Name}").ToHashSet(StringComparer.Ordinal);
         var unchanged = reply.Changes.Where(one => one.Action == StackAction.Unchanged && !withDetails.Contains($"{one.Kind} {one.Name}"))
             .ToList();

@@ -26,6 +26,9 @@ internal sealed class ProgressFeed(
     /// <summary>Shows no progress.</summary>
     internal bool Quiet { get; init; }
 
+    /// <inheritdoc cref="ServiceMonitor.IsOfStack"/>
+    internal bool IsOfStack { get => monitor.IsOfStack; init => monitor.IsOfStack = value; }
+
     internal ClusterWatch Watch { get; } = new(
         call.Client,
         new Dictionary<string, IReadOnlyList<string>> { ["id"] = ids },

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
 
@@ -16,6 +17,9 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
 
     /// <summary>All tasks run, and only the end of their monitor period is awaited.</summary>
     public bool IsVerifying { get; init; }
+
+    /// <summary>A stack's change has left the service alone. While it works, it is neither watched nor shown.</summary>
+    public bool IsUntouched { get; init; }
 
     /// <summary>That of the verdict.</summary>
     public ClusterProblem? Problem { get; init; }
@@ -111,9 +115,14 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
             null => null,
             { NotReady: true, Err: { } error } => error,
             { Err: { Length: > 0 } error } => $"{task.Status.State.ToWireName()}: {WithoutSubject(error)}",
+            { State: TaskState.Ready } when task.DesiredState == TaskState.Ready && task.NotBefore is null && IsReplacing(service) =>
+                "waiting for the old task to stop within its stop_grace_period",
+            { State: TaskState.Starting } when Completion.HasCheck(task.Spec) => "starting: waiting for its health check",
             _ => task.Status.State.ToWireName(),
         };
     }
+
+    private static bool IsReplacing(Service service) => service.UpdateStatus is { IsInProgress: true };
 
     private static string Lower(TimeSpan span) => HumanDuration.Format(span).ToLowerInvariant();
 

@@ -21,6 +21,9 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
     /// <summary>The command has changed nothing, so tasks that ran before it need not prove that they keep running.</summary>
     internal bool IsUnchanged { get; init; }
 
+    /// <summary>The services are all those of a stack, and not only the ones that the user has named.</summary>
+    internal bool IsOfStack { get; set; }
+
     /// <summary>Whether the last evaluation found that all services run, and have done so for long enough.</summary>
     internal bool IsDone { get; private set; }
 
@@ -39,7 +42,8 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
             List<ServiceTask> own = [.. tasksOf[service.Id], .. baseline.LeftOnPausedNodes(service, tasksOf[service.Id])];
             // A service that was just removed has no verdict.
             var verdict = service.ServiceStatus?.Verdict ?? new(VerdictState.Progressing, ServiceProgress.Count(service, []));
-            var line = ProgressLine.From(service, verdict, own, baseline.Ended, now);
+            var isUntouched = IsOfStack && baseline.IsUntouched(service, own);
+            var line = ProgressLine.From(service, verdict, own, baseline.Ended, now) with { IsUntouched = isUntouched };
             allRun &= line.State == VerdictState.Running || (line.IsVerifying && countsVerifying);
             seen.Add(VolumeProgress.Annotate(service.Spec.Mode.IsJob ? line : Verify(service, own, line, elapsed), service.Id, volumes));
         }
@@ -61,7 +65,7 @@ internal sealed class ServiceMonitor(WaitBaseline baseline, ChangeScope scope)
         if (running is [{ Status.PortMismatch: { } closed }, ..] && running.TrueForAll(t => t.Status.PortMismatch is { IsTotal: true }))
             line = line with { Text = $"{line.Text}, but {closed.Describe()}", HasCaveat = true };
         var period = scope.MonitorPeriod(service);
-        if (scope.IsScaling || period <= StablePeriod)
+        if (scope.IsScaling || period <= StablePeriod || (line.IsUntouched && service.UpdateStatus is not { IsInProgress: true }))
             return line;
         var restarted = tasks.Where(ProgressLine.Ended).Select(TaskSlotKey.From).ToHashSet(StringComparer.Ordinal);
         var hasOtherPorts = baseline.HasOtherPorts(service);

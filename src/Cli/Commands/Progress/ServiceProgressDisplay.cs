@@ -10,8 +10,9 @@ internal sealed partial class ServiceProgressDisplay(Shell shell)
     private readonly Dictionary<string, string> shown = new(StringComparer.Ordinal);
     private int drawn;
 
-    internal async Task ShowAsync(IReadOnlyList<ProgressLine> services)
+    internal async Task ShowAsync(IReadOnlyList<ProgressLine> all)
     {
+        var services = all.Where(IsNews).ToList();
         if (!services.Any(s => shown.GetValueOrDefault(s.Name) != s.Text))
             return;
         var width = services.Count == 0 ? 0 : services.Max(s => s.Name.Length);
@@ -30,7 +31,10 @@ internal sealed partial class ServiceProgressDisplay(Shell shell)
     /// <summary>Called after other output: the next lines are drawn below it, not over it.</summary>
     internal void StartBelow() => drawn = 0;
 
-    private async Task RedrawAsync(IReadOnlyList<ProgressLine> services, int width)
+    private bool IsNews(ProgressLine line) =>
+        line is not { IsUntouched: true, State: VerdictState.Running, HasCaveat: false } || shown.ContainsKey(line.Name);
+
+    private async Task RedrawAsync(List<ProgressLine> services, int width)
     {
         // ECMA-48: CUU moves up, EL clears the line. Lines are cut, because a wrapped line would break the count of lines to move up.
         if (drawn > 0)

@@ -116,7 +116,7 @@ internal sealed class ServiceWaiter(Invocation call)
 
     /// <param name="deploysOf">See <see cref="ClusterWatch.DeploysOf"/>.</param>
     internal ProgressFeed Follow(IReadOnlyList<string> ids, bool isRollback, string? deploysOf = null) =>
-        new(call, baseline, Scope(isRollback), ids) { Quiet = Quiet, Watch = { DeploysOf = deploysOf } };
+        new(call, baseline, Scope(isRollback), ids) { Quiet = Quiet, IsOfStack = Stack is not null, Watch = { DeploysOf = deploysOf } };
 
     /// <param name="offersRollback">False if the caller names the way back itself.</param>
     internal VerdictWriter Verdicts(bool offersRollback = false) =>
@@ -159,7 +159,7 @@ internal sealed class ServiceWaiter(Invocation call)
             + $"See: orch service ps {ShellQuoting.Quote(line.Name)}";
 
     /// <summary>
-    /// A deploy that changes nothing has succeeded. Scripts use it to wait for a stack, so it shows the services all the same.
+    /// A deploy that changes nothing has succeeded. Scripts use it to wait for a stack, so it waits for the services all the same.
     /// </summary>
     private async Task<bool> ShowAsync(List<string> ids, CancellationToken stop)
     {
@@ -177,7 +177,7 @@ internal sealed class ServiceWaiter(Invocation call)
     }
 
     private ProgressFeed FollowUnchanged(List<string> ids) =>
-        new(call, baseline, Scope(IsRollback), ids, isUnchanged: true) { Quiet = Quiet };
+        new(call, baseline, Scope(IsRollback), ids, isUnchanged: true) { Quiet = Quiet, IsOfStack = true };
 
     private ChangeScope Scope(bool isRollback) =>
         new(baseline.Index, call.Now) { IsRollback = isRollback, IsScaling = IsScaling, Monitor = Monitor };

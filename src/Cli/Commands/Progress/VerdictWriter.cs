@@ -38,10 +38,11 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         var services = watch.Services.Where(s => tasksOf[s.Id].Any()).OrderBy(s => s.Spec.Name, StringComparer.Ordinal).ToList();
         var nodes = await ReadNodesAsync(services, watch.Nodes, stop);
         var blocked = services.FindAll(s => s.ServiceStatus?.Verdict?.Problem?.Type == ProblemTypes.PortsBlocked);
-        var reachable = services.ExceptBy(blocked.Select(s => s.Id), s => s.Id);
+        var untouched = watch.Services.Where(s => Stack is not null && baseline.IsUntouched(s, tasksOf[s.Id])).ToList();
+        var reachable = services.ExceptBy(blocked.Concat(untouched).Select(s => s.Id), s => s.Id);
         foreach (var line in Quiet ? [] : reachable.SelectMany(s => ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes)))
             await call.Shell.Out.WriteLineAsync($"{line}");
-        await WriteRoutesAsync(watch.Services, stop);
+        await WriteRoutesAsync(watch.Services, untouched, stop);
         await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
         await call.WarnAsync(watch.Services.Where(s => baseline.LeftOnPausedNodes(s, tasksOf[s.Id]).Count > 0)
             .Select(s => $"WARNING: {s.Spec.Name} keeps its old version on paused nodes until they are active again. See: orch node ls"));
@@ -98,14 +99,15 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
     }
 
     /// <summary>The problems of labels are left out: the manager's response to the change has named them.</summary>
-    private async Task WriteRoutesAsync(IEnumerable<Service> services, CancellationToken stop)
+    private async Task WriteRoutesAsync(IEnumerable<Service> services, List<Service> untouched, CancellationToken stop)
     {
         var ids = services.Where(RouteQueries.MayHaveRoutes).Select(s => s.Id).ToHashSet();
         if (ids.Count == 0)
             return;
         var routes = (await ReadOptionalAsync(() => call.Client.RoutesAsync(stop))).Where(route => ids.Contains(route.ServiceId))
             .OrderBy(route => route.ServiceName, StringComparer.Ordinal).ToList();
-        foreach (var line in Quiet ? [] : routes.GroupBy(route => route.ServiceId).SelectMany(own => ServiceAddressPlan.Describe([.. own])))
+        var changed = routes.GroupBy(route => route.ServiceId).ExceptBy(untouched.Select(s => s.Id), own => own.Key);
+        foreach (var line in Quiet ? [] : changed.SelectMany(own => ServiceAddressPlan.Describe([.. own])))
             await call.Shell.Out.WriteLineAsync($"{line}");
         await call.WarnAsync(
             routes.SelectMany(route => route.Problems.Except(route.LabelProblems).Select(p => $"WARNING: {route.Url}: {p}")));

@@ -53,6 +53,11 @@ internal sealed class WaitBaseline
     /// <summary>The service existed, and has another spec now.</summary>
     internal bool WasUpdated(Service service) => services.TryGetValue(service.Id, out var old) && old.SpecVersion != service.SpecVersion;
 
+    /// <summary>The service and its running tasks are the ones from before the change, so there is nothing to say about them.</summary>
+    internal bool IsUntouched(Service service, IEnumerable<ServiceTask> tasks) => services.TryGetValue(service.Id, out var old)
+        && (old.SpecVersion, old.IsStopped) == (service.SpecVersion, service.IsStopped)
+        && tasks.All(task => WasRunning(task) || ended.Contains(task.Id));
+
     internal bool HasOtherPorts(Service service) => services.TryGetValue(service.Id, out var old)
         && !(old.Spec.EndpointSpec?.Ports ?? []).SequenceEqual(service.Spec.EndpointSpec?.Ports ?? []);
 
